@@ -29,7 +29,7 @@ export interface External {
 /** A file of variables in a role of another program, or what the role's tasks set. */
 export interface Definitions {
   readonly role: string;
-  readonly kind: 'defaults' | 'vars' | 'set_fact';
+  readonly kind: 'defaults' | 'vars' | 'set_fact' | 'register' | 'include_vars';
   readonly file: string;
   /** Null if the file is encrypted. */
   readonly names: readonly string[] | null;

@@ -2,7 +2,7 @@
 // `structuredClone` rejects a map that is a proxy.
 import { sharedValue } from './shared.ts';
 
-type Listener = (key: string) => void;
+type Listener = (key: string, isOfHost?: boolean) => void;
 
 const watched = sharedValue('absent-reads.1', () => {
   const byMap = new WeakMap<object, Listener>();
@@ -20,9 +20,9 @@ export function watchAbsentReads(map: object, listener: Listener): void {
   watched.listeners.set(Object.setPrototypeOf(map, watched.prototype), listener);
 }
 
-/** For code that tests whether the map has a key, instead of reading it. */
-export function reportAbsentRead(map: object, key: string): void {
-  watched.listeners.get(map)?.(key);
+/** For code that tests whether the map has a key, instead of reading it. @param isOfHost it was read through `hostvars` */
+export function reportAbsentRead(map: object, key: string, isOfHost = false): void {
+  watched.listeners.get(map)?.(key, isOfHost);
 }
 
 /** Gives the copy of a map the listener of the original, if it has one. */

@@ -32,13 +32,13 @@ const MAGIC: Readonly<Record<string, (scope: HostScope, vars: Vars, read: ReadVa
       () => [...groups.keys()],
       (name) => groups.get(name),
     ),
-  hostvars: ({ inventory }, _, read) =>
+  hostvars: ({ inventory, host: own }, vars, read) =>
     new LazyMap(
       () => hostNames(inventory),
       (name) => {
         const host = findHost(name, inventory);
         if (host?.vaultError) throw host.vaultError;
-        return host && allVars(host.vars, { host, inventory }, read);
+        return host && allVars(host.vars, { host, inventory }, read, name === own.name ? vars : undefined);
       },
     ),
   vars: (scope, vars, read) => allVars(vars, scope, read),
@@ -110,12 +110,16 @@ function readName(
   return undefined;
 }
 
-/** The variables of a host, as `hostvars['web1']` shows them. */
-function allVars(vars: Vars, scope: HostScope, readVariable: ReadVariable): LazyMap {
+/** The variables of a host, as `hostvars['web1']` shows them. @param reader those of the template, if the host is its own */
+function allVars(vars: Vars, scope: HostScope, readVariable: ReadVariable, reader?: Vars): LazyMap {
   const own = ['inventory_hostname', 'inventory_hostname_short', 'group_names'];
   return new LazyMap(
     () => [...Object.keys(vars), ...own],
-    (name) => readName(name, vars, scope, readVariable),
+    (name) => {
+      const value = readName(name, vars, scope, readVariable);
+      if (reader && value === undefined) reportAbsentRead(reader, name, true);
+      return value;
+    },
   );
 }
 

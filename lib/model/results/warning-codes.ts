@@ -205,7 +205,7 @@ const RULES = {
   'unseen-variable': {
     level: 4,
     cause:
-      'A typed task or template reads a variable that only an Ansible role of its play defines. At this level, it sees the `defaults` and `vars` of that role, and only a variable of `set_fact` stops the run.',
+      'A typed task or template reads a variable that only an Ansible role defines. At this level, it sees the `defaults` and `vars` of the roles of its play. The run stops only at a variable that an earlier role or play may set with `set_fact`, `register` or `include_vars`.',
     declaration:
       "set it in the inventory; if it may be unset, give the play or role allow: ['unseen-variable']",
   },

@@ -72,7 +72,7 @@ export function missingHandlers(roles: readonly RoleSearch[]): readonly string[]
 }
 
 function read({ name, folders, place }: RoleSearch, basedir: string): Outline {
-  const key = ['role', 5, name, basedir, surroundings(folders)];
+  const key = ['role', 6, name, basedir, surroundings(folders)];
   const stored = recall<Outline>(key);
   if (stored) return stored;
   const script = `sys.dont_write_bytecode = True\nsys.path.append(${JSON.stringify(pythonFolder())})\nfrom role_outline import answer`;

@@ -103,13 +103,7 @@ export function plannedStepsOf(planned: PlannedPlay, staging: Staging): readonly
         last: index === use.steps.length - 1,
         includes: (host) => vars.has(host.name),
         vars: (host) =>
-          use.foreign
-            ? taskVars(
-                { name: playName, roles: play.roles ?? [], varsFiles: play.varsFiles },
-                host,
-                planned.views,
-              )
-            : (vars.get(host.name) ?? {}),
+          use.foreign ? taskVars(play, host, planned.views, null) : (vars.get(host.name) ?? {}),
         step: use.foreign ? withTaskHosts(step) : withHostFacts(step),
         use,
         allow: use.allow,

@@ -18,15 +18,14 @@ export function externalDefinitions(
   }));
 }
 
-/** Raises the rule if one of these roles defines a variable that a typed task has read in vain. */
-export function reportUnseen(
-  name: string,
-  roles: readonly RoleUse[],
-  playbookFolder: string | undefined,
-): void {
-  const found = roles
-    .flatMap((use) => externalDefinitions(use, playbookFolder))
-    .findLast(({ names }) => names.includes(name));
+/** Whether only a run knows the values. They override those of files, and last until the playbook ends. */
+export function isSetByTask({ kind }: Definitions): boolean {
+  return kind !== 'defaults' && kind !== 'vars';
+}
+
+/** Raises the rule if one of these defines a variable that a typed task has read in vain. */
+export function reportUnseen(name: string, definitions: readonly Definitions[]): void {
+  const found = definitions.findLast(({ names }) => names?.includes(name));
   if (found === undefined) return;
   const text = `a typed task or template reads ${name}, but does not see the value in the ${found.kind} of the Ansible role ${found.role}`;
   ruleOnRead('unseen-variable')(text, () => ownPlace(currentStack()) ?? {});

@@ -37,6 +37,8 @@ export class HostViews {
   readonly #uses = new Map<string, RoleUse[]>();
   /** By role and host: the `varsFiles` of the role's play. */
   readonly #varsFiles = new Map<RoleUse, Map<string, Play['varsFiles']>>();
+  /** By play and host: how many of its roles belong to earlier plays. */
+  readonly #offsets = new Map<object, Map<string, number>>();
   readonly #known = new Map<InventoryHost, HostView>();
   readonly #counted = new Map<InventoryHost, HostView>();
   /** The views without their getters, which make spreading slow. */
@@ -57,8 +59,10 @@ export class HostViews {
   add(
     roles: readonly RoleUse[],
     hosts: readonly { readonly name: string }[],
-    { varsFiles }: Pick<Play, 'varsFiles'> = {},
+    play: Pick<Play, 'varsFiles'> = {},
   ): void {
+    const { varsFiles } = play;
+    this.#offsets.set(play, new Map(hosts.map(({ name }) => [name, this.#uses.get(name)?.length ?? 0])));
     for (const { name } of varsFiles ? hosts : [])
       for (const use of roles) getOrInsert(this.#varsFiles, use, () => new Map()).set(name, varsFiles);
     for (const { name } of hosts) this.#uses.set(name, [...(this.#uses.get(name) ?? []), ...roles]);
@@ -112,7 +116,12 @@ export class HostViews {
   }
 
   /** What templates see on a host. @param role one of the play's roles; none for the play's own tasks */
-  scope(host: InventoryHost, play: Pick<Play, 'roles' | 'varsFiles'> = {}, role?: RoleUse): RoleScope {
+  scope(
+    host: InventoryHost,
+    play: Pick<Play, 'roles' | 'varsFiles' | 'allow'> = {},
+    role?: RoleUse,
+  ): RoleScope {
+    const offset = play.allow?.includes('unseen-variable') ? 0 : this.#offsets.get(play)?.get(host.name);
     return new RoleScope(
       {
         host,
@@ -121,6 +130,11 @@ export class HostViews {
         inventory: this.#inventory,
         extra: this.extra,
         roles: play.roles ?? [],
+        earlier:
+          this.#uses
+            .get(host.name)
+            ?.slice(0, offset ?? 0)
+            .filter((use) => use.foreign) ?? [],
         playFiles: playFiles(play),
       },
       role,

@@ -18,18 +18,23 @@ import { acceptedNames, roleVars } from './vars.ts';
 
 /**
  * The variables of a host for the play's own tasks: those in the play's schema, or all and the facts if it has none.
+ * @param schema null for all variables
  * @throws PlayError `input` with the place of a value that doesn't match the schema
  */
 export function taskVars(
-  { name, vars: schema, roles = [], varsFiles, allow }: Omit<Play, 'hosts'>,
+  play: Omit<Play, 'hosts'>,
   host: InventoryHost,
   views: HostViews,
+  schema: Play['vars'] | null = play.vars,
 ): Vars | CheckedVars {
-  const scope = views.scope(host, { roles, varsFiles });
-  if (schema === undefined)
+  const { name, roles = [], varsFiles, allow } = play;
+  const scope = views.scope(host, play);
+  if (!schema)
     return addFacts(
       host.name,
-      roles.length > 0 || varsFiles ? scope.vars : overlay(overridden(host, views.extra.vars), {}),
+      roles.length > 0 || varsFiles
+        ? scope.vars
+        : scope.watched(overlay(overridden(host, views.extra.vars), {})),
     );
   const use = { kind: 'play', name, prefix: '', schema, given: {}, tags: [], steps: [] } as const;
   return roleVars({ role: { ...use, allow, validate: () => {} }, host, extra: views.extra, scope });

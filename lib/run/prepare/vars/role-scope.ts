@@ -18,7 +18,7 @@ import { watchAbsentReads } from '../../../util/absent-reads.ts';
 import { PlayError } from '../../../util/errors.ts';
 import { isMap } from '../../../util/kinds.ts';
 import { revealValue } from '../../../util/secrets/secret.ts';
-import { externalDefinitions, reportUnseen } from './external-vars.ts';
+import { externalDefinitions, isSetByTask, reportUnseen } from './external-vars.ts';
 import { allFiles, type FileLayer, firstFile, readFile, roleFiles, type VarsFile } from './role-files.ts';
 
 type Slots = ReadonlyMap<string, Slot>;
@@ -35,6 +35,8 @@ export interface Surroundings {
   readonly extra: ExtraVars;
   /** All roles of the play. */
   readonly roles: readonly RoleUse[];
+  /** The external roles that earlier plays have for the host. */
+  readonly earlier: readonly RoleUse[];
   readonly playFiles?: RoleSource | undefined;
 }
 
@@ -49,6 +51,7 @@ const mergedSlots = new WeakSet<Slot>();
 export class RoleScope {
   readonly #around: Surroundings;
   readonly #role: RoleUse | undefined;
+  #overridden: ReadonlySet<string> | undefined;
   #made: { readonly slots: Slots; readonly vars: Vars } | undefined;
 
   /** @param role none for the tasks of the play */
@@ -85,14 +88,28 @@ export class RoleScope {
       );
   }
 
-  /** Lets these variables report the reads of what only an external role of the play defines. */
+  /** Lets these variables report the reads of what only an external role defines. */
   watched<T extends object>(vars: T): T {
+    const { earlier, inventory } = this.#around;
     const roles = this.#around.roles.filter((use) => use.foreign && !use.allow?.includes('unseen-variable'));
-    if (roles.length > 0 && !this.#role?.selfContained && !this.#role?.allow?.includes('unseen-variable'))
-      watchAbsentReads(vars, (name) => {
-        if (!this.#all().slots.has(name)) reportUnseen(name, roles, this.#around.inventory.playbookFolder);
+    const isExempt = this.#role?.selfContained || this.#role?.allow?.includes('unseen-variable');
+    if (roles.length + earlier.length > 0 && !isExempt)
+      watchAbsentReads(vars, (name, isOfHost) => {
+        if (!isOfHost && this.#all().slots.has(name)) return;
+        const all = isOfHost
+          ? []
+          : roles.flatMap((use) => externalDefinitions(use, inventory.playbookFolder));
+        reportUnseen(name, [...all.filter((each) => !isSetByTask(each)), ...this.#setByTasks(roles)]);
       });
     return vars;
+  }
+
+  /** What the tasks of earlier plays, and of those of these roles that precede this one, may have set. */
+  #setByTasks(among = this.#around.roles): ReturnType<typeof externalDefinitions> {
+    const { roles, earlier, inventory } = this.#around;
+    const at = this.#role ? roles.indexOf(this.#role) : -1;
+    const before = [...earlier, ...among.filter((use) => at < 0 || roles.indexOf(use) < at)];
+    return before.flatMap((use) => externalDefinitions(use, inventory.playbookFolder)).filter(isSetByTask);
   }
 
   /** Whether `hash_behaviour = merge` has combined the maps of several layers. */
@@ -151,9 +168,10 @@ export class RoleScope {
 
   #visibleFiles(role: RoleUse): ReturnType<typeof externalDefinitions> {
     if (!role.foreign || this.#role?.selfContained || !hasLevelOf('unseen-variable')) return [];
-    return externalDefinitions(role, this.#around.inventory.playbookFolder).filter(
-      ({ kind }) => kind !== 'set_fact',
-    );
+    this.#overridden ??= new Set(this.#setByTasks().flatMap(({ names }) => names));
+    return externalDefinitions(role, this.#around.inventory.playbookFolder)
+      .filter((each) => !isSetByTask(each))
+      .map((each) => ({ ...each, names: each.names.filter((name) => !this.#overridden?.has(name)) }));
   }
 
   /** A file is parsed only if one of its variables is read, because it may use YAML that only Ansible accepts. */

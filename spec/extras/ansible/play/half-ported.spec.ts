@@ -191,4 +191,88 @@ describe('a half-ported repository @full', function () {
       assert.deepEqual([allowed.code, allowed.warnings], [0, []], allowed.output);
     });
   });
+
+  describe('a variable that a task of a YAML role sets', () => {
+    const SET = 'by_os elsewhere in_handler in_literal in_templated locked named overridden result'.split(
+      ' ',
+    );
+    const reads = (...names: readonly string[]) =>
+      names.map((name) => `{{ ${name} | default('-') }}`).join(' ');
+    const render = (name: string) =>
+      `[t.template({ source: here('${name}.j2'), path: here('${name}'), mode: '0600' })]`;
+    const later = (own = '') =>
+      typed(`roles: [role('app')] }, { name: 'q', hosts: 'one', ${own} tasks: ${render('out')}`);
+    const unseen = (warnings: readonly string[]) =>
+      warnings.flatMap((text) => /^unseen-variable: .* reads (\w+),/.exec(text)?.[1] ?? []).sort();
+    const vault = ['--vault-password-file', 'password'];
+    beforeEach(() =>
+      project.write({
+        'roles/app/defaults/main.yml': 'overridden: default\nplain: default\nos: Debian',
+        'roles/app/vars/main.yml': 'fixed: role',
+        'roles/app/vars/Debian.yml': 'by_os: 1\noverridden: os\nin_inventory: os',
+        'roles/app/vars/Suse.yml': sealed('locked: 1'),
+        'roles/app/vars/README': 'Some text',
+        'more.yml': 'elsewhere: 1',
+        'nested.yml': 'inner: 1',
+        'roles/app/tasks/main.yml': `- { raw: "touch {{ playbook_dir }}/changed", register: result }
+- { include_vars: "{{ item }}", with_first_found: ["{{ os }}.yml"] }
+- include_vars: more.yml
+- include_vars: { file: nested.yml, name: named }
+- include_tasks: literal.yml`,
+        'roles/app/tasks/literal.yml': '- set_fact: in_literal=1\n- include_tasks: "setup-{{ os }}.yml"',
+        'roles/app/tasks/setup-Debian.yml': '- set_fact: { in_templated: 1 }',
+        'roles/app/tasks/unused.yml': '- include_role: { name: ported }',
+        'roles/ported/index.ts': '',
+        'roles/app/handlers/main.yml': '- { name: h, raw: "true", register: in_handler }',
+        'group_vars/all.yml': 'in_inventory: inventory',
+        'site.mjs': typed(`roles: [role('app')], tasks: ${render('out')}`),
+        'later.mjs': later(),
+      }),
+    );
+
+    it('causes a warning below level 4, also in a later play and through hostvars', async () => {
+      const own = SET.map((name) => `hostvars[inventory_hostname].${name}`);
+      for (const [file, names] of [
+        ['site.mjs', SET],
+        ['later.mjs', [...SET, 'plain']],
+        ['site.mjs', [...own, 'hostvars.one.plain']],
+      ] as const) {
+        project.write({ 'out.j2': reads(...names, 'inner', 'in_inventory') });
+        const { code, warnings, output } = await play(3, file, ...vault);
+        assert.deepEqual([code, unseen(warnings)], [0, SET], output);
+      }
+    });
+
+    it('stops the run before any change at level 4', async () => {
+      project.write({
+        'code.mjs': typed(
+          `roles: [role('app')] }, { name: 'q', hosts: 'one', tasks: ({ vars }) => [t.debug(String(vars.result ?? 0))]`,
+        ),
+      });
+      for (const [file, name] of [
+        ['site.mjs', 'overridden'],
+        ['later.mjs', 'by_os'],
+        ['code.mjs', 'result'],
+      ] as const) {
+        project.write({ 'out.j2': reads(name) });
+        const { code, output } = await play(4, file, ...vault);
+        assert.deepEqual([code, exists('changed')], [1, false], output);
+        assert.match(output, new RegExp(`reads ${name}, .* of the Ansible role app`));
+      }
+    });
+
+    it('does not stop a correct program', async () => {
+      project.write({
+        'first.j2': reads('overridden', 'result'),
+        'second.j2': reads('plain', 'fixed', 'in_inventory', 'inner'),
+        'out.j2': reads('by_os'),
+        'site.mjs': typed(`tasks: ${render('out')} }, { name: 'q', hosts: 'one',
+          roles: [t.defineRole({ name: 'm', tasks: () => ${render('first')} })(), role('app')], tasks: ${render('second')} },
+          { name: 'r', hosts: 'one', allow: ['unseen-variable'], tasks: ({ vars }) => [t.debug(String(vars.result ?? 0)), ...${render('out')}]`),
+      });
+      const { code, warnings, output } = await play(4, 'site.mjs', ...vault);
+      assert.deepEqual([code, warnings], [0, []], output);
+      assert.deepEqual(['first', 'second', 'out'].map(read), ['default -', 'default role inventory -', '-']);
+    });
+  });
 });

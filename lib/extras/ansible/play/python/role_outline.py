@@ -10,7 +10,7 @@ from ansible.playbook.role import Role
 from ansible.vars.manager import VariableManager
 from ts_play_hooks import action_of, wrap
 from ts_play_outline import attempt, tasks_in
-from ts_play_ported import load_includes, watch_roles
+from ts_play_ported import files_in, load_includes, watch_roles
 
 
 def as_list(value):
@@ -25,16 +25,28 @@ def files_of(role):
             yield from (os.path.join(folder, file) for file in files)
 
 
-def definitions_of(role, tasks, data):
-    """The value of `set_fact` replaces that of a file, and only a run knows it."""
-    facts = {str(name): task._role for task in tasks if action_of(task) == 'set_fact' for name in task.args if name != 'cacheable'}
-    for kind in ('defaults', 'vars'):
-        main = role._from_files.get(kind) or 'main'
-        for file in data.find_vars_files(os.path.join(role._role_path, kind), main, ['.yml', '.yaml', '.json', '']):
-            names = attempt(lambda: [str(name) for name in data.load_from_file(file) or {} if name not in facts], None)
-            yield {'role': role.get_name(), 'kind': kind, 'file': os.fsdecode(file), 'names': names}
-    own = [name for name, owner in facts.items() if owner._role_path == role._role_path]
-    yield {'role': role.get_name(), 'kind': 'set_fact', 'file': role._role_path, 'names': own}
+def definition(role, kind, file, data, names=None):
+    names = names or attempt(lambda: data.load_from_file(file) or {}, None)
+    known = [str(name) for name in names] if isinstance(names, (dict, list)) else None
+    return {'role': role.get_name(), 'kind': kind, 'file': os.fsdecode(file), 'names': known}
+
+
+def main_files(role, kind, data):
+    return data.find_vars_files(os.path.join(role._role_path, kind), role._from_files.get(kind) or 'main', ['.yml', '.yaml', '.json', ''])
+
+
+def set_by(task, data):
+    """The variables that a task may set. If only a run knows the file of `include_vars`, it may be any in the role's `vars`."""
+    role, action, args = task._role, action_of(task), task.args
+    given = {'set_fact': [name for name in args if name != 'cacheable'], 'include_vars': as_list(args.get('name'))}.get(action)
+    for kind, names in ((action, given), ('register', as_list(task.register))):
+        if names:
+            yield definition(role, kind, role._role_path, data, names)
+    if action == 'include_vars' and not given:
+        target = str(args.get('file') or args.get('dir') or args.get('_raw_params'))
+        path = attempt(lambda: data.path_dwim_relative_stack(task.get_search_path(), 'vars', target), os.path.join(role._role_path, 'vars'))
+        main = [os.path.realpath(os.fsdecode(file)) for file in main_files(role, 'vars', data)]
+        yield from (definition(role, action, file, data) for file in files_in(path) if os.path.realpath(file) not in main)
 
 
 def answer(given):
@@ -64,9 +76,12 @@ def answer(given):
         return {'error': [*errors, str(error)][0], 'paths': constants.DEFAULT_ROLES_PATH, 'ported': ported}
     top = play.get_roles()[0]
     roles = [each for role in play.get_roles() for each in (*role.get_all_dependencies(), role)]
-    found = {'ported': ported, 'definitions': [each for role in roles for each in definitions_of(role, tasks, data)]}
+    files = [definition(role, kind, file, data) for role in roles for kind in ('defaults', 'vars') for file in main_files(role, kind, data)]
     error = errors[:1]
     load_includes(play, set())
+    # A task file that no run may include is no evidence of a ported role, so the list is copied first.
+    found = {'ported': list(ported), 'definitions': files}
+    files += [each for task in load_includes(play, set(), possible=True) for each in set_by(task, data)]
     if error:
         return {'error': error[0], 'paths': constants.DEFAULT_ROLES_PATH, **found}
 

@@ -28,24 +28,33 @@ def watch_roles(on_ported: Callable[[str], object]) -> None:
         return data
 
 
-def load_includes(play: Any, seen: set[object], blocks: list[Any] | None = None) -> None:
-    """Loads the dynamic includes whose targets have no template. That adds their plugins and handlers, so it needs its own process."""
+def files_in(path: str) -> list[str]:
+    return [path] if os.path.isfile(path) else sorted(os.path.join(folder, file) for folder, _, files in os.walk(path) for file in files)
+
+
+def load_includes(play: Any, seen: set[object], blocks: list[Any] | None = None, possible: bool = False) -> list[Any]:
+    """Returns all tasks, with those of dynamic includes. Loading adds their plugins and handlers, so it needs its own process.
+    A target with a template is left out. With `possible`, it stands for each task file of its role."""
     variables, loader = play.get_variable_manager(), play.get_loader()
-    for task in tasks_in(play.compile() + play.compile_roles_handlers() + play.handlers if blocks is None else blocks):
+    tasks = list(tasks_in(play.compile() + play.compile_roles_handlers() + play.handlers if blocks is None else blocks))
+    for task in [each for each in tasks if action_of(each) in ('include', 'include_tasks') or isinstance(each, IncludeRole)]:
         is_role = isinstance(task, IncludeRole)
-        target = str(task._role_name if is_role else task.args.get('_raw_params') or task.args.get('file'))
-        key = task.get_path(), target
-        if key in seen or '{' in target or not (is_role or action_of(task) in ('include', 'include_tasks')):
-            continue
-        seen.add(key)
-        # An earlier task may create the target. Otherwise the run reports the error.
-        with suppress(Exception):
-            if is_role:
-                included = sum(task.get_block_list(play=play, variable_manager=variables, loader=loader), [])
-            else:
-                data = load_file(loader, loader.path_dwim_relative_stack(task.get_search_path(), 'tasks', target))
-                included = load_list_of_blocks(data, play, task.build_parent_block(), task._role, variable_manager=variables, loader=loader)
-            load_includes(play, seen, included)
+        written = str(task._role_name if is_role else task.args.get('_raw_params') or task.args.get('file'))
+        is_open = possible and not is_role and '{' in written
+        for target in files_in(os.path.join(task._role._role_path, 'tasks')) if is_open else [written]:
+            key = is_open or task.get_path(), target
+            if key in seen or '{' in target:
+                continue
+            seen.add(key)
+            # An earlier task may create the target. Otherwise the run reports the error.
+            with suppress(Exception):
+                if is_role:
+                    included: list[Any] = sum(task.get_block_list(play=play, variable_manager=variables, loader=loader), [])
+                else:
+                    data = load_file(loader, loader.path_dwim_relative_stack(task.get_search_path(), 'tasks', target))
+                    included = load_list_of_blocks(data, play, task.build_parent_block(), task._role, variable_manager=variables, loader=loader)
+                tasks += load_includes(play, seen, included, possible)
+    return tasks
 
 
 def install(setup: Setup) -> None:
