@@ -184,7 +184,7 @@ export { type FileOrigin, fileOrigins } from './tasks/files/support/origins.ts';
 export { atomicWrite } from './tasks/files/support/replace.ts';
 export * from './tasks/index.ts';
 export { packageTransaction } from './tasks/packages/package-transaction.ts';
-export { type Pruned, pruned } from './tasks/pruned/pruned.ts';
+export { type Pruned, pruned, unpruned } from './tasks/pruned/pruned.ts';
 export type { UnitScope } from './tasks/services/user-manager.ts';
 export { type DownloadOptions, downloadTo } from './tasks/support/download.ts';
 export {

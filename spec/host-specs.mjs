@@ -36,6 +36,7 @@ export const HOST_SPECS = {
   'spec/hosts/demo.spec.ts': {},
   'spec/hosts/tasks/task-types.spec.ts': {},
   'spec/hosts/lock-outs.spec.ts': {},
+  'spec/hosts/pruning/pruning.spec.ts': {},
   'spec/hosts/interrupt.spec.ts': {},
   'spec/hosts/handlers.spec.ts': {},
   'spec/hosts/check-mode/check-mode.spec.ts': {},

@@ -15,6 +15,7 @@ const ONLY_PLAYBOOKS = new Set(
     'list-tasks',
     'start-at-task',
     'step',
+    'confirm-removal',
     'syntax-check',
     'no-write',
   ].map((name) => `--${name}`),

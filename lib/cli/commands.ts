@@ -49,6 +49,11 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: async () => (await import('./commands/ad-hoc/pending-handlers.ts')).pendingHandlersCommand,
   },
   {
+    name: 'pruned-blocks',
+    description: () => 'lists the pruned blocks of hosts, and removes or forgets one',
+    load: async () => (await import('./commands/ad-hoc/pruned-blocks.ts')).prunedBlocksCommand,
+  },
+  {
     name: 'drift',
     description: () => 'lists the hosts that differ from the desired state; exit code 2 if there are any',
     load: async () => (await import('./commands/drift.ts')).driftCommand,

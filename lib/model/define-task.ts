@@ -6,7 +6,7 @@ import { containsPlainSecrets, recordRevealedSecrets } from './arguments/plain-s
 import { checkTaskArguments, checkTaskOptions } from './arguments/task-arguments.ts';
 import { type FactRule, parseQueried } from './fact-failure.ts';
 import { deferralFields } from './flow/deferral.ts';
-import { REMOVAL } from './flow/pruning.ts';
+import { BUILT_IN_REMOVAL, REMOVAL } from './flow/pruning.ts';
 import { NO_RUN, renewable, renewed, wouldWait } from './flow/renewal.ts';
 import { localPath } from './local-path.ts';
 import { oddTexts } from './mistakes/odd-texts.ts';
@@ -98,6 +98,9 @@ export function defineTask<Want, State>(
       isVerifiable: expects !== undefined,
       ...(type.deferral && deferralFields(type.deferral, want)),
       ...(type.removal && { [REMOVAL]: () => type.removal?.(want) }),
+      ...(type.builtInRemoval && {
+        [BUILT_IN_REMOVAL]: (name: string, as?: string) => type.builtInRemoval?.(want, name, as),
+      }),
       hasUndo: type.undo !== undefined,
       predicts: type.predict !== undefined,
       accounts: type.accounts?.(want),

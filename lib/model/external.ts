@@ -33,6 +33,8 @@ export interface Definitions {
   readonly file: string;
   /** Null if the file is encrypted. */
   readonly names: readonly string[] | null;
+  /** Set for a task without a condition, whose values replace those of the inventory. */
+  readonly overrides?: boolean;
 }
 
 /** The key `foreignPlaybook` of a placeholder among the plays. The preparation of a run replaces it with the playbook's plays. */

@@ -13,6 +13,7 @@ import type { OddTexts } from './mistakes/odd-texts.ts';
 import type { Program } from './programs.ts';
 import type { Claims } from './resources/claims.ts';
 import type { Pending } from './resources/pending.ts';
+import type { Removable } from './resources/removable.ts';
 import type { Resource, SideEffects } from './resources/resource.ts';
 import type { Undo } from './resources/undo.ts';
 import type { MarkRule } from './results/warning.ts';
@@ -229,6 +230,11 @@ export interface TaskType<Want, State> {
    * state before a change, and so tells whether the task creates the resource.
    */
   removal?(want: Want): { readonly script: Script; exists(state: State): boolean };
+  /**
+   * @internal The `removal` of a built-in type. Its records name a task instead of a script, so that a removal has a state check and `undo`.
+   * @param name the name of the task's line, or else of its first resource
+   */
+  builtInRemoval?(want: Want, name: string, as: string | undefined): readonly Removable<State>[] | undefined;
   /**
    * Lets changes of unrelated resources share a round trip. The returned function gets the state before the change, and returns
    * a pattern of the shell's `case` that the fact's output matches only in the wanted state.

@@ -17,6 +17,7 @@ import { Handoffs } from './prepare/steps/handoffs.ts';
 import { Omissions } from './prepare/steps/omissions.ts';
 import { runTags } from './prepare/steps/unknown-tags.ts';
 import { Pool, type PoolOptions } from './schedule/hosts/pool.ts';
+import { originName } from './schedule/hosts/pruned-blocks.ts';
 import { onceRecords } from './schedule/once-records.ts';
 import type { Running } from './schedule/running.ts';
 import { unseenFollowUps } from './schedule/unseen-follow-ups.ts';
@@ -41,12 +42,13 @@ export function runEvent(prepared: PreparedRun): RunEvent {
   };
 }
 
-/** Ends the connections of a run. Before that, it warns about orphaned handlers, and if the run has locked the user out. */
+/** Ends the connections of a run. Before that, it warns about orphaned handlers and blocks, and if the run has locked the user out. */
 export async function closeRunning(running: Running, isComplete = false): Promise<void> {
   const { drift, roles = [], tags = [], skipTags = [] } = running.options;
   const hasSeenAll = isComplete && roles.length + tags.length + skipTags.length === 0;
   try {
     running.pool.orphans.warn(running.emit, drift, hasSeenAll ? runName(running) : undefined);
+    running.pool.blocks.warn(running, hasSeenAll ? originName(running.options, running.playbook) : undefined);
     const unseen = unseenFollowUps();
     if (unseen) running.emit({ type: 'warning', code: 'unseen-follow-up', text: unseen });
     reportLateWarnings((text, code) => running.emit({ type: 'warning', code, text }));

@@ -99,6 +99,12 @@ export const OPTIONS: { readonly [Name in OptionName]: Row<Name> } = {
     '--run-validators',
     'in a dry run, check new content with its validate command',
   ],
+  confirmRemoval: [
+    'request run',
+    someFilled,
+    '--confirm-removal <block>',
+    'let this pruned block remove all of its resources; repeatable',
+  ],
   extraVars: [
     'request run',
     {

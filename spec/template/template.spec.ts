@@ -132,6 +132,7 @@ describe('a template', () => {
     ],
     ['{{ port + "1" }}', /"\+" does not work with a number and a string\n.*\n.*~/],
     ['{{ port < "1" }}', /can't compare a number with a string/],
+    ['{{ "70" * 1.5 }}', /a string/],
     ['{{ 1 / 0 }}', /division by zero/],
     ['{{ a b }}', /syntax error: expected the end, found "b"\nin \{\{ a b \}\}/],
     ['{{ }}', /expected a value, found the end/],

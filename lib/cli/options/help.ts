@@ -17,7 +17,7 @@ const OPTION_GROUPS = {
 
 /** The commands by their heading. The others are below `Project:`. */
 const COMMAND_GROUPS = {
-  'Without a playbook:': 'exec ping facts copy fetch pending-handlers',
+  'Without a playbook:': 'exec ping facts copy fetch pending-handlers pruned-blocks',
   'Before a change:': 'drift plan apply',
   'Earlier runs:': 'runs show resume report undo',
   'On Temporal:': 'worker attach',

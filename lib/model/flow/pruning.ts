@@ -1,54 +1,106 @@
-// The interface between `pruned` and the engine.
+// The interface between `pruned` and the engine. A playbook may import an earlier copy of the library, which lacks the optional members.
 
-import type { Script } from '../../util/sh.ts';
+import { type Script, sh } from '../../util/sh.ts';
 import type { Fact } from '../fact.ts';
 import { notified } from '../handler.ts';
 import type { Status } from '../results/events.ts';
+import type { WarningCode } from '../results/warning-codes.ts';
 import type { Assessment, Handler, Task } from '../task.ts';
 import { hasTrait } from '../type-traits.ts';
 import { isRescue } from './block.ts';
 
-/** The key of the task's `removal`, if its type has one. Another copy of the library finds it too. */
+/** The keys of a task's `removal` and `builtInRemoval`. Another copy of the library finds them too. */
 export const REMOVAL = Symbol.for('ts-play.removal.1');
+export const BUILT_IN_REMOVAL = Symbol.for('ts-play.built-in-removal.1');
+
+export const ROOT_RECORDS = '/var/lib/ts-play-pruned';
+
+/** Sets `$records`. Hosts may share a home, so its directory names the machine. */
+export const setRecords = sh`records=${ROOT_RECORDS}
+[ -O /var/lib ] || {
+  { read -r machine </etc/machine-id || read -r machine </proc/sys/kernel/hostname || machine=; } 2>/dev/null
+  records=\${HOME-}/.local/state/ts-play/pruned-$machine
+}`;
+
+/** The prefix of the files in a block's directory that contain a {@link BlockOrigin}. */
+export const ORIGIN = '.origin_';
+
+/** The playbook that has last run a block for an inventory host. */
+export interface BlockOrigin {
+  readonly version: 1;
+  readonly host: string;
+  readonly playbook: string;
+  /** For a block that `withResult` returns: the title of these follow-up tasks. */
+  readonly follows?: string | undefined;
+}
 
 export interface PrunedBlock {
   readonly name: string;
   readonly adopt: boolean;
+  readonly force?: boolean;
   readonly handlers: readonly Handler[];
   open(context: PruneContext): Pruner;
+}
+
+/** A failed removal that is tried again after these blocks. */
+export interface Postponed {
+  readonly task: Task;
+  readonly file: string;
+  readonly blocks: Set<string>;
 }
 
 /** One step on one host. */
 export interface PruneContext {
   readonly host: string;
+  readonly playbook: string;
   /** The play's user. */
   readonly user: string | undefined;
   readonly loginUser: string;
   /** In check mode: the predicted changes of the host's records in this run, by file. */
   readonly predicted: Map<string, string | undefined> | undefined;
+  /** Whether a step may send a command only to record the origin of a block. */
+  readonly recordsOrigins: boolean;
+  /** Shared by the host's steps. Undefined if a later step may not run in this process. */
+  readonly postponed: Set<Postponed> | undefined;
   isInInventory(host: string): boolean;
+  /** Whether an earlier step had this block. */
+  isPast(block: string): boolean;
   /** The host's tasks in the other steps, as far as they are known. Undefined if the run has not loaded all roles. */
   otherTasks(): Promise<readonly Task[] | undefined>;
   /** The names of the resources that finished tasks of this run manage. */
   managed(): Iterable<string>;
   query<T>(fact: Fact<T>): Promise<T>;
-  warn(text: string): void;
+  /** What follows if this block's removal looks like an accident. @param end the block's last task */
+  onAccident(end: Task): 'nothing' | 'warning' | 'error';
+  warn(text: string, code?: WarningCode): void;
+  /** Warns about resources that stay although they have left the block, and counts them as drift from level 4. */
+  keeps(block: string, text: string): void;
+  /** With tags, calls the function at the end of the run, with the output of `grep -r ''` for the records. */
+  afterRun(report: (records: string) => void): void;
 }
 
 /** Keeps the records of all blocks in a step. */
 export interface Pruner {
   /** Gets each task of the step. Throws if a block can't contain it. */
   add(task: Task): void;
+  /** Throws if the block must not start. @param state the state of its last task */
+  begin?(end: Task, state: unknown, all: readonly Task[], isSelected: (task: Task) => boolean): Promise<void>;
   /** The script that records a change before it is made. */
   before(task: Task, assessment: Assessment): Script | undefined;
   done(task: Task, status: Status | 'excluded'): void;
   /** The tasks that follow the last task of a block. @param state the state of that task */
   removals(end: Task, state: unknown, all: readonly Task[]): Promise<readonly Task[]>;
+  /** Replaces `removals` if the last task is not selected. */
+  skip?(end: Task, all: readonly Task[]): void;
+  /** For a failed task: the later blocks after which it is tried again, if any. */
+  postpone?(task: Task): readonly string[];
+  /** The postponed removals that are due at the end of the step. */
+  retries?(): readonly Task[];
   /** The tasks that update the records after the step has succeeded. */
   updates(): readonly Task[];
 }
 
-/** The innermost `pruned` block that contains the task. */
+/** The innermost `pruned` block that contains the task; undefined within `unpruned`. */
 export function prunedBlockOf({ blocks = [] }: Task): PrunedBlock | undefined {
   return Reflect.get(blocks.findLast((part) => 'pruned' in part) ?? {}, 'pruned');
 }
@@ -66,4 +118,24 @@ export function withLateRemovals(tasks: readonly Task[]): readonly Task[] {
   );
   const moved = ends.map((task) => ({ ...task, blocks: task.blocks?.slice(-1) ?? [] }));
   return [...tasks.filter((task) => !ends.includes(task)), ...moved];
+}
+
+/** Gives the end of a block the tags of its first task, if that is needed to select a block whose tasks are all selected. */
+export function withSelectedEnds(
+  tasks: readonly Task[],
+  isSelected: (task: Task) => boolean,
+): readonly Task[] {
+  return tasks.map((end) => {
+    if (!end.blocks || !hasTrait(end, 'endsPrunedBlock') || isSelected(end)) return end;
+    const own = tasks.filter(
+      (task) => task !== end && prunedBlockOf(task) === prunedBlockOf(end) && !isOnRequest(task),
+    );
+    const tags = own.every(isSelected) && own[0]?.options.tags;
+    return tags ? { ...end, options: { ...end.options, tags } } : end;
+  });
+}
+
+/** Whether a run omits the task unless it names one of its tags. */
+export function isOnRequest({ options }: Task): boolean {
+  return options.tags?.includes('never') === true;
 }

@@ -202,12 +202,24 @@ const RULES = {
     declaration:
       'restore its tasks, or run it in a typed play and remove it from the YAML; if Ansible needs only its variables or handlers, put "- meta: noop" in its tasks/main.yml',
   },
+  'role-dependency': {
+    level: 4,
+    cause: 'The `meta/main.yml` of a typed role has a dependency that the playbook does not run.',
+    declaration:
+      "add it to the play's roles, before the role; if something else does its work, give the play or role allow: ['role-dependency']",
+  },
   'unseen-variable': {
     level: 4,
     cause:
       'A typed task or template reads a variable that only an Ansible role defines. At this level, it sees the `defaults` and `vars` of the roles of its play. The run stops only at a variable that an earlier role or play may set with `set_fact`, `register` or `include_vars`.',
     declaration:
-      "set it in the inventory; if it may be unset, give the play or role allow: ['unseen-variable']",
+      "set it only in the inventory; if the task does not need that value, give the play or role allow: ['unseen-variable']",
+  },
+  'unconfirmed-removal': {
+    level: 4,
+    cause: 'A `pruned` block would remove all of its resources, or resources of another inventory host.',
+    declaration:
+      "if that is intended, add --confirm-removal with the block's name, apply a plan that shows it, or give the play or role allow: ['unconfirmed-removal']",
   },
 } satisfies Readonly<Record<string, Rule>>;
 
@@ -233,6 +245,7 @@ export const WARNING_CODES = {
   'localhost-outside-limit': { cause: 'A play runs on `localhost` although `--limit` does not select it.' },
   'login-wait': { cause: 'The run waits for the first login to a host.' },
   'missing-output': { cause: 'Some output of a run on Temporal is unavailable.' },
+  'orphaned-block': { cause: 'A host has resources of a `pruned` block that its playbook no longer has.' },
   'orphaned-handler': { cause: 'A handler is pending from an earlier run, but no task notifies it.' },
   'pending-handler': { cause: 'Handlers stay pending after an unchanged task, or in a resumed run.' },
   'plan-comparison': { cause: '`apply` cannot compare a part of the run with the plan.' },

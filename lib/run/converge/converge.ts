@@ -58,7 +58,8 @@ async function runEntry(entry: Entry, step: HostStep): Promise<boolean> {
   // A handler that already ran before a wait.
   if (entry.reported === 'final') return true;
   if (entry.isSelected && !(await runHandlersBefore(entry, step))) return false;
-  const own = await runTask(entry, step);
+  const refusal = step.hook?.beforeTask(entry, step);
+  const own = (refusal && (await refusal)) ?? (await runTask(entry, step));
   const outcome = (await step.hook?.afterTask(entry, own, step)) ?? own;
   if (!report(entry, outcome, step.list)) return false;
   if (outcome.status === 'ok' && hasTrait(task, 'isCheck')) warnOfEarlyCheck(entry, step);

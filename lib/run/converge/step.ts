@@ -36,6 +36,8 @@ export interface HostStep extends ConvergeOptions {
 
 /** Adds work to a step, without a change to its loop. */
 export interface StepHook {
+  /** Returns an outcome if the task must not run. */
+  beforeTask(entry: Entry, step: HostStep): Promise<TaskOutcome | undefined> | undefined;
   /** Returns a script that must precede the change. Check mode calls it too. */
   beforeChange(task: Task, assessment: Assessment): Script | undefined;
   /** Returns the outcome to report. It may insert tasks. */

@@ -13,6 +13,7 @@ import type { RoleUse } from '../../model/role.ts';
 import { asInputError, inputError, type PlayError } from '../../util/errors.ts';
 import { reportLateWarnings } from '../../util/late-warnings.ts';
 import { Mistakes } from '../../util/mistakes.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import type { RunOptions, Selection } from '../options.ts';
 import { inEarlierOrder } from './earlier-runs.ts';
@@ -29,6 +30,7 @@ import {
 import { checkPlaybookOptions } from './mistakes/playbook-options.ts';
 import { inOrder, type Pace, paceOf } from './pace.ts';
 import { patternErrors } from './pattern-errors.ts';
+import { missingDependencies } from './role-dependencies.ts';
 import { RunSelection } from './selection.ts';
 import { HostViews } from './vars/host-views.ts';
 import { hasLateVars } from './vars/late-vars.ts';
@@ -154,6 +156,9 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
       checkExternalRoles(selected, inventory.playbookFolder, isSet),
     ) ?? [])
       warn(text, 'ansible');
+    for (const use of playbook.plays.some(externalPlayOf) ? [] : selected)
+      for (const text of orUndefined(() => missingDependencies(use, uses, inventory.playbookFolder)) ?? [])
+        strictly(warn, false, use)(text, 'role-dependency');
     if (selected.some((use) => use.foreign)) reportLateWarnings(strictly(warn, false, play.play));
     for (const { use, vars, usesFacts } of play.roles)
       try {

@@ -195,6 +195,7 @@ export async function runHostStep(
   const ok = await converge(tasks, settings, hook);
   once.end(ok);
   running.pool.orphans.addStep(of, [...tasks, ...selected]);
+  running.pool.blocks.addStep(host.name, [...tasks, ...selected]);
   around?.ended?.(ok);
   if (halt?.reason && !hasFailed) {
     batch.unfinished.add(host.name);

@@ -1,9 +1,11 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
-import type { PruneContext } from '../../model/flow/pruning.ts';
+import { type PruneContext, prunedBlockOf } from '../../model/flow/pruning.ts';
+import { isFatal } from '../../model/results/warning-codes.ts';
 import type { Task } from '../../model/task.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { type PlannedStep, plannedStepsOf } from '../prepare/steps/planned-step.ts';
 import { previewOf } from '../prepare/steps/preview.ts';
+import { hasTags, isThorough, originName, reportKept } from './hosts/pruned-blocks.ts';
 import { hostsByName, type Shells } from './hosts/shells.ts';
 import type { PlayBatch } from './play-batch.ts';
 
@@ -20,17 +22,33 @@ export function pruneContext(
   const { options } = running;
   const { name } = host;
   const reading = batch.reading(host, shells, plannedStep);
+  const blocks = running.pool.blocks.of(name);
   return {
     host: name,
+    playbook: originName(options, running.playbook),
     user: shells.targetOf(name, { options: {} }).user,
     loginUser: running.connections.route(host).user,
     predicted: options.check
       ? getOrInsert(predictions, running.pendingChanges(name), () => new Map())
       : undefined,
+    recordsOrigins: isThorough(options) && !options.check,
+    postponed: running.around || hasTags(options) ? undefined : blocks.postponed,
+    isPast: (block) => blocks.names.has(block),
     isInInventory: (other) => options.inventory.hosts.has(other),
     managed: () => running.histories.get(name)?.dynamic ?? [],
     query: reading.query,
-    warn: (text) => running.emit({ type: 'warning', code: 'task', host: name, text }),
+    onAccident(end) {
+      const code = 'unconfirmed-removal';
+      // A plan may not show the follow-up tasks of `withResult`.
+      const isPlanned = options.refuse !== undefined && !end.follows;
+      const isConfirmed = [options.confirmRemoval].flat().includes(prunedBlockOf(end)?.name);
+      if (isPlanned || isConfirmed || plannedStep.allow?.includes(code)) return 'nothing';
+      // `plan` and `drift` must show the removals.
+      return isFatal(code, options.strict) && !options.basis && !options.drift ? 'error' : 'warning';
+    },
+    warn: (text, code = 'task') => running.emit({ type: 'warning', code, host: name, text }),
+    keeps: (block, text) => reportKept(running, name, block, text, 'task'),
+    afterRun: (report) => void blocks.reports.push(report),
     async otherTasks() {
       if (options.roles?.length) return undefined;
       const found: Task[] = [];

@@ -2,52 +2,111 @@
 
 import type { Pruner } from '../../model/flow/pruning.ts';
 import { idleTask } from '../../model/idle-task.ts';
+import type { BlockPart } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { asPlayError } from '../../util/errors.ts';
-import { reassess } from '../converge/assess.ts';
+import { assessAnswer, reassess } from '../converge/assess.ts';
 import { failInBlock } from '../converge/blocks.ts';
 import { expand } from '../converge/continuation.ts';
-import { OK, type TaskOutcome } from '../converge/outcome.ts';
+import { OK, skipped, type TaskOutcome } from '../converge/outcome.ts';
 import { reportHeld } from '../converge/results.ts';
 import type { HostStep, StepHook } from '../converge/step.ts';
 import type { Entry } from '../converge/task-list.ts';
 
 /** @param pruner returns undefined until the step has a `pruned` block */
 export function stepHook(pruner: () => Pruner | undefined): StepHook {
+  const begun = new Set<symbol>();
   return {
+    beforeTask(entry, step) {
+      const own = entry.isSelected && pruner();
+      if (!own) return undefined;
+      const parts = entry.task.blocks?.filter((part) => 'pruned' in part && !begun.has(part.block)) ?? [];
+      for (const { block } of parts) begun.add(block);
+      return parts.length > 0
+        ? orFailure(entry, step, () => beginBlocks(own, parts, entry, step))
+        : undefined;
+    },
     beforeChange: (task, assessment) => pruner()?.before(task, assessment),
     afterTask(entry, outcome, step) {
-      const own =
-        entry.task.blocks && outcome.status === 'ok' && hasTrait(entry.task, 'endsPrunedBlock') && pruner();
-      return own ? insertRemovals(own, entry, outcome, step) : outcome;
+      const own = entry.task.blocks && pruner();
+      return own ? afterBlockTask(own, entry, outcome, step) : outcome;
     },
-    async afterList(isOk, step) {
+    async afterList(isListOk, step) {
+      const own = isListOk && !step.isNested && pruner();
+      const isOk = own ? await retryRemovals(own, step) : isListOk;
       if (step.recorder && !(await canLogIn(step, isOk))) return false;
       // The records change last, so that the next run finds a removal whose handler has not run. They need no approval.
-      const updates = isOk && !step.isNested && pruner()?.updates();
-      if (!updates || updates.length === 0) return isOk;
+      const updates = isOk && own ? own.updates() : [];
+      if (updates.length === 0) return isOk;
       step.onInsert?.(updates);
       return step.nest(updates, { selected: () => true, confirm: async () => true });
     },
   };
 }
 
-/** Inserts the tasks that remove what has left a `pruned` block. */
-async function insertRemovals(
+const isEnd = ({ task }: Entry) => hasTrait(task, 'endsPrunedBlock');
+
+/** Checks the records of the blocks that begin with a task. The step's first round trip reads them. */
+async function beginBlocks(
+  pruner: Pruner,
+  parts: readonly BlockPart[],
+  entry: Entry,
+  step: HostStep,
+): Promise<undefined> {
+  for (const end of step.list.entries.filter((each) => each.isSelected && isEnd(each))) {
+    if (!parts.some(({ block }) => block === end.task.blocks?.at(-1)?.block)) continue;
+    if (!end.firstAnswer) await step.answers.of(entry);
+    const answer =
+      end.firstAnswer ?? (step.isFatal?.('unconfirmed-removal') && (await step.answers.alone(end)));
+    if (answer)
+      await pruner.begin?.(end.task, assessAnswer(answer, end, step).state, step.list.tasks, step.selected);
+  }
+}
+
+async function afterBlockTask(
   pruner: Pruner,
   entry: Entry,
   outcome: TaskOutcome,
   step: HostStep,
 ): Promise<TaskOutcome> {
+  const { task } = entry;
   const { list } = step;
+  const later = (outcome.status === 'failed' && pruner.postpone?.(task)) || [];
+  if (later.length > 0) {
+    const reason = `it is tried again after pruned "${later.join('" and "')}"`;
+    step.warn(`"${task.title}" failed: ${outcome.error?.what}; ${reason}`, 'retry');
+    return { ...skipped(reason), durationMs: outcome.durationMs };
+  }
+  if (isEnd(entry) && !entry.isSelected) pruner.skip?.(task, list.tasks);
+  if (!isEnd(entry) || outcome.status !== 'ok') return outcome;
+  const failure = await orFailure(entry, step, async () => {
+    const tasks = await pruner.removals(task, (await reassess(entry, step)).state, list.tasks);
+    if (tasks.length > 0) list.insertAfter(entry, await expand(task, tasks, list.tasks, step));
+  });
+  return { ...(failure ?? OK), durationMs: outcome.durationMs };
+}
+
+/** @returns false if one has failed again */
+async function retryRemovals(pruner: Pruner, step: HostStep): Promise<boolean> {
+  const [tasks = [], end] = [pruner.retries?.(), step.list.entries.findLast(isEnd)];
+  if (tasks.length === 0 || !end) return true;
+  const { confirmed: _, blocks = [], ...source } = end.task;
+  return step.nest(await expand({ ...source, blocks: blocks.slice(-1) }, tasks, [], step), {
+    selected: () => true,
+  });
+}
+
+async function orFailure(
+  { task }: Entry,
+  step: HostStep,
+  work: () => Promise<void>,
+): Promise<TaskOutcome | undefined> {
   try {
-    const tasks = await pruner.removals(entry.task, (await reassess(entry, step)).state, list.tasks);
-    if (tasks.length > 0) list.insertAfter(entry, await expand(entry.task, tasks, list.tasks, step));
-    return { ...OK, durationMs: outcome.durationMs };
+    return void (await work());
   } catch (thrown) {
-    const error = asPlayError(thrown, 'failed', { task: entry.task.title });
+    const error = asPlayError(thrown, 'failed', { task: task.title });
     if (error.kind === 'aborted' || error.kind === 'unreachable') throw error;
-    return { ...outcome, status: failInBlock(error, step), error };
+    return { status: failInBlock(error, step), changes: [], error, durationMs: 0 };
   }
 }
 

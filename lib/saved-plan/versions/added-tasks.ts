@@ -1,4 +1,4 @@
-import type { TaskRef } from '../../model/results/events.ts';
+import type { RunEvent, TaskRef } from '../../model/results/events.ts';
 import type { Task } from '../../model/task.ts';
 
 /** The task types that the shipped roles have gained, with their first version. No other task may depend on their changes. */
@@ -20,8 +20,18 @@ const DROPPED_HANDLERS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Whether a plan of this version of ts-play may have this task although it is no longer needed. */
-export function isDroppedAfter(version: string, { role, task }: Pick<TaskRef, 'role' | 'task'>): boolean {
-  return DROPPED_HANDLERS[role]?.includes(task) === true && isBefore(version, '0.2.2');
+export function isDroppedAfter(
+  version: string,
+  { host, role, task }: TaskRef,
+  plan: readonly RunEvent[],
+): boolean {
+  if (DROPPED_HANDLERS[role]?.includes(task) && isBefore(version, '0.2.2')) return true;
+  // Before 0.4.0, `pruned` notified the handlers of a unit whose file it deleted.
+  const unit = /^re(?:start|load) (.+)/.exec(task)?.[1];
+  const removals = ['', '.service'].map((suffix) => `file /etc/systemd/system/${unit}${suffix} absent`);
+  const isRemoval = (event: RunEvent) =>
+    event.type === 'task' && event.host === host && removals.includes(event.task);
+  return isBefore(version, '0.4.0') && plan.some(isRemoval);
 }
 
 function isBefore(version: string, other: string): boolean {

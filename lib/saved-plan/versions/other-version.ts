@@ -115,9 +115,12 @@ export class OtherVersion {
         return today && isUncertain(today) ? today : [];
       // The plan allows any change here, and this ts-play may predict more.
       if (event.status === 'unknown' && today?.status !== 'failed') return today ?? [];
-      if (today === undefined) return isDroppedAfter(this.#program, event) ? [] : event;
+      if (today === undefined) return isDroppedAfter(this.#program, event, this.#planned) ? [] : event;
       // Today's diffs may hide more secrets. Before 0.2.0, an edit with a string of an encrypted file had no diff.
-      const wasHidden = event.diff === undefined && Boolean(event.basis?.secrets && today.basis?.secrets);
+      // Before 0.4.0, neither had a file that `pruned` deletes.
+      const isDeleted = today.changes.every(({ what, to }) => what === 'file' && to === 'absent');
+      const wasHidden =
+        event.diff === undefined && (isDeleted || Boolean(event.basis?.secrets && today.basis?.secrets));
       const isRemasked = this.#secretTemplates.some(
         (task) => task.host === today.host && isSameTask(task, today),
       );

@@ -69,6 +69,14 @@ const authorizedKeyType: TaskType<AuthorizedKeyWant, KeyFile> = {
   },
   warnings,
   undo: () => ({}),
+  builtInRemoval: ({ user, path, ...want }) =>
+    wantedKeys({ user, ...want }).map((key) => ({
+      type: 'key',
+      names: [`key ${describeKey({ ...key, comment: '' })} of ${path ?? user}`],
+      want: { user, path, key: formatKey(key) },
+      label: `key ${describeKey(key)} of ${user}`,
+      isCreated: (_, { text }) => !linesOf(text).some((row) => parseKey(row)?.data === key.data),
+    })),
   accounts: ({ user, state }) => (state === 'absent' ? [] : accountsOf({ owner: user })),
   fact: ({ user, path }) => keyFileFact(user, path),
   diff,
@@ -120,13 +128,7 @@ function resources(want: AuthorizedKeyWant): readonly Resource[] {
 }
 
 /** The errors never show the text, which may be a private key. */
-export function wantedKeys({
-  user,
-  key = [],
-  options,
-  comment,
-  state,
-}: AuthorizedKeyWant): readonly PublicKey[] {
+function wantedKeys({ user, key = [], options, comment, state }: AuthorizedKeyWant): readonly PublicKey[] {
   const keys = linesOf([key].flat().map(reveal).join('\n')).flatMap((line, index) => {
     if (/^\s*(?:#|$)/.test(line)) return [];
     const given = parseKey(line);

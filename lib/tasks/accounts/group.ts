@@ -8,6 +8,7 @@ import { type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
 import { forChanges } from '../support/programs.ts';
+import { isNew } from '../support/removable.ts';
 import { accountProgram } from './account.ts';
 import { withReservedIds } from './former-users.ts';
 
@@ -28,6 +29,8 @@ export interface GroupState {
   readonly gid?: number | undefined;
   /** Only for `absent`: the local users whose primary group it is. */
   readonly users?: readonly string[];
+  /** Its supplementary members, separated by commas. Only for `absent`, and if it has any. */
+  readonly members?: string;
 }
 
 export const groupType: TaskType<GroupWant, GroupState> = {
@@ -46,12 +49,13 @@ export const groupType: TaskType<GroupWant, GroupState> = {
   fact: ({ name, state }) => ({
     name: `group ${name}`,
     script: state === 'absent' ? absenceProbe(name) : sh`getent group ${name} || echo absent`,
-    parse: (reply) => parse(reply, name),
+    parse: (reply) => parse(reply, name, state === 'absent'),
   }),
   programs: ({ state }) => [
     accountProgram(state === 'absent' ? 'groupdel' : 'groupadd', forChanges('group')),
     accountProgram('groupmod', forChanges('gid')),
   ],
+  builtInRemoval: ({ name }, id) => [{ type: 'group', names: [id], want: { name }, isCreated: isNew }],
   diff,
   predict(now, { name }, pending) {
     let group = now;
@@ -79,11 +83,11 @@ function absenceProbe(name: string): Script {
 else echo absent; fi`;
 }
 
-function parse({ stdout }: Reply, name: string): GroupState {
+function parse({ stdout }: Reply, name: string, isRemoval: boolean): GroupState {
   if (stdout === 'absent') return {};
-  const gid = /^[^:]+:[^:]*:(\d+):/.exec(stdout)?.[1];
+  const [, gid, members] = /^[^:]+:[^:]*:(\d+):(.*)/.exec(stdout) ?? [];
   if (gid === undefined) throw new Error(`unexpected output for group ${name}: '${stdout}'`);
-  return { gid: Number(gid), users: stdout.split('\n').slice(1) };
+  return { gid: Number(gid), users: stdout.split('\n').slice(1), ...(isRemoval && members && { members }) };
 }
 
 function diff(
@@ -115,5 +119,5 @@ function apply(
   const number = gid === undefined ? [] : ['-g', gid];
   if (now.gid !== undefined) return sh`groupmod ${number} ${name}`;
   const add = sh`groupadd ${[...(system ? ['-r'] : []), ...number, name]}`;
-  return system || gid !== undefined ? add : sh`${withReservedIds('groupadd', name)}${add}`;
+  return gid !== undefined ? add : sh`${withReservedIds('groupadd', name, system)}${add}`;
 }

@@ -3,7 +3,7 @@ import { abort } from '../support/programs.ts';
 import type { UserWant } from './user-state.ts';
 
 /** The exit code of userdel for a user who has a process. */
-const BUSY = 8;
+export const BUSY = 8;
 
 /** Runs userdel with these flags. Its own `--force` would leave processes running under a uid that the next user can get. */
 export function removeUser({ name, force }: UserWant, flags: readonly string[]): Script {

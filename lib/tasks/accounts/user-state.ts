@@ -71,4 +71,6 @@ export type UserState = {
   readonly hasForeignHome?: boolean;
   readonly hasOtherPassword?: boolean;
   readonly isLocked?: boolean;
+  /** The user is missing, because `pruned` has removed it. */
+  readonly isFormer?: boolean;
 };

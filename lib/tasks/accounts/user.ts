@@ -10,6 +10,7 @@ import { fingerprint } from '../support/fingerprint.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
 import { hostPath } from '../support/paths.ts';
 import { forChanges } from '../support/programs.ts';
+import { isNew } from '../support/removable.ts';
 import { accountProgram, makeHome, passwordProblem, setPassword, validatePasswordHash } from './account.ts';
 import { expiryOf, expiryOption, expiryWarnings } from './expiry.ts';
 import { withReservedIds } from './former-users.ts';
@@ -44,12 +45,21 @@ export const userType: TaskType<UserWant, UserState> = {
       : [accountProgram('chpasswd', forChanges('user', 'password'))]),
   ],
   fact: userFact,
-  warnings({ isLocked }, want, rule = unmarked) {
+  builtInRemoval: ({ name, force }, id) => [
+    { type: 'user', names: [id], want: { name, force }, isCreated: isNew },
+  ],
+  warnings({ isLocked, isFormer }, want, rule = unmarked) {
     const problem = want.state !== 'absent' && passwordProblem(want);
     const unused = problem ? [`the password of user ${want.name} has no effect, because ${problem}`] : [];
     const unlock = `user ${want.name} is locked, and password unlocks it: to keep the lock, write passwordHash: '!' in its place`;
     const unlocked = isLocked && want.state !== 'absent' ? [unlock] : [];
-    return [...expiryWarnings(want), ...unlocked, ...rule('unusable-password', unused)];
+    const returned = `pruned has removed an earlier user ${want.name}. The new user gets no old password or group, but owns the old files, including SSH keys and crontab. To restore the earlier user instead, undo the run that removed it`;
+    return [
+      ...expiryWarnings(want),
+      ...unlocked,
+      ...(isFormer ? [returned] : []),
+      ...rule('unusable-password', unused),
+    ];
   },
   diff,
   apply,
@@ -137,7 +147,7 @@ function apply(want: UserWant, changes: readonly Change[], { account }: UserStat
   // Without a home directory, `userdel -r` removes the user and fails.
   if (want.state === 'absent') return removeUser(want, want.removeHome && account?.hasHome ? ['-r'] : []);
   const password = setPassword(want);
-  const reserved = want.uid === undefined && !want.system ? withReservedIds('useradd', name) : sh``;
+  const reserved = want.uid === undefined ? withReservedIds('useradd', name, want.system) : sh``;
   if (!account) return lines(sh`${reserved}${create(want)}`, password);
   const flags: Readonly<Record<string, string>> = {
     uid: '-u',

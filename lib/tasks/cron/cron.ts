@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import type { Reply } from '../../model/fact.ts';
+import type { Removable } from '../../model/resources/removable.ts';
 import type { Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { Secret } from '../../util/secrets/secret.ts';
@@ -17,6 +18,7 @@ import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
 import { abort, printedLines, requireProgram } from '../support/programs.ts';
+import { isNew } from '../support/removable.ts';
 import { replacedJobs, withJob, withVariable } from './crontab.ts';
 import { checkedSchedule } from './schedule.ts';
 
@@ -63,6 +65,14 @@ const common = {
   title: ({ name, user, state }: CronWant) =>
     `cron ${name}${user ? ` of ${user}` : ''}${state === 'absent' ? ' absent' : ''}`,
   validate,
+  builtInRemoval: ({ name, user, file, value }: CronWant, id: string, as = ''): readonly Removable[] => [
+    {
+      type: 'cron',
+      names: [`${id}${(user ?? file) ? '' : as}`],
+      want: { name, user, file, value: value === undefined ? undefined : '' },
+      isCreated: (changes, state) => isNew(changes, state) || changes[0]?.from === undefined,
+    },
+  ],
 };
 
 /** The state is the text of the table. */
@@ -91,7 +101,11 @@ const crontabType: TaskType<CronWant, string> = {
     values: [
       {
         name: tableName(want),
-        read: lines(defineTable(want), sh`table -l || :`),
+        read: lines(
+          defineTable(want),
+          sh`table -l || :`,
+          want.user !== undefined && printOrphanedTable(want.user),
+        ),
         restore: lines(
           defineTable(want),
           sh`old=$(cat)
@@ -257,6 +271,11 @@ function defineTable({ user }: CronWant): Script {
     requireProgram('crontab', 'cron'),
     sh`table() { ${call} || { echo 'crontab failed' >&2; false; }; }`,
   );
+}
+
+/** The table of a removed user stays in the spool, where undo must find it. `crontab -l` omits Debian's header. */
+function printOrphanedTable(user: string): Script {
+  return sh`id ${user} >/dev/null || sed '1,3{/^#/d;}' /var/spool/cron/crontabs/${user} || cat /var/spool/cron/${user} || :`;
 }
 
 /** A table that can't be read must not pass for an empty one: its jobs would be lost. */

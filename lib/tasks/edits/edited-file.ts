@@ -84,7 +84,7 @@ const lastEdits = new WeakMap<HostText, { readonly want: unknown; readonly next:
 
 /** The task type for a kind of edit. */
 export function editType<Want>(
-  own: Pick<TaskType<Want, HostText>, 'name' | 'argumentShape' | 'title' | 'validate'>,
+  own: Pick<TaskType<Want, HostText>, 'name' | 'argumentShape' | 'title' | 'validate' | 'builtInRemoval'>,
   editOf: (want: Want) => FileEdit,
 ): EditType<Want> {
   // The edits of shipped roles contain no secrets, but may contain a word that an encrypted file has, too.

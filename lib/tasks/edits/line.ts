@@ -1,9 +1,13 @@
 import { defineTask } from '../../model/define-task.ts';
+import type { Removable } from '../../model/resources/removable.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
-import { type Edit, expanded, pattern, placeOf, withLine, withoutLine } from './edit.ts';
+import { hostPath } from '../support/paths.ts';
+import { CANDIDATE, removablePath } from '../support/removable.ts';
+import { type Edit, expanded, linesOf, pattern, placeOf, withLine, withoutLine } from './edit.ts';
 import { type EditedFile, editType, type FileEdit, ifMissing } from './edited-file.ts';
+import type { HostText } from './host-text.ts';
 
 /** The task works like Ansible's `lineinfile`. Patterns are JavaScript regular expressions. */
 export interface LineWant extends EditedFile {
@@ -41,6 +45,7 @@ export const lineType = editType<LineWant>(
     title: ({ path, line, match, state, secret }) =>
       `line ${state === 'absent' ? 'absent from' : 'in'} ${path}: ${secret || line instanceof Secret ? '***' : (line ?? String(match))}`,
     validate,
+    builtInRemoval,
   },
   fileEdit,
 );
@@ -51,6 +56,18 @@ export const lineType = editType<LineWant>(
  * line({ path: '/etc/ssh/sshd_config', match: /^#?PermitRootLogin/, line: 'PermitRootLogin no' })
  */
 export const line = defineTask(lineType);
+
+function builtInRemoval(want: LineWant, name: string): readonly Removable<HostText>[] | undefined {
+  const { path, line: wanted = '', match, secret } = want;
+  const own: Removable<HostText> = {
+    type: 'line',
+    names: [`line ${hostPath(path)} ${reveal(wanted)}`, ...(match ? [name] : [])],
+    want: { path, line: wanted, secret, validate: want.validate?.(CANDIDATE) },
+    isCreated: (_, { text }) =>
+      !linesOf(text).some((row) => row === reveal(wanted) || pattern(match)?.test(row)),
+  };
+  return want.backrefs ? undefined : [...(want.create ? [removablePath(want, 'emptied')] : []), own];
+}
 
 function fileEdit(want: LineWant): FileEdit {
   const { path, line: wanted, match, state } = want;

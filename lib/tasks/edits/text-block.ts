@@ -1,9 +1,12 @@
 import { defineTask } from '../../model/define-task.ts';
+import type { Removable } from '../../model/resources/removable.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
+import { CANDIDATE, removablePath } from '../support/removable.ts';
 import { insertionPoint, linesOf, placeOf, spliced } from './edit.ts';
 import { type EditedFile, editType, type FileEdit, ifMissing } from './edited-file.ts';
+import type { HostText } from './host-text.ts';
 
 /**
  * The default markers match Ansible's `blockinfile`, so both tools find the same block. The task fails if a `BEGIN` or
@@ -36,6 +39,7 @@ const textBlockType = editType<TextBlockWant>(
     title: ({ path, state, marker }) =>
       `block ${state === 'absent' ? 'absent from' : 'in'} ${path}${marker ? `: ${marker}` : ''}`,
     validate,
+    builtInRemoval,
   },
   fileEdit,
 );
@@ -56,6 +60,17 @@ function validate(want: TextBlockWant): void {
     throw new Error(`block in ${path} takes either insertAfter or insertBefore`);
   if (bodyOf(want).some((line) => markersOf(want).some((each) => each.trim() === line.trim())))
     throw new Error(`the content of a block in ${path} contains its marker: leave that line out`);
+}
+
+function builtInRemoval(want: TextBlockWant, name: string): readonly Removable<HostText>[] {
+  const { path, marker, content, secret = content instanceof Secret || undefined } = want;
+  const own: Removable<HostText> = {
+    type: 'textBlock',
+    names: [name],
+    want: { path, marker, secret, validate: want.validate?.(CANDIDATE) },
+    isCreated: (_, { text }) => !linesOf(text).some((row) => row.trim() === markersOf(want)[0].trim()),
+  };
+  return [...(want.create ? [removablePath(want, 'emptied')] : []), own];
 }
 
 function markersOf({ marker = '# {mark} ANSIBLE MANAGED BLOCK' }: TextBlockWant): readonly [string, string] {

@@ -11,6 +11,7 @@ import { pathAfter, pathResource, pathStates, typeAfter } from '../support/path-
 import { hostPath } from '../support/paths.ts';
 import { isParent } from '../support/pending.ts';
 import { FIND } from '../support/programs.ts';
+import { removablePath } from '../support/removable.ts';
 import {
   type Attributes,
   accountsOf,
@@ -52,6 +53,7 @@ export const directoryType: TaskType<DirectoryWant, DirectoryState> = {
   title: ({ path, state }) => `directory ${path}${state === 'absent' ? ' absent' : ''}`,
   resources: (want) => [resource(want)],
   predict,
+  builtInRemoval: ({ path }) => [removablePath({ path }, 'directory')],
   beside(now, { path }, step) {
     // A later task has put its link in the place of the directory.
     const isOwn = ({ kind, id, state }: Resource) =>

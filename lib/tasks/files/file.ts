@@ -1,4 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
+import type { Removable } from '../../model/resources/removable.ts';
 import { unmarked } from '../../model/results/warning.ts';
 import type { Apply, Change, Pending, TaskType } from '../../model/task.ts';
 import { perRun } from '../../util/run-scope.ts';
@@ -15,6 +16,7 @@ import { fingerprint } from '../support/fingerprint.ts';
 import { fileResource, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { requireParent } from '../support/pending.ts';
+import { removablePath } from '../support/removable.ts';
 import { type FileState, fileAfter, fileFact, hashedProbe } from './file-state.ts';
 import {
   type Attributes,
@@ -105,6 +107,7 @@ export const fileType: TaskType<FileWant, FileState> = {
   validate,
   fact: (want) => fileFact(want, contentOf(want), maskedTextOf(want) !== undefined),
   accounts: accountsOf,
+  builtInRemoval: fileRemoval,
   diff,
   warnings: (state, want, rule = unmarked) => [
     ...rule('guessed-mode', warnings(state, want)),
@@ -132,6 +135,11 @@ export const fileType: TaskType<FileWant, FileState> = {
  * })
  */
 export const file = defineTask(fileType);
+
+/** With `update: false`, others own the content. */
+export function fileRemoval(want: FileOptions): readonly Removable[] {
+  return [removablePath(want, want.update === false ? 'data' : 'file')];
+}
 
 const rendered = new WeakSet<FileWant>();
 

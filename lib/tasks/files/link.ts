@@ -9,6 +9,7 @@ import { SHAPES } from '../support/argument-shapes.ts';
 import { pathResource, pathStates, typeAfter } from '../support/path-resource.ts';
 import { besideName, hostPath } from '../support/paths.ts';
 import { requireParent } from '../support/pending.ts';
+import { removablePath } from '../support/removable.ts';
 
 /** The link's target does not have to exist. */
 export interface LinkWant {
@@ -39,6 +40,7 @@ export const linkType: TaskType<LinkWant, LinkState> = {
     { ...pathResource(path, { exists: true, type: 'link', content: to }), claim: `link → ${to}` },
   ],
   predict,
+  builtInRemoval: ({ path }) => [removablePath({ path }, 'link')],
   validate({ path, to }) {
     if (hostPath(path) === '/') throw new Error(`'/' can't be a link`);
     if (to === '' || to.includes('\0')) throw new Error(`link ${path} needs a target`);

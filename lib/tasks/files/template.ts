@@ -7,7 +7,7 @@ import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { sh } from '../../util/sh.ts';
 import { callerFolder } from '../../util/stack.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
-import { type FileOptions, file, fileType, renderedFile } from './file.ts';
+import { type FileOptions, file, fileRemoval, fileType, renderedFile } from './file.ts';
 import { CONTENT_LIMIT } from './support/content.ts';
 
 /**
@@ -86,6 +86,7 @@ function unrendered(
       refuseOtherThanData(want.vars, 'vars');
     },
     fact: () => ({ name: 'template', script: sh`:`, parse: refuse }),
+    builtInRemoval: fileRemoval,
     diff: refuse,
     apply: refuse,
   });

@@ -1,7 +1,7 @@
 import { checkShape } from '../../model/arguments/check.ts';
 import type { ObjectShape } from '../../model/arguments/shape.ts';
 import { defineTask } from '../../model/define-task.ts';
-import type { PrunedBlock } from '../../model/flow/pruning.ts';
+import { type PrunedBlock, prunedBlockOf } from '../../model/flow/pruning.ts';
 import { isUnmade } from '../../model/flow/renewal.ts';
 import { asHandler } from '../../model/flow/task-handler.ts';
 import { flatTasks, type TaskList } from '../../model/flow/task-list.ts';
@@ -20,12 +20,20 @@ export interface Pruned {
   readonly tasks: TaskList;
   /** Also remove what existed before the block listed it. */
   readonly adopt?: boolean | undefined;
+  /** Terminate the sessions and processes of each user that the block removes. */
+  readonly force?: boolean | undefined;
   /** Handlers that a removal needs after the last task that notified them has left. Only a handler with `tasks` must be listed. */
   readonly handlers?: readonly (Handler | TaskHandler)[] | undefined;
 }
 
 const SHAPE: ObjectShape = {
-  fields: { name: ['string'], tasks: ['unknown'], adopt: ['boolean'], handlers: [{ items: ['object'] }] },
+  fields: {
+    name: ['string'],
+    tasks: ['unknown'],
+    adopt: ['boolean'],
+    force: ['boolean'],
+    handlers: [{ items: ['object'] }],
+  },
   required: ['name', 'tasks'],
 };
 
@@ -46,17 +54,25 @@ const end = defineTask<{ readonly name: string; readonly list: string }, Records
  * @throws PlayError `input` for a task whose resource can't be removed
  */
 export function pruned(given: Pruned): readonly Task[] {
-  const { value, warnings } = checkShape(given, SHAPE, { subject: 'pruned' });
-  const { name, adopt = false, handlers = [] } = value;
-  const tasks = flatTasks(value.tasks);
-  for (const task of tasks) if (!isUnmade(task)) requireRemovable(task, name);
+  const { value, warnings } = checkShape(given, SHAPE, { subject: 'pruned', owner: 'pruned' });
+  const { name, adopt = false, force = false, handlers = [] } = value;
   const block: PrunedBlock = {
     name,
     adopt,
+    force,
     handlers: handlers.map(asHandler),
     open: (context) => new StepPruner(context),
   };
   const part = { block: Symbol('pruned'), part: 'tasks', pruned: block } as const;
+  const inBlock = (task: Task): Task => ({ ...task, blocks: [part, ...(task?.blocks ?? [])] });
+  const tasks = flatTasks(value.tasks);
+  for (const task of tasks) if (!isUnmade(task) && prunedBlockOf(inBlock(task))) requireRemovable(task, name);
   const last = { ...end({ name, list: sha256Of(tasks.map(({ title }) => title).join(), 8) }), warnings };
-  return [...tasks, last].map((task) => ({ ...task, blocks: [part, ...(task.blocks ?? [])] }));
+  return [...tasks, last].map(inBlock);
+}
+
+/** Declares that the enclosing `pruned` block does not remove what these tasks create: `unpruned(git({ … }))`. */
+export function unpruned(tasks: Task | TaskList): readonly Task[] {
+  const part = { block: Symbol('unpruned'), part: 'tasks', pruned: undefined } as const;
+  return flatTasks([tasks]).map((task) => ({ ...task, blocks: [part, ...(task.blocks ?? [])] }));
 }

@@ -1,17 +1,29 @@
 import { isOnceBarrier } from '../../model/flow/once.ts';
-import type { PruneContext, PrunedBlock, Pruner } from '../../model/flow/pruning.ts';
-import { knownHandlers, prunedBlockOf } from '../../model/flow/pruning.ts';
+import type { Postponed, PruneContext, PrunedBlock, Pruner } from '../../model/flow/pruning.ts';
+import { isOnRequest, knownHandlers, prunedBlockOf } from '../../model/flow/pruning.ts';
 import { continuationTitle } from '../../model/flow/with-result.ts';
 import { isHandlerTask } from '../../model/handler.ts';
-import type { Assessment, Handler, Task } from '../../model/task.ts';
+import { strictFailure } from '../../model/results/strict.ts';
+import { withDeclaration } from '../../model/results/warning-codes.ts';
+import type { Assessment, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
-import { type Script, sh } from '../../util/sh.ts';
-import { someOf } from '../../util/text/some-of.ts';
+import type { Script } from '../../util/sh.ts';
+import { accidentOf, type BlockRecords, type Departures, type Recorded, settle } from './departures.ts';
 import { hashName, type Item, itemsOf, requireRemovable } from './items.ts';
+import { reportPartialRun, reportUnowned } from './kept.ts';
+import { originFile, originText, staleOrigins, writeOrigin } from './origins.ts';
 import type { PrunedRecord, Records } from './records.ts';
-import { CREATED, parseRecords, recordFile, recordOf, updateRecordsTask, writeRecords } from './records.ts';
-import { removalTask } from './removal.ts';
-import { usesOf } from './uses.ts';
+import {
+  CREATED,
+  filesIn,
+  parseRecords,
+  recordFile,
+  recordOf,
+  requireIntact,
+  updateRecordsTask,
+  writeRecords,
+} from './records.ts';
+import { removalTasks } from './removal.ts';
 
 type Listed = readonly [file: string, record: PrunedRecord, item: Item];
 
@@ -23,12 +35,20 @@ export class StepPruner implements Pruner {
   readonly #statuses = new Map<Task, string>();
   /** The changes that wait for the end of the step. */
   readonly #updates = new Map<string, string | undefined>();
+  /** The files that name the blocks' playbook, if the host does not have them yet. */
+  readonly #origins = new Map<PrunedBlock | undefined, readonly [file: string, text: string]>();
+  /** The files that each block has found at its start. */
+  readonly #found = new Map<PrunedBlock, Records['files']>();
   /** The blocks that have ended. Further tasks are their removals. */
   readonly #ended = new Set<PrunedBlock | undefined>([undefined]);
+  /** By title, the removals that a later block may make possible. */
+  readonly #retriable = new Map<string, Postponed>();
+  readonly #postponed: Set<Postponed>;
   #directory = '';
 
   constructor(context: PruneContext) {
     this.#context = context;
+    this.#postponed = context.postponed ?? new Set();
   }
 
   add(task: Task): void {
@@ -47,6 +67,16 @@ export class StepPruner implements Pruner {
     this.#members.set(task, this.#members.size);
   }
 
+  async begin(end: Task, state: unknown, all: readonly Task[], isSelected: (task: Task) => boolean) {
+    const block = prunedBlockOf(end) as PrunedBlock;
+    const view = this.#view(end, state as Records, false);
+    this.#found.set(block, new Map(view.files));
+    if (view.left.length === 0 || this.#context.onAccident(end) !== 'error') return;
+    const isWhole = this.#tasksOf(end).every((task) => isSelected(task) || isOnRequest(task));
+    const others = isWhole && (await this.#context.otherTasks());
+    if (others) this.#checkConsent(end, view, this.#settle(view, [...all, ...others]));
+  }
+
   done(task: Task, status: string): void {
     this.#statuses.set(task, status);
   }
@@ -55,91 +85,66 @@ export class StepPruner implements Pruner {
     const files = new Map<string, string>();
     for (const [file, record, item] of this.#listed(task)) {
       files.set(file, JSON.stringify(record));
-      if (item.isCreated(assessment)) files.set(file + CREATED, 'true');
+      if (item.isCreated(assessment.changes, assessment.state)) files.set(file + CREATED, 'true');
     }
     for (const [file, text] of files) this.#context.predicted?.set(file, text);
-    return files.size > 0 ? writeRecords(files) : undefined;
+    const origin = this.#origins.get(prunedBlockOf(task));
+    return files.size > 0 ? writeRecords(files, origin && writeOrigin(...origin)) : undefined;
   }
 
   async removals(end: Task, state: unknown, all: readonly Task[]): Promise<readonly Task[]> {
-    const { predicted = [], host, isInInventory, otherTasks, warn } = this.#context;
     const block = prunedBlockOf(end) as PrunedBlock;
-    const { directory, files: onHost } = state as Records;
-    const files = new Map([...onHost, ...predicted, ...this.#updates]);
-    const records = parseRecords({ directory, files });
-    const members = [...this.#members.keys()].filter((task) => prunedBlockOf(task) === block && task !== end);
+    const view = this.#view(end, state as Records, true);
     this.#ended.add(block);
-    this.#directory = directory;
-    const created = new Set(
-      [...records].flatMap(([file, { names }]) => (files.get(file + CREATED) ? names : [])),
+    this.#record(end, view);
+    const isPartial = this.#tasksOf(end).some(
+      (task) => !isOnRequest(task) && this.#hasStatus(task, 'excluded', 'ignored', 'rescued', 'failed'),
     );
-    const isOwned = ({ names }: PrunedRecord) => block.adopt || names.some((name) => created.has(name));
-    const set = (file: string, text?: string) => {
-      if (files.get(file) === text) return;
-      for (const map of [files, this.#updates, this.#context.predicted]) map?.set(file, text);
-    };
-    const hasStatus = (pattern: RegExp) => (task: Task) =>
-      pattern.test(this.#statuses.get(task) ?? 'excluded');
-    let order = -1;
-    for (const [file, record] of new Map(
-      members
-        .filter(hasStatus(/ok|changed|unknown/))
-        .flatMap((task) => this.#listed(task))
-        .map(([id, each]) => [id, each]),
-    )) {
-      // A record keeps its number as long as the order is right.
-      order = Math.max(order + 1, records.get(file)?.order ?? record.order);
-      set(file, JSON.stringify({ ...record, order }));
-      if (isOwned(record)) set(file + CREATED, 'true');
-    }
-    const listed = new Set(members.flatMap((task) => this.#listed(task).map(([file]) => file)));
-    const sources = members.filter((task) => task.continuation).map(sourceName);
-    const left = [...records]
-      .filter(
-        ([file, record]) =>
-          file.startsWith(`${block.name}/`) && (record.host === host || !isInInventory(record.host)),
-      )
-      .filter(
-        ([file, { source }]) => !listed.has(file) && (source === undefined || !sources.includes(source)),
-      )
-      .sort(([, a], [, b]) => b.order - a.order);
-    if (left.length === 0) return [];
-    const isPartial = members
-      .filter((task) => !task.options.tags?.includes('never'))
-      .some(hasStatus(/excluded|ignored|rescued|failed/));
-    const others = isPartial ? undefined : await otherTasks();
+    if (view.left.length === 0) return [];
+    const others = isPartial ? undefined : await this.#context.otherTasks();
     if (!others) {
-      warn(
-        `pruned "${block.name}" keeps ${someOf(
-          left.flatMap(([, { label }]) => label || []),
-          5,
-        )} until a run without --role in which all its tasks succeed`,
-      );
+      reportPartialRun(block.name, view.left, all, this.#context);
       return [];
     }
-    const byName = usesOf([...all, ...others]);
-    const managed = new Set([...this.#context.managed()].map(hashName));
-    const removed: PrunedRecord[] = [];
-    for (const [file, record] of left) {
-      const uses = record.names.flatMap((name) => byName.get(name) ?? []);
-      const heirs = [...records].filter(
-        ([other, { names }]) => files.get(other) && other !== file && names[0] === record.names[0],
-      );
-      const manager = uses.find(({ how }) => how === 'manages');
-      if (!manager && uses.some(({ how }) => how === 'needs')) continue;
-      const next = manager && prunedBlockOf(manager.task)?.name;
-      const moved = next && recordFile(next, { ...record, host, names: manager.names });
-      if (moved === file) continue;
-      if (moved && !files.get(moved)) set(moved, JSON.stringify({ ...record, host }));
-      if (isOwned(record))
-        for (const heir of [moved || [], heirs.map(([other]) => other)].flat()) set(heir + CREATED, 'true');
-      const isTaken = manager || heirs.length > 0 || record.names.some((name) => managed.has(name));
-      if (!isTaken && isOwned(record)) removed.push(record);
-      else if (!isTaken && uses.length === 0 && (await this.#reportKept(record, block.name))) continue;
-      set(file + CREATED);
-      set(file);
-    }
-    return this.#tasksFor(removed, all.flatMap(knownHandlers));
+    const departures = this.#settle(view, [...all, ...others]);
+    this.#checkConsent(end, view, departures);
+    for (const [file] of await reportUnowned(block.name, departures.unowned, this.#context)) view.set(file);
+    for (const file of staleOrigins(block.name, view.files)) view.set(file);
+    const tasks = await removalTasks(departures.removed, block, all.flatMap(knownHandlers), this.#context);
+    const later = this.#laterBlocks(this.#context.postponed ? [...all, ...others] : all, view);
+    for (const [file, task] of later.length > 0 ? tasks : [])
+      this.#retriable.set(task.title, { file, task, blocks: new Set(later) });
+    return tasks.map(([, task]) => task);
+  }
+
+  skip(end: Task, all: readonly Task[]): void {
+    const block = prunedBlockOf(end) as PrunedBlock;
+    this.#ended.add(block);
+    this.#context.afterRun((text) => {
+      const records = parseRecords(filesIn(text));
+      reportPartialRun(block.name, this.#unlisted(end, this.#own(block.name, records)), all, this.#context);
+    });
+  }
+
+  postpone(task: Task): readonly string[] {
+    const removal = prunedBlockOf(task) && !this.#members.has(task) && this.#retriable.get(task.title);
+    if (!removal) return [];
+    this.#postponed.add(removal);
+    for (const file of [removal.file, removal.file + CREATED]) this.#updates.delete(file);
+    // Its record stays, so the other records can change.
+    this.#members.set(task, -1);
+    return [...removal.blocks];
+  }
+
+  retries(): readonly Task[] {
+    this.#retriable.clear();
+    return [...this.#postponed].flatMap((removal) => {
+      for (const block of this.#ended) if (block) removal.blocks.delete(block.name);
+      if (removal.blocks.size > 0) return [];
+      this.#postponed.delete(removal);
+      for (const file of [removal.file + CREATED, removal.file]) this.#updates.set(file, undefined);
+      return removal.task;
+    });
   }
 
   updates(): readonly Task[] {
@@ -150,47 +155,119 @@ export class StepPruner implements Pruner {
     const isDeclined = [...this.#statuses].some(
       ([task, status]) => status === 'skipped' && prunedBlockOf(task) && !this.#members.has(task),
     );
-    return this.#updates.size === 0 || hasFailed || isDeclined
+    const files = new Map<string, string | undefined>([...this.#origins.values(), ...this.#updates]);
+    const isNeeded = this.#updates.size > 0 || (files.size > 0 && this.#context.recordsOrigins);
+    return !isNeeded || hasFailed || isDeclined
       ? []
-      : [updateRecordsTask({ directory: this.#directory, files: this.#updates })];
+      : [updateRecordsTask({ directory: this.#directory, files }, this.#updates.size > 0)];
   }
 
-  /** Names a resource that the block has not created. @returns whether it still gives access, so that later runs must name it too */
-  async #reportKept(record: PrunedRecord, block: string): Promise<boolean> {
-    const { type, want, label } = record;
-    const isAccess = type === 'user' || type === 'key' || String(want['path']).startsWith('/etc/sudoers');
-    if (isAccess) {
-      const { probe, assess } = removalTask({ ...record, handlers: [] }, [], true);
-      const reply = await this.#context.query({ ...probe, name: label, parse: (whole) => whole });
-      if (assess(reply, []).changes.length === 0) return false;
+  /**
+   * @param isFinal whether its `set` changes the records of the host
+   * @throws Error if a record of the block is damaged
+   */
+  #view(end: Task, { directory, files: onHost }: Records, isFinal: boolean): BlockRecords {
+    const { host, playbook, predicted } = this.#context;
+    const block = prunedBlockOf(end) as PrunedBlock;
+    const files = new Map([...onHost, ...(predicted ?? []), ...this.#updates]);
+    const records = parseRecords(files);
+    const listed = this.#filesOf(end);
+    requireIntact(block.name, { directory, files }, records, listed);
+    this.#directory = directory;
+    const origin = [originFile(block.name, host), originText(host, playbook, end.follows?.[0])] as const;
+    if (listed.size > 0 && files.get(origin[0]) !== origin[1]) this.#origins.set(block, origin);
+    else this.#origins.delete(block);
+    const created = new Set(
+      [...records].flatMap(([file, { names }]) => (files.get(file + CREATED) === undefined ? [] : names)),
+    );
+    const own = this.#own(block.name, records);
+    return {
+      files,
+      records,
+      own,
+      left: this.#unlisted(end, own),
+      isOwned: ({ names }) => block.adopt || names.some((name) => created.has(name)),
+      set: (file, text) => {
+        if (files.get(file) === text) return;
+        for (const map of isFinal ? [files, this.#updates, predicted] : [files]) map?.set(file, text);
+      },
+    };
+  }
+
+  #own(block: string, records: BlockRecords['records']): readonly Recorded[] {
+    const { host, isInInventory } = this.#context;
+    return [...records].filter(
+      ([file, record]) =>
+        file.startsWith(`${block}/`) && (record.host === host || !isInInventory(record.host)),
+    );
+  }
+
+  #unlisted(end: Task, own: readonly Recorded[]): readonly Recorded[] {
+    const listed = this.#filesOf(end);
+    const sources = this.#tasksOf(end).flatMap((task) => (task.continuation ? sourceName(task) : []));
+    return own
+      .filter(
+        ([file, { source }]) => !listed.has(file) && (source === undefined || !sources.includes(source)),
+      )
+      .sort(([, a], [, b]) => b.order - a.order);
+  }
+
+  /** Records the resources of the tasks that have succeeded. */
+  #record(end: Task, { records, isOwned, set }: BlockRecords): void {
+    const succeeded = this.#tasksOf(end).filter((task) => this.#hasStatus(task, 'ok', 'changed', 'unknown'));
+    let order = -1;
+    for (const [file, record] of new Map(
+      succeeded.flatMap((task) => this.#listed(task)).map(([id, each]) => [id, each]),
+    )) {
+      // A record keeps its number as long as the order is right.
+      order = Math.max(order + 1, records.get(file)?.order ?? record.order);
+      set(file, JSON.stringify({ ...record, order }));
+      if (isOwned(record)) set(file + CREATED, 'true');
     }
-    const advice = isAccess
-      ? 'set adopt: true to remove it, or move its task outside the block to keep it'
-      : 'remove it with a task of its own';
-    if (label)
-      this.#context.warn(
-        `pruned "${block}" keeps ${label}${type === 'user' ? ' with its groups' : ''}, which it has not created: ${advice}`,
-      );
-    return isAccess;
   }
 
-  /** An interrupted run may already have removed the user that a removal needs. */
-  async #tasksFor(records: readonly PrunedRecord[], handlers: readonly Handler[]): Promise<readonly Task[]> {
-    const { query, predicted, loginUser } = this.#context;
-    if (records.some(({ type, want }) => type === 'user' && want['name'] === loginUser))
-      throw new Error(
-        `nothing is removed, because the run logs in as ${loginUser}, who has left the list: log in as another user, or move the tasks of ${loginUser} outside the block`,
-      );
-    const userOf = ({ as, type, want }: PrunedRecord) =>
-      String((type === 'service' && want['user']) || as || 'root');
-    const script = sh`for name in ${[...new Set(records.map(userOf))]}; do id "$name" >/dev/null 2>&1 || echo "$name"; done`;
-    const gone = await query({ name: 'missing users', script, parse: ({ stdout }) => stdout.split('\n') });
-    return records.flatMap((record) => {
-      if (!gone.includes(userOf(record))) return removalTask(record, handlers, predicted !== undefined);
-      return record.want['path']
-        ? removalTask({ ...record, as: undefined }, handlers, predicted !== undefined)
-        : [];
+  #settle(view: BlockRecords, tasks: readonly Task[]): Departures {
+    const { host, managed } = this.#context;
+    return settle(view, host, tasks, new Set([...managed()].map(hashName)));
+  }
+
+  #checkConsent(end: Task, { own, left }: BlockRecords, departures: Departures): void {
+    const block = prunedBlockOf(end) as PrunedBlock;
+    const [found, gone] = [this.#found.get(block), new Map(left)];
+    const staying = own.filter(([file]) => !gone.has(file) && (!found || found.get(file)));
+    const what = accidentOf(departures, staying, this.#context.host);
+    const [code, effect] = ['unconfirmed-removal', what && this.#context.onAccident(end)] as const;
+    if (effect === 'error') throw strictFailure(`pruned "${block.name}" would remove ${what}`, code);
+    if (effect === 'warning')
+      this.#context.warn(withDeclaration(`pruned "${block.name}" removes ${what}`, code), code);
+  }
+
+  /** The names of the blocks that are still to come, and have records that their tasks do not list. */
+  #laterBlocks(tasks: readonly Task[], { records }: BlockRecords): readonly string[] {
+    const { host, isPast } = this.#context;
+    return tasks.flatMap((end) => {
+      const block = hasTrait(end, 'endsPrunedBlock') && prunedBlockOf(end);
+      if (!block || this.#ended.has(block) || isPast(block.name)) return [];
+      const items = tasks.flatMap((task) => (prunedBlockOf(task) === block && itemsOf(task)) || []);
+      const listed = new Set(items.map(({ names }) => recordFile(block.name, { host, names })));
+      return this.#own(block.name, records).some(([file]) => !listed.has(file)) ? block.name : [];
     });
+  }
+
+  #hasStatus(task: Task, ...statuses: readonly string[]): boolean {
+    return statuses.includes(this.#statuses.get(task) ?? 'excluded');
+  }
+
+  #tasksOf(end: Task): readonly Task[] {
+    return [...this.#members.keys()].filter(
+      (task) => prunedBlockOf(task) === prunedBlockOf(end) && task !== end,
+    );
+  }
+
+  #filesOf(end: Task): ReadonlySet<string> {
+    const { name } = prunedBlockOf(end) as PrunedBlock;
+    const items = this.#tasksOf(end).flatMap((task) => itemsOf(task) ?? []);
+    return new Set(items.map(({ names }) => recordFile(name, { host: this.#context.host, names })));
   }
 
   #listed(task: Task): readonly Listed[] {

@@ -1,8 +1,9 @@
 // Each block has a directory with two files for each resource: `ID` has a line of JSON, and `ID.created` exists if the block has
-// created the resource. The directory is outside /var/lib/ts-play, so that `undo` restores the records with the resources.
+// created the resource. It also has the block's origins. The directory is outside /var/lib/ts-play, so that `undo` restores the records with the resources.
 
 import { defineTask } from '../../model/define-task.ts';
 import type { Fact } from '../../model/fact.ts';
+import { setRecords } from '../../model/flow/pruning.ts';
 import { handlerTasks } from '../../model/flow/task-handler.ts';
 import { notified } from '../../model/handler.ts';
 import { type StoredOptions, storedOptions } from '../../model/stored-handler.ts';
@@ -41,50 +42,69 @@ export interface Records {
   readonly files: RecordFiles;
 }
 
-/** Hosts may share a home, so its directory names the machine. */
-const setDirectory = sh`records=/var/lib/ts-play-pruned
-[ -O /var/lib ] || {
-  { read -r machine </etc/machine-id || read -r machine </proc/sys/kernel/hostname || machine=; } 2>/dev/null
-  records=$HOME/.local/state/ts-play/pruned-$machine
-}`;
-
+/** The second search finds empty files, such as a power failure leaves. */
 export function recordsFact(): Fact<Records> {
   return {
     name: 'records of pruned blocks',
     isPrivate: true,
-    script: sh`${setDirectory}
+    script: sh`${setRecords}
 echo "$records"
-[ ! -e "$records" ] || { cd "$records" && { grep -ra '' . || [ $? = 1 ]; }; }`,
+[ ! -e "$records" ] || { cd "$records" && { grep -ra '' . || [ $? = 1 ]; } && find . -type f -size 0 | sed 's/$/:/'; }`,
     parse({ code, stdout, stderr }) {
       const [directory = ''] = stdout.split('\n');
       if (code !== 0) throw new Error(`can't read the records in ${directory}: ${stderr}`);
-      const rows = [...stdout.matchAll(/^\.\/([\w.-]+\/\w+(?:\.created)?):([^\n]*)/gm)];
-      return { directory, files: new Map(rows.map(([, file = '', text]) => [file, text] as const).sort()) };
+      return { directory, files: filesIn(stdout) };
     },
   };
 }
 
-/** @throws Error for a damaged record, or a record of a later format */
-export function parseRecords({ directory, files }: Records): ReadonlyMap<string, PrunedRecord> {
+/** Reads the output of grep. */
+export function filesIn(text: string): RecordFiles {
+  const rows = [...text.matchAll(/^\.\/([\w.-]+\/\.?\w+(?:\.created)?):([^\n]*)/gm)];
+  return new Map(rows.map(([, file = '', row]) => [file, row] as const).sort());
+}
+
+export function isRecordFile(file: string): boolean {
+  return /\/\w+$/.test(file);
+}
+
+/** Omits damaged records, and records of a later format. */
+export function parseRecords(files: RecordFiles): ReadonlyMap<string, PrunedRecord> {
   const records = new Map<string, PrunedRecord>();
   for (const [file, text] of files) {
-    if (text === undefined || file.endsWith(CREATED)) continue;
-    const record: PrunedRecord | undefined = orUndefined(() => JSON.parse(text));
-    if (record?.version !== FORMAT)
-      throw new Error(
-        `${directory}/${file} is damaged or from a newer ts-play: upgrade ts-play, or delete the file to keep its resource`,
-      );
-    records.set(file, record);
+    const record: PrunedRecord | undefined =
+      text && isRecordFile(file) ? orUndefined(() => JSON.parse(text)) : undefined;
+    if (record?.version === FORMAT && Array.isArray(record.names)) records.set(file, record);
   }
   return records;
 }
 
-export function recordFile(block: string, { host, names }: PrunedRecord): string {
+/**
+ * @param listed the files of the block's tasks, which replace an empty record
+ * @throws Error if {@link parseRecords} has omitted a record of the block
+ */
+export function requireIntact(
+  block: string,
+  { directory, files }: Records,
+  records: ReadonlyMap<string, PrunedRecord>,
+  listed: ReadonlySet<string>,
+): void {
+  for (const [file, text] of files) {
+    if (text === undefined || !file.startsWith(`${block}/`) || !isRecordFile(file) || records.has(file))
+      continue;
+    if (text === '' && listed.has(file)) continue;
+    throw new Error(
+      `${directory}/${file} is damaged or from a newer ts-play: upgrade ts-play, or delete the file. Its resource then stays, even if it has left the list`,
+    );
+  }
+}
+
+export function recordFile(block: string, { host, names }: Pick<PrunedRecord, 'host' | 'names'>): string {
   return `${block}/${sha256Of(`${host}\n${names[0]}`, 16)}`;
 }
 
 /** Writes before it removes, so that an interruption loses no resource. */
-export function writeRecords(files: RecordFiles): Script {
+export function writeRecords(files: RecordFiles, afterwards?: Script): Script {
   const writes = [...files].map(
     ([file, text]) =>
       text !== undefined &&
@@ -93,17 +113,19 @@ export function writeRecords(files: RecordFiles): Script {
   const removals = [...files].map(([file, text]) => text === undefined && sh`rm -f -- "$records"/${file}`);
   return sh`(
 umask 077
-${setDirectory}
+${setRecords}
 put() { mkdir -p -- "\${1%/*}" && cat >"$1.new" && mv -- "$1.new" "$1"; }
-${lines(...writes, ...removals)}
+${lines(...writes, ...removals, afterwards)}
 )`;
 }
 
-export const updateRecordsTask = ({ directory, files }: Records): Task =>
+/** @param isChange false if only the origins of blocks differ */
+export const updateRecordsTask = ({ directory, files }: Records, isChange: boolean): Task =>
   defineTask<object, Records>({
     name: 'pruned records',
     title: () => 'update the list of managed resources',
     logStyle: { isAuxiliary: true },
+    judge: () => (isChange ? undefined : { hasChanged: false }),
     undo: () => ({ files: [...files.keys()].map((file) => fetchedResource(`${directory}/${file}`, 'file')) }),
     fact: recordsFact,
     diff: (now) =>

@@ -1,38 +1,70 @@
 import { defineTask } from '../../model/define-task.ts';
+import type { PruneContext, PrunedBlock } from '../../model/flow/pruning.ts';
 import { storedOptions } from '../../model/stored-handler.ts';
 import type { Handler, Task } from '../../model/task.ts';
 import { Secret } from '../../util/secrets/secret.ts';
-import { sh } from '../../util/sh.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
 import { authorizedKey } from '../accounts/authorized-key.ts';
-import { reserveIds } from '../accounts/former-users.ts';
-import { group } from '../accounts/group.ts';
-import { user } from '../accounts/user.ts';
 import { cron } from '../cron/cron.ts';
 import { line } from '../edits/line.ts';
 import { textBlock } from '../edits/text-block.ts';
+import { reload, restart } from '../services/handlers.ts';
 import { service } from '../services/service.ts';
 import { NO_STATE } from '../support/no-state.ts';
+import type { Recorded } from './departures.ts';
 import type { PrunedRecord } from './records.ts';
-import { removePath } from './remove-path.ts';
+import { removeGroup, removeUser } from './remove-account.ts';
+import { isOnlyUnitFile, removePath, unitOf } from './remove-path.ts';
 
 /**
- * The task that removes a recorded resource.
+ * The tasks that remove these resources, with the files of their records.
  * @param known the handlers of the step, which replace stored handlers with the same name
- * @throws Error if a handler with tasks is no longer known
+ * @throws Error if the run would remove its login user, or a handler with tasks is no longer known
  */
-export function removalTask(record: PrunedRecord, known: readonly Handler[], isCheck: boolean): Task {
-  const { type, label, as, want: stored, hasSecrets } = record;
-  const hidden = (text: unknown) => (hasSecrets ? new Secret(String(text)) : String(text));
-  const code = (text: unknown) => sh`eval ${hidden(text)}`;
-  const notify = record.handlers.map(({ name, script, ...rest }) => {
-    const handler =
-      known.find((each) => each.name === name) ??
-      (script !== undefined && { name, ...storedOptions(rest), script: code(script) });
-    if (handler) return handler;
+export async function removalTasks(
+  removed: readonly Recorded[],
+  block: PrunedBlock,
+  known: readonly Handler[],
+  { query, predicted, loginUser }: PruneContext,
+): Promise<readonly (readonly [file: string, task: Task])[]> {
+  const records = removed.map(([, record]) => record);
+  if (records.some(({ type, want }) => type === 'user' && want['name'] === loginUser))
     throw new Error(
-      `the removal of ${label} needs the handler "${name}": add it to pruned({ handlers: [ … ] })`,
+      `nothing is removed, because the run logs in as ${loginUser}, who has left the list: log in as another user, or move the tasks of ${loginUser} outside the block`,
     );
+  const userOf = ({ as, type, want }: PrunedRecord) =>
+    String((type === 'service' && want['user']) || as || 'root');
+  const units = records.flatMap(
+    ({ want }) => (want['kind'] === 'file' && unitOf(String(want['path']))) || [],
+  );
+  const script = lines(
+    // An interrupted run may already have removed the user that a removal needs.
+    sh`for name in ${[...new Set(records.map(userOf))]}; do id "$name" >/dev/null 2>&1 || echo "$name"; done`,
+    ...units.map((unit) => sh`if ${isOnlyUnitFile(unit)}; then echo unit ${unit}; fi`),
+  );
+  const gone = await query({ name: 'missing users', script, parse: ({ stdout }) => stdout.split('\n') });
+  const needless = units.flatMap((unit) =>
+    gone.includes(`unit ${unit}`) ? [restart(unit), reload(unit)] : [],
+  );
+  const isNeeded = ({ name, script: text }: PrunedRecord['handlers'][number]) =>
+    !needless.some((each) => each.name === name && text?.endsWith((each.afterUndo ?? each.script).reveal()));
+  return removed.flatMap(([file, record]) => {
+    const isUserGone = gone.includes(userOf(record));
+    if (isUserGone && !record.want['path']) return [];
+    const notify = record.handlers.filter(isNeeded).map((each) => handlerOf(each, record, known));
+    const own = isUserGone ? { ...record, as: undefined } : record;
+    return [[file, removalTask(own, block, notify, predicted !== undefined)] as const];
   });
+}
+
+/** The task that removes a recorded resource. */
+export function removalTask(
+  record: PrunedRecord,
+  block: Pick<PrunedBlock, 'name' | 'force'>,
+  notify: readonly Handler[],
+  isCheck: boolean,
+): Task {
+  const { type, label, as, want: stored } = record;
   const options = { ...(notify.length > 0 && { notify }), ...(as !== undefined && { as }) };
   if (type === 'script')
     return defineTask({
@@ -42,16 +74,38 @@ export function removalTask(record: PrunedRecord, known: readonly Handler[], isC
       title: () => `${label} absent`,
       fact: () => NO_STATE,
       diff: () => [{ what: 'resource', from: 'present', to: 'absent' }],
-      apply: () => code(stored['script']),
-    })({ script: hidden(stored['script']) }, options);
+      apply: () => codeOf(stored['script'], record),
+    })({ script: hidden(stored['script'], record) }, options);
   const want = {
     ...(type !== 'service' && { state: 'absent' }),
     ...stored,
-    ...(type === 'line' && { line: hidden(stored['line']) }),
-    ...('validate' in stored && { validate: () => code(stored['validate']) }),
+    ...(type === 'user' && block.force && { force: true }),
+    ...(type === 'line' && { line: hidden(stored['line'], record) }),
+    ...('validate' in stored && { validate: () => codeOf(stored['validate'], record) }),
   };
-  const make = { path: removePath, key: authorizedKey, user, group, line, textBlock, cron, service }[type];
+  const accounts = { user: removeUser(block.name), group: removeGroup, key: authorizedKey };
   // Each function checks its arguments.
-  const task = make(want as never, options);
-  return type === 'user' ? { ...task, prelude: () => reserveIds(String(stored['name'])) } : task;
+  return { ...accounts, path: removePath, line, textBlock, cron, service }[type](want as never, options);
+}
+
+function handlerOf(
+  { name, script, ...rest }: PrunedRecord['handlers'][number],
+  record: PrunedRecord,
+  known: readonly Handler[],
+): Handler {
+  const handler =
+    known.find((each) => each.name === name) ??
+    (script !== undefined && { name, ...storedOptions(rest), script: codeOf(script, record) });
+  if (handler) return handler;
+  throw new Error(
+    `the removal of ${record.label} needs the handler "${name}": add it to pruned({ handlers: [ … ] })`,
+  );
+}
+
+function hidden(text: unknown, { hasSecrets }: PrunedRecord): string | Secret {
+  return hasSecrets ? new Secret(String(text)) : String(text);
+}
+
+function codeOf(text: unknown, record: PrunedRecord): Script {
+  return sh`eval ${hidden(text, record)}`;
 }

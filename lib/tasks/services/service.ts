@@ -1,6 +1,7 @@
 import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { pendingStates, predicted } from '../../model/resources/predicted.ts';
+import type { Removable } from '../../model/resources/removable.ts';
 import type { Restorable, Undo } from '../../model/resources/undo.ts';
 import type { Change, Pending, Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -52,6 +53,7 @@ export const serviceType: TaskType<ServiceWant, UnitState> = {
   },
   predict,
   undo,
+  builtInRemoval,
   warnings: (_, { name, scope, user }) =>
     user !== undefined && scope !== 'user'
       ? [`user of service ${name} has no effect without scope: 'user'`]
@@ -88,6 +90,21 @@ export function service(want: ServiceWant, options?: WrittenTaskOptions): Task {
   const again = value.state === 'restarted' || value.state === 'reloaded';
   const user = value.scope === 'user' && value.user === undefined && options?.as;
   return (again ? everyTime : lasting)(user ? { ...want, user } : want, options);
+}
+
+function builtInRemoval({ name, user, scope, ...want }: ServiceWant, id: string): readonly Removable[] {
+  const property = (what: string, args: object): Removable => ({
+    type: 'service',
+    names: [`${id} ${what}`],
+    want: { name, user, scope, ...args },
+    label: `${id} (${what})`,
+    isCreated: (changes) => changes.some((each) => each.what === what),
+  });
+  return [
+    ...(want.masked ? [property('masked', { masked: false })] : []),
+    ...(want.enabled ? [property('enabled', { enabled: false })] : []),
+    ...(want.state === 'started' ? [property('running', { state: 'stopped' })] : []),
+  ];
 }
 
 function undo({ state, ...unit }: ServiceWant): Undo {

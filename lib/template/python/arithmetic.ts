@@ -13,7 +13,7 @@ export function calculate(sign: string, left: unknown, right: unknown): unknown 
     if (Array.isArray(a) && Array.isArray(b)) return [...a, ...b];
   }
   if (sign === '*') {
-    const repeated = repeat(a, b) ?? repeat(b, a);
+    const repeated = isFloat(left) || isFloat(right) ? undefined : (repeat(a, b) ?? repeat(b, a));
     if (repeated !== undefined) return repeated;
   }
   if (sign === '%' && typeof a === 'string') return format(a, Array.isArray(b) ? b : [right]);

@@ -129,7 +129,8 @@ describe('pruned', () => {
     world().sh('touch broken');
     assert.equal((await world().play(list([]))).exitCode, 2);
     world().sh('rm broken');
-    for (const _ of [1, 2]) assert.equal((await world().change(list([]))).said, '');
+    for (const _ of [1, 2])
+      assert.equal((await world().change(list([]), { confirmRemoval: 'list' })).said, '');
     assert.deepEqual([ls(), world().sh('wc -l <log')], ['log', '2']);
   });
 

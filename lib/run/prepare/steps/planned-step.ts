@@ -2,7 +2,7 @@ import { isPromise } from 'node:util/types';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { withGuards } from '../../../model/flow/guards.ts';
 import { onceBarrier } from '../../../model/flow/once.ts';
-import { withLateRemovals } from '../../../model/flow/pruning.ts';
+import { withLateRemovals, withSelectedEnds } from '../../../model/flow/pruning.ts';
 import { renewed } from '../../../model/flow/renewal.ts';
 import { flatTasks, type HostQuery } from '../../../model/flow/task-list.ts';
 import { continuationTitle, following } from '../../../model/flow/with-result.ts';
@@ -184,19 +184,23 @@ function plannedStepOf({ title, step, secretFiles, failedHosts, ...rest }: Sourc
         if (write) omittedWrites().set(write.title, write);
       } else own.push(task.options.once && !isFirst ? onceBarrier(task) : task);
     }
-    const tasks = renderTasks(rest.isSelfContained || after ? own : withLateRemovals(own), {
-      host,
-      inventory: options.inventory,
-      extra: planned.views.extra.vars,
-      layers: () => [
-        planned.views.scope(host, planned.play, use).vars,
-        use
-          ? withRestoredSecrets(declaredVars(rest.vars(host)), (name) => originalVar(host, use, name))
-          : declaredVars(rest.vars(host)),
-        runVars(planned, host, options, failedHosts),
-      ],
-      selected: rest.selected,
-    });
+    const ordered = rest.isSelfContained || after ? own : withLateRemovals(own);
+    const tasks = renderTasks(
+      Number(options.strict) >= 4 ? withSelectedEnds(ordered, rest.selected) : ordered,
+      {
+        host,
+        inventory: options.inventory,
+        extra: planned.views.extra.vars,
+        layers: () => [
+          planned.views.scope(host, planned.play, use).vars,
+          use
+            ? withRestoredSecrets(declaredVars(rest.vars(host)), (name) => originalVar(host, use, name))
+            : declaredVars(rest.vars(host)),
+          runVars(planned, host, options, failedHosts),
+        ],
+        selected: rest.selected,
+      },
+    );
     rejectLinuxTasks(tasks, host, options, rest.selected);
     secretFiles?.add(tasks);
     const env = playEnvironment(planned, host);

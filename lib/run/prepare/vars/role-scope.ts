@@ -90,10 +90,9 @@ export class RoleScope {
 
   /** Lets these variables report the reads of what only an external role defines. */
   watched<T extends object>(vars: T): T {
-    const { earlier, inventory } = this.#around;
-    const roles = this.#around.roles.filter((use) => use.foreign && !use.allow?.includes('unseen-variable'));
-    const isExempt = this.#role?.selfContained || this.#role?.allow?.includes('unseen-variable');
-    if (roles.length + earlier.length > 0 && !isExempt)
+    const { inventory } = this.#around;
+    const roles = this.#watchedRoles();
+    if (roles)
       watchAbsentReads(vars, (name, isOfHost) => {
         if (!isOfHost && this.#all().slots.has(name)) return;
         const all = isOfHost
@@ -102,6 +101,26 @@ export class RoleScope {
         reportUnseen(name, [...all.filter((each) => !isSetByTask(each)), ...this.#setByTasks(roles)]);
       });
     return vars;
+  }
+
+  /** The play's external roles; undefined if no read can raise the rule. */
+  #watchedRoles(): readonly RoleUse[] | undefined {
+    const roles = this.#around.roles.filter((use) => use.foreign && !use.allow?.includes('unseen-variable'));
+    const isExempt = this.#role?.selfContained || this.#role?.allow?.includes('unseen-variable');
+    return roles.length + this.#around.earlier.length > 0 && !isExempt ? roles : undefined;
+  }
+
+  /** The inventory's variables that an earlier task replaces. A read reports that. */
+  #replacedByTasks(inventory: Slots): Slots {
+    const roles = this.#watchedRoles();
+    const replacing = roles ? this.#setByTasks(roles).filter(({ overrides }) => overrides) : [];
+    const reporting = (name: string) =>
+      switching(() => {
+        reportUnseen(name, replacing);
+        return inventory.get(name);
+      });
+    const names = replacing.flatMap((each) => each.names).filter((name) => inventory.has(name));
+    return new Map(names.map((name) => [name, reporting(name)]));
   }
 
   /** What the tasks of earlier plays, and of those of these roles that precede this one, may have set. */
@@ -153,6 +172,7 @@ export class RoleScope {
         ...this.#externalLayers(each, 'defaults'),
       ]),
       inventory,
+      this.#replacedByTasks(inventory),
       ...fileLayers({ source: playFiles }, 'vars'),
       ...all.flatMap((each) => [
         ...fileLayers(each, 'vars').slice(0, 1),

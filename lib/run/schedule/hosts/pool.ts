@@ -23,6 +23,7 @@ import { isPosixOnly } from '../../prepare/posix-controller.ts';
 import { withoutContent } from './file-content.ts';
 import { firstLogin } from './first-login.ts';
 import { OrphanedHandlers } from './orphaned-handlers.ts';
+import { PrunedBlocks } from './pruned-blocks.ts';
 
 /**
  * The most shells of a host for branches of `parallel`; further branches share them. A login has 8 channels. The common
@@ -46,7 +47,16 @@ export interface PoolOptions {
   readonly sudoPassword?: (host: InventoryHost) => Secret | undefined;
   readonly run: Pick<
     RunOptions,
-    'undo' | 'signal' | 'scripts' | 'reconnectSeconds' | 'wait' | 'follow' | 'connect' | 'waitForLogin'
+    | 'undo'
+    | 'tags'
+    | 'skipTags'
+    | 'signal'
+    | 'scripts'
+    | 'reconnectSeconds'
+    | 'wait'
+    | 'follow'
+    | 'connect'
+    | 'waitForLogin'
   >;
 }
 
@@ -56,6 +66,7 @@ export class Pool {
   readonly attempts = { pending: 0, succeeded: 0 };
   readonly failedTurns = new FailedTurns((host) => this.roundTrips(host) > 0);
   readonly orphans = new OrphanedHandlers();
+  readonly blocks = new PrunedBlocks();
   /** By host: whether the play can continue without the login, so that the run need not wait for it yet. */
   readonly skipsWait = new Map<string, () => Promise<boolean>>();
   readonly #deferred = new Set<string>();
@@ -250,7 +261,7 @@ export class Pool {
       notices: this.orphans.withMarkers(
         host.name,
         this.failedTurns,
-        pendingTimers(customStore(run.undo), warn('rollback-timer')),
+        this.blocks.withBlocks(host.name, run, pendingTimers(customStore(run.undo), warn('rollback-timer'))),
       ),
       onWait: warn('host-lease'),
       onSlowQuery: emit,

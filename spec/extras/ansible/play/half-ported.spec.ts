@@ -46,6 +46,22 @@ describe('a half-ported repository @full', function () {
     return { code, warnings, output: stdout + stderr };
   }
 
+  it('reports the dependencies of a ported role that the playbook lacks', async () => {
+    const site = (roles: string) =>
+      `import { web } from './roles/web/index.mjs';\n${typed(`roles: [${roles}]`)}`;
+    project.write({
+      'roles/web/index.mjs': `import * as t from 'ts-play'; export const web = t.defineRole({ name: 'web', tasks: () => [t.debug('x')] });`,
+      'roles/web/meta/main.yml': 'dependencies: [base, { role: tls, port: 1 }, { role: rare, when: x }]',
+      'roles/base/tasks/main.yml': '- meta: noop',
+      'lacks.mjs': site("role('base'), web()"),
+      'whole.mjs': site("role('base'), t.defineRole({ name: 'tls', tasks: () => [] })(), web()"),
+    });
+    const { code, warnings } = await play(3, 'lacks.mjs');
+    assert.deepEqual([code, warnings.map((text) => /depends on (\w+)/.exec(text)?.[1])], [0, ['tls']]);
+    assert.equal((await play(4, 'lacks.mjs')).code, 1);
+    assert.equal((await play(4, 'whole.mjs')).code, 0);
+  });
+
   describe('a ported role that Ansible loads', () => {
     const EVERY_WAY = 'collected dependency handled imported included listed nested searched second';
     function writeEveryWay(): void {
@@ -259,6 +275,21 @@ describe('a half-ported repository @full', function () {
         assert.deepEqual([code, exists('changed')], [1, false], output);
         assert.match(output, new RegExp(`reads ${name}, .* of the Ansible role app`));
       }
+    });
+
+    it('reports a read of an inventory variable that a task without a condition replaces', async () => {
+      project.write({
+        'roles/app/tasks/main.yml': `- set_fact: { replaced: 2, unread: 2 }
+- { set_fact: { kept: 2 }, when: kept is not defined }
+- { include_tasks: literal.yml, when: false }
+- include_tasks: "setup-{{ 'Debian' }}.yml"`,
+        'group_vars/all.yml': '{ replaced: 1, unread: 1, kept: 1, in_literal: 1, in_templated: 1 }',
+        'out.j2': reads('replaced', 'kept', 'in_literal', 'in_templated'),
+      });
+      const { code, warnings, output } = await play(3, 'site.mjs', ...vault);
+      assert.deepEqual([code, unseen(warnings), read('out')], [0, ['replaced'], '1 1 1 1'], output);
+      assert.equal((await play(4, 'site.mjs', ...vault)).code, 1);
+      assert.equal((await play(4, 'site.mjs', '-e', 'replaced=3', ...vault)).code, 0);
     });
 
     it('does not stop a correct program', async () => {

@@ -35,13 +35,19 @@ def main_files(role, kind, data):
     return data.find_vars_files(os.path.join(role._role_path, kind), role._from_files.get(kind) or 'main', ['.yml', '.yaml', '.json', ''])
 
 
+def is_unconditional(task):
+    """False also within an include whose target is a template."""
+    is_open = action_of(task) == 'include_tasks' and '{' in str(task.args) if hasattr(task, 'action') else False
+    return not task.when and not is_open and (task._parent is None or is_unconditional(task._parent))
+
+
 def set_by(task, data):
     """The variables that a task may set. If only a run knows the file of `include_vars`, it may be any in the role's `vars`."""
     role, action, args = task._role, action_of(task), task.args
     given = {'set_fact': [name for name in args if name != 'cacheable'], 'include_vars': as_list(args.get('name'))}.get(action)
     for kind, names in ((action, given), ('register', as_list(task.register))):
         if names:
-            yield definition(role, kind, role._role_path, data, names)
+            yield {**definition(role, kind, role._role_path, data, names), 'overrides': kind == 'set_fact' and is_unconditional(task)}
     if action == 'include_vars' and not given:
         target = str(args.get('file') or args.get('dir') or args.get('_raw_params'))
         path = attempt(lambda: data.path_dwim_relative_stack(task.get_search_path(), 'vars', target), os.path.join(role._role_path, 'vars'))

@@ -1,0 +1,178 @@
+import assert from 'node:assert/strict';
+import { undoPlaybook } from '../../../lib/adhoc/index.ts';
+import { resolveBlock } from '../../../lib/adhoc/pruned-blocks.ts';
+import { file, group, restart, user } from '../../../lib/index.ts';
+import { packageRoot } from '../../../lib/util/package.ts';
+import { lab } from '../support/lab.ts';
+import {
+  access,
+  accountOf,
+  accounts,
+  block,
+  host,
+  perform,
+  play,
+  reset,
+  serviceOf,
+  succeeds,
+} from './box.ts';
+
+const BOTH = ['zza', 'zzb'];
+const undo = () => perform(undoPlaybook('all'));
+const customers = (people: readonly string[]) =>
+  block('customers', people, (name) => [accountOf(name), serviceOf(name)]);
+const accessOf = (people: readonly string[]) => `${`${people.join(' ')}\n`.repeat(4)}end`.trim();
+
+describe('pruned on a host @full', function () {
+  this.timeout('10m');
+  before(async () => {
+    await lab('down');
+    await lab('up', '--hosts', '1', '--profile', `${packageRoot}/spec/hosts/tasks/tasks.profile.yml`);
+  });
+  after(() => lab('down'));
+  beforeEach(reset);
+
+  it('removes a customer without a restart, and undo restores the whole account @ci', async () => {
+    await succeeds(play(customers(BOTH)));
+    await host(`echo zzb:chosen | chpasswd; usermod -aG adm,mail -e 2040-01-01 -c 'B, Ltd' zzb; chage -M 90 zzb
+{ crontab -l -u zzb; echo '@hourly own-job'; } | crontab -u zzb -`);
+    const before = await accounts();
+    const { events } = await succeeds(play(customers(['zza']), { diff: true, scripts: true }));
+    assert.equal(await access(), accessOf(['zza']));
+    assert.doesNotMatch(JSON.stringify(events), /"task":"restart zzb"|\$y\$/);
+    assert.equal(await host(`find /var/lib/ts-play -type f -perm /077 -exec grep -lF '$y$' {} + || :`), '');
+    await succeeds(undo());
+    assert.equal(await accounts(), before);
+    await succeeds(play(customers(BOTH), { drift: true }));
+    await succeeds(play(customers(['zza'])));
+    assert.equal(await access(), accessOf(['zza']));
+  });
+
+  it('gives a returning name its ids, but no password or group, and says so', async () => {
+    await succeeds(play(block('team', BOTH, accountOf)));
+    const ids = () => host('id zzb; grep ^zzb: /etc/subuid /etc/subgid');
+    const before = await ids();
+    await host('echo zzb:chosen | chpasswd; usermod -aG adm zzb');
+    await succeeds(play(block('team', ['zza'], accountOf)));
+    assert.match(
+      (await succeeds(play(block('team', BOTH, accountOf)))).said,
+      /earlier user zzb.*no old password/,
+    );
+    assert.deepEqual([await ids(), await host('getent shadow zzb | cut -d: -f2')], [before, '!']);
+    assert.equal((await succeeds(play(block('team', BOTH, accountOf)))).said, '');
+  });
+
+  for (const system of [true, false])
+    it(`reserves the ids of an account and its group with system: ${system}${system ? ' @ci' : ''}`, async () => {
+      const of = (name: string) => [
+        group({ name: `${name}g`, system }),
+        user({ name, system, groups: [`${name}g`] }),
+      ];
+      const list = (...people: string[]) => succeeds(play(block('team', people, of)));
+      const idsOf = async (name: string) =>
+        (await host(`id -u ${name}; id -G ${name}; grep ^${name}: /etc/subuid | cut -d: -f2`)).split(/\s+/);
+      await list(...BOTH);
+      const former = await idsOf('zzb');
+      await host('gpasswd -a zza zzbg');
+      await list('zza');
+      await succeeds(undo());
+      assert.deepEqual(
+        [await idsOf('zzb'), await host('getent group zzbg | cut -d: -f4')],
+        [former, 'zza,zzb'],
+      );
+      await list('zza');
+      await list('zza', 'zzc');
+      assert.deepEqual(
+        (await idsOf('zzc')).filter((id) => former.includes(id)),
+        [],
+      );
+      await list('zza', 'zzc', 'zzb');
+      assert.deepEqual(await idsOf('zzb'), former);
+    });
+
+  it('removes an account after the later block that stops its service', async () => {
+    const two = (people: readonly string[]) => [
+      block('accounts', people, accountOf),
+      block('apps', people, serviceOf),
+    ];
+    await succeeds(play(two(BOTH)));
+    const before = await accounts();
+    await succeeds(play(two(['zza'])));
+    assert.equal(await access(), accessOf(['zza']));
+    await succeeds(play(two(['zza']), { drift: true }));
+    await succeeds(undo());
+    assert.equal(await accounts(), before);
+  });
+
+  it('names force for a user with a process, and takes it from the block', async () => {
+    await succeeds(play(block('team', BOTH, accountOf)));
+    await host('systemd-run --collect --unit zzsession --uid zzb sleep 9999');
+    assert.match(
+      (await play(block('team', ['zza'], accountOf))).said,
+      /pruned\(\{ name: 'team', force: true/,
+    );
+    await succeeds(play(block('team', ['zza'], accountOf, { force: true })));
+    assert.equal(await host('getent passwd zzb || echo gone'), 'gone');
+  });
+
+  it('starts a unit again after undo, and restarts a unit whose other file remains', async () => {
+    const content = '[Service]\nExecStart=/bin/sleep 9999\n';
+    const unit = (name: string) => [
+      file({ path: `/etc/systemd/system/${name}.service`, content }, { notify: restart(name) }),
+    ];
+    await host("printf '[Service]\\nExecStart=/bin/sleep 7777\\n' >/run/systemd/system/zzother.service");
+    await succeeds(play(block('units', [...BOTH, 'zzother'], unit)));
+    await succeeds(play(block('units', ['zza'], unit)));
+    const state = () =>
+      host(
+        'echo $(systemctl is-active zzb) $(tr -d "\\0" </proc/$(systemctl show -P MainPID zzother)/cmdline)',
+      );
+    assert.equal(await state(), 'inactive /bin/sleep7777');
+    await succeeds(undo());
+    assert.equal(await state(), 'active /bin/sleep9999');
+    await host('systemctl stop zzother; rm /run/systemd/system/zzother.service');
+  });
+
+  for (let seed = 1; seed <= Number(process.env['TS_PLAY_PRUNE_CASES'] ?? 3); seed += 1)
+    it(`reports every difference from its list in generated history ${seed}`, async () => {
+      let state = seed * 7919;
+      const random = (count: number) => {
+        state = (state * 48271) % 0x7fffffff;
+        return state % count;
+      };
+      const of = (name: string) => [
+        accountOf(name, { tags: ['users'] }),
+        serviceOf(name, { tags: ['apps'] }),
+      ];
+      const base = file({ path: '/srv/zzmotd', content: 'x' }, { tags: ['always', 'users', 'apps'] });
+      const log: string[] = [];
+      let [name, people]: [string | undefined, string[]] = ['one', []];
+      const tasks = () => [base, name !== undefined && block(name, people, of)];
+      for (let round = 0; round < 8; round += 1) {
+        if (random(4) === 0) name = ['one', 'two', undefined][random(3)];
+        people = name === undefined ? [] : ['zza', 'zzb', 'zzc'].filter(() => random(3) > 0);
+        const options = [
+          {},
+          {},
+          { tags: ['users'] },
+          { tags: ['users', 'apps'] },
+          { confirmRemoval: ['one', 'two'] },
+        ][random(5)];
+        log.push(JSON.stringify([name, people, options, (await play(tasks(), options)).exitCode]));
+        if (random(4) === 0) log.push(`undo: ${(await undo()).exitCode}`);
+        const found = await access();
+        const { exitCode } = await play(tasks(), { drift: true });
+        assert.ok(found === accessOf(people) || exitCode === 2, `${log.join('\n')}\n${found}`);
+      }
+      const confirmRemoval = ['one', 'two'];
+      await succeeds(play(tasks(), { confirmRemoval }));
+      for (const other of confirmRemoval)
+        if (other !== name) await succeeds(perform(resolveBlock('all', 'remove', { name: other })));
+      await succeeds(play(tasks(), { drift: true }));
+      assert.equal(await access(), accessOf(people), log.join('\n'));
+      assert.equal(
+        await host('for each in /srv/zz?; do [ ! -d "$each" ] || [ -s "$each/db" ] || echo "$each"; done'),
+        '',
+      );
+    });
+});

@@ -1,0 +1,290 @@
+// A removal that looks like an accident needs consent, and a resource that stays is named.
+import assert from 'node:assert/strict';
+import { userInfo } from 'node:os';
+import { listBlocks, resolveBlock } from '../../../lib/adhoc/pruned-blocks.ts';
+import {
+  action,
+  check,
+  definePlay,
+  defineTask,
+  directory,
+  file,
+  type Play,
+  parseInventory,
+  pruned,
+  type RunOptions,
+  sh,
+  type TaskList,
+  unpruned,
+  user,
+  withResult,
+} from '../../../lib/index.ts';
+import { eachWorld } from '../../undo/world.ts';
+
+describe('a pruned block @ci', () => {
+  const world = eachWorld();
+  const at = (name: string) => world().at(name);
+  const ls = () => world().sh('echo $(ls)');
+  const write = (name: string, options = {}) => file({ path: at(name), content: `${name}\n` }, options);
+  const list = (names: string, name = 'list', options = {}) =>
+    pruned({ name, tasks: [...names].map((each) => write(each, options)) });
+  const run = (tasks: TaskList, options: Partial<RunOptions> = {}, play: Partial<Play> = {}) =>
+    world().run(
+      { plays: [{ ...definePlay({ name: 'p', hosts: 'all', tasks }), ...play }] },
+      { strict: 4, playbookName: 'site.ts', ...options },
+    );
+  /** Requires exit code 0 and no warning. */
+  async function quiet(...given: Parameters<typeof run>) {
+    const played = await run(...given);
+    assert.deepEqual([played.exitCode, played.said], [0, '']);
+    return played;
+  }
+  const inventoryOf = (host: string) => parseInventory(`all: { hosts: { ${host}: {} } }`, 'hosts.yml');
+
+  describe('that would remove all of its resources', () => {
+    beforeEach(() => quiet(list('ab')));
+
+    it('fails before its first change, also in a dry run @quick', async () => {
+      for (const check of [true, false]) {
+        const { exitCode, said } = await run(list('c'), { check });
+        assert.match(said, /would remove all of its resources: \S+b, \S+a/);
+        assert.deepEqual([exitCode, ls()], [2, 'a b']);
+      }
+      assert.deepEqual([(await run(list(''))).exitCode, ls()], [2, 'a b']);
+    });
+
+    it('only warns below level 4', async () => {
+      const { exitCode, said } = await run(list('c'), { strict: 3 });
+      assert.match(said, /removes all of its resources/);
+      assert.deepEqual([exitCode, ls()], [0, 'c']);
+    });
+
+    it('accepts the option only with its own name', async () => {
+      assert.equal((await run(list('c'), { confirmRemoval: 'other' })).exitCode, 2);
+      await quiet(list('c'), { confirmRemoval: ['list'] });
+      assert.equal(ls(), 'c');
+    });
+
+    it('accepts allow', async () => {
+      await quiet(list(''), {}, { allow: ['unconfirmed-removal'] });
+      assert.equal(ls(), '');
+    });
+
+    it('shows the removals in drift', async () => {
+      const { events } = await run(list(''), { drift: true });
+      assert.match(JSON.stringify(events), /a absent","status":"would change/);
+    });
+
+    it('needs no consent if a resource stays, moves, or the playbook has another name', async () => {
+      await quiet(list('ac'), { playbookName: 'renamed.ts' });
+      await quiet([list(''), list('a', 'other')]);
+      assert.equal(ls(), 'a');
+    });
+  });
+
+  it("needs consent for another inventory host's resources, but not for a renamed host", async () => {
+    await quiet(list('ab'), { inventory: await inventoryOf('production') });
+    const { said } = await run(list('ac'), { inventory: await inventoryOf('staging') });
+    assert.match(said, /would remove the resources of the inventory host production on this machine: \S+b/);
+    assert.equal(ls(), 'a b');
+    for (const _ of [1, 2]) await quiet(list('ab'), { inventory: await inventoryOf('renamed') });
+    assert.equal(world().sh('ls -A ../pruned/list | grep -c origin'), '1');
+  });
+
+  describe('that its playbook has lost', () => {
+    const renamed = () => list('a', 'new');
+
+    it('is named without a round trip, and is drift at level 4 @quick', async () => {
+      await quiet(list('ab'), { strict: 3 });
+      assert.match(
+        (await run(renamed())).said,
+        /resources of pruned "list".*pruned-blocks here.* --remove list/,
+      );
+      const drifts = [
+        await run(renamed(), { drift: true, strict: 3 }),
+        await run(renamed(), { drift: true }),
+      ];
+      assert.deepEqual(
+        drifts.map(({ exitCode, roundTrips, said }) => [exitCode, roundTrips, said.includes('"list"')]),
+        [
+          [0, 1, true],
+          [2, 1, true],
+        ],
+      );
+    });
+
+    it('is listed, and removed without what another block has', async () => {
+      await quiet(list('ab'));
+      await run(renamed());
+      const { events } = await world().run(listBlocks('all'));
+      assert.match(JSON.stringify(events), /list \(playbook site, host here\).*\/a \(also in new\).*\/b"/);
+      assert.match(
+        (await world().run(resolveBlock('all', 'remove', { name: 'lust' }))).said,
+        /no block lust/,
+      );
+      await world().run(resolveBlock('all', 'remove', { name: 'list' }), { strict: 4 });
+      assert.equal(ls(), 'a');
+      await quiet(renamed(), { drift: true });
+    });
+
+    it('is forgotten without a removal', async () => {
+      await quiet(list('ab'));
+      await world().run(resolveBlock('all', 'forget', { name: 'list' }));
+      await quiet([write('a')], { drift: true });
+      assert.equal(ls(), 'a b');
+    });
+
+    it('is not named by another playbook, a run with tags, or after it was emptied', async () => {
+      await quiet(list('ab'));
+      await quiet([write('c')], { playbookName: 'apps.ts' });
+      await quiet([write('c', { tags: ['c'] })], { tags: ['c'] });
+      await quiet(list(''), { confirmRemoval: 'list' });
+      await quiet([write('c')]);
+    });
+
+    it('belongs to the playbook that has last run it', async () => {
+      await quiet(list('ab'));
+      const { events } = await quiet(list('ab'), { playbookName: 'dir/apps.ts' });
+      assert.doesNotMatch(JSON.stringify(events), /"status":"changed"/);
+      await quiet([write('c')]);
+      assert.match((await run([write('c')], { playbookName: 'apps.ts' })).said, /pruned "list"/);
+    });
+
+    it('is not named while the task stays whose result returns it', async () => {
+      const tasks = () => withResult(write('a'), ({ changed }) => [changed && list('b')]);
+      for (const _ of [1, 2]) await quiet(tasks());
+      assert.match((await run([write('a')])).said, /pruned "list"/);
+    });
+
+    it('gets no further command below level 4 for records without an origin', async () => {
+      await quiet(list('ab'));
+      world().sh('rm ../pruned/list/.origin*');
+      assert.equal((await quiet(list('ab'), { strict: 3 })).roundTrips, 1);
+      await quiet(list('ab'), { drift: true });
+      assert.match((await run(renamed())).said, /pruned "list"/);
+    });
+  });
+
+  describe('in a run with tags', () => {
+    const tagged = (names: string) => list(names, 'list', { tags: ['t'] });
+    beforeEach(() => quiet(tagged('ab')));
+
+    it('prunes at level 4 if all of its tasks are selected', async () => {
+      const { said, roundTrips } = await run(tagged('a'), { tags: ['t'], strict: 3 });
+      assert.match(said, /keeps \S+b until/);
+      assert.deepEqual([ls(), roundTrips], ['a b', 1]);
+      await quiet(tagged('a'), { tags: ['t'] });
+      assert.equal(ls(), 'a');
+    });
+
+    it('counts a prevented removal as drift, and nothing else', async () => {
+      const options = { tags: ['other'], drift: true };
+      const other = check({ that: 'c', probe: sh`:`, holds: () => true }, { tags: ['other'] });
+      await quiet([tagged('ab'), other], options);
+      assert.equal((await run([tagged('a'), other], options)).exitCode, 2);
+      assert.equal((await run([tagged('a'), other], { ...options, strict: 3 })).exitCode, 0);
+    });
+  });
+
+  it('counts an account that it has not adopted as drift at level 4', async () => {
+    await quiet(pruned({ name: 'list', tasks: [user({ name: userInfo().username })] }));
+    assert.equal((await run(list(''), { drift: true, strict: 3 })).exitCode, 0);
+    assert.equal((await run(list(''), { drift: true })).exitCode, 2);
+  });
+
+  for (const size of [0, 40])
+    it(`fails alone, and before any change, for a record of ${size} bytes`, async () => {
+      await quiet(list('ab'));
+      world().sh(`truncate -s ${size} $(grep -l '/b"' ../pruned/list/*)`);
+      const { exitCode, said } = await run([list('x', 'other'), list('ac')], { strict: 3 });
+      assert.match(said, /is damaged/);
+      assert.deepEqual([exitCode, ls()], [2, 'a b x']);
+    });
+
+  it('replaces the empty record of a resource that it still lists', async () => {
+    await quiet(list('ab'));
+    world().sh('truncate -s 0 ../pruned/list/*');
+    await quiet(list('ab'));
+    await quiet(list('a'));
+    assert.equal(ls(), 'a');
+  });
+
+  it('runs tasks in unpruned, and never removes their resources', async () => {
+    const command = action({ title: 't', run: sh`touch ${at('made')}` });
+    await quiet(pruned({ name: 'list', tasks: [write('a'), unpruned(command), unpruned([write('b')])] }));
+    await quiet(list('a'));
+    assert.equal(ls(), 'a b made');
+  });
+
+  describe('whose removal fails', () => {
+    const flag = defineTask<{ name: string }, boolean>({
+      name: 'flag',
+      title: ({ name }) => `flag ${name}`,
+      resources: ({ name }) => [{ kind: 'flag', id: name, state: 'set' }],
+      fact: ({ name }) => ({ name, script: sh`test -e ${at(name)}`, parse: ({ code }) => code === 0 }),
+      diff: (isSet) => (isSet ? [] : [{ what: 'flag' }]),
+      apply: ({ name }) => sh`touch ${at(name)}`,
+      removal: ({ name }) => ({
+        script: sh`test ! -e ${at('b')}; rm -f ${at(name)}`,
+        exists: (isSet) => isSet,
+      }),
+    });
+    const first = (hasFlag: boolean) =>
+      pruned({ name: 'first', tasks: [write('k'), hasFlag && flag({ name: 'f' })] });
+
+    for (const [place, go] of Object.entries({
+      step: (hasFlag: boolean, names: string) => run([first(hasFlag), list(names)]),
+      play: (hasFlag: boolean, names: string) => run(list(names), {}, { preTasks: first(hasFlag) }),
+    })) {
+      it(`tries again after a later block of its ${place}`, async () => {
+        await go(true, 'abc');
+        const { exitCode, said } = await go(false, 'ac');
+        assert.match(said, /"flag f absent" failed.*tried again after pruned "list"/);
+        assert.deepEqual([exitCode, ls()], [0, 'a c k']);
+        assert.doesNotMatch(JSON.stringify((await go(false, 'ac')).events), /"status":"changed"/);
+      });
+
+      it(`fails if no later block of its ${place} helps, and keeps its record`, async () => {
+        await go(true, 'abc');
+        const alone = await go(false, 'abc');
+        assert.deepEqual([alone.exitCode, /tried again/.test(alone.said)], [2, false]);
+        assert.deepEqual([(await go(false, 'ab')).exitCode, ls()], [2, 'a b f k']);
+        assert.deepEqual([(await go(false, 'a')).exitCode, ls()], [0, 'a k']);
+      });
+    }
+  });
+
+  it('does not take a custom type for the built-in type with its name', () => {
+    for (const name of ['user', 'file', 'service']) {
+      const custom = defineTask<{ name: string }, boolean>({
+        name,
+        title: () => 'database user',
+        fact: () => ({ name, script: sh`:`, parse: () => false }),
+        diff: () => [],
+        apply: () => sh`:`,
+      });
+      assert.throws(() => pruned({ name: 'list', tasks: [custom({ name: 'app' })] }), /can't remove/);
+    }
+  });
+
+  it("shows a deleted file's content, but not that of a private or secret file", async () => {
+    const secret = file({ path: at('s'), content: 'key=zz-secret\n', secret: true });
+    const closed = file({ path: at('p'), content: 'key=zz-private\nzz-word\n', mode: '0600' });
+    await quiet(pruned({ name: 'list', tasks: [write('a'), write('b'), secret, closed] }));
+    world().sh('echo manual edit >>b');
+    const shown = JSON.stringify((await quiet(list('a'), { check: true, diff: true })).events);
+    assert.match(shown, /-manual edit/);
+    assert.doesNotMatch(shown, /zz-/);
+  });
+
+  it('removes many files in few round trips, and undo restores them', async () => {
+    const files = Array.from({ length: 120 }, (_, n) => write(`d/${n}`));
+    await quiet(pruned({ name: 'list', tasks: [write('a'), directory({ path: at('d') }), files] }));
+    const before = world().state();
+    const { roundTrips } = await quiet(list('a'));
+    assert.equal(ls(), 'a');
+    assert.ok(roundTrips <= 10, `${roundTrips} round trips`);
+    await world().undo();
+    assert.equal(world().state(), before);
+  });
+});
