@@ -36,6 +36,7 @@ class Batch:
         self.resumed = defaultdict(set, {host.name: set(left.get(host.name, [])) for host in queue.get_inventory().get_hosts(play.hosts)})
         self.queue, self.play, self._are_due = queue, play, has_level_4 and any(self.resumed.values())
         self.changes: list[tuple[str, Any]] = []
+        self._labels: dict[str, str] = {}
         self._failed: dict[str, set[str]] = defaultdict(set)
 
     def iterate(self, play: Any, **options: Any) -> Any:
@@ -58,16 +59,17 @@ class Batch:
         return [each for each in handlers for name in listed(names) if each is named.get(name) or name in listed(each.listen)]
 
     def notify(self, host: Any, handlers: list[Any]) -> None:
-        for each in (each for each in handlers if self._are_due and label(each) in self.resumed[host.name]):
-            each.notify_host(host)
+        for each in handlers if self._are_due else []:
+            if self._labels.setdefault(each._uuid, label(each)) in self.resumed[host.name]:
+                each.notify_host(host)
 
     def after(self, host: Any, task: Any, status: str, is_changed: Any) -> list[str]:
         """Takes the result of a task, and returns its host's pending handlers. Ansible forgets those of a failed task."""
         failed, resumed, root, parent = self._failed[host.name], self.resumed[host.name], task, task
         while isinstance(parent, Handler):
             root, parent = root if getattr(parent, 'statically_loaded', False) else parent, parent.get_first_parent_include()
-        # A result has a copy of its handler, whose name is rendered for one host.
-        own = {label(next((each for each in self.handlers() if each._uuid == root._uuid), root))} if isinstance(root, Handler) else set()
+        # The name of a handler is rendered for one host when it runs.
+        own = {self._labels.get(root._uuid) or label(next((each for each in self.handlers() if each._uuid == root._uuid), root))} if isinstance(root, Handler) else set()
         if status in ('failed', 'rescued', 'unreachable'):
             failed.update(own, map(label, self.find(is_changed and task.notify)))
         else:

@@ -17,6 +17,7 @@ class CallbackModule(CallbackBase):
         super().__init__(*args, **kwargs)
         self._names = {}
         self._rescued = {}
+        self._delegates = {}
 
     def v2_playbook_on_task_start(self, task, is_conditional):
         # Only now are the templates in its name evaluated.
@@ -33,7 +34,7 @@ class CallbackModule(CallbackBase):
 
     def v2_runner_item_on_ok(self, result):
         if part(result, 'task').delegate_to and part(result, 'result').get('changed'):
-            batch.changes.append((part(result, 'task').delegate_to, part(result, 'task')))
+            self._delegates.setdefault(part(result, 'host').name, []).append(part(result, 'task').delegate_to)
 
     def v2_runner_on_skipped(self, result):
         # Ansible counts no task of `meta`, and tells of one only if it is skipped.
@@ -52,8 +53,10 @@ class CallbackModule(CallbackBase):
     def _result(self, status, result):
         host, task, data = part(result, 'host'), part(result, 'task'), part(result, 'result')
         # A handler may not report its change.
-        if data.get('changed') or (status, type(task).__name__) == ('ok', 'Handler'):
-            batch.changes.append((task.delegate_to or host.name, task))
+        is_changed = data.get('changed') or (status, type(task).__name__) == ('ok', 'Handler')
+        # The task of a loop's item has the connection of ts-play, so only its delegate counts.
+        targets = self._delegates.pop(host.name, [task.delegate_to or host.name] if is_changed else [])
+        batch.changes.extend((name, task) for name in targets)
         self._handle_warnings(data)
         # The result of `debug` has the name of the printed variable as a key.
         if action_of(task) != 'debug' or status != 'ok':
