@@ -1,6 +1,7 @@
 import type { BlockOrigin } from '../model/flow/pruning.ts';
 import { playSteps } from '../model/operation.ts';
 import type { Playbook } from '../model/play.ts';
+import { groupsPrefix } from '../tasks/pruned/memberships.ts';
 import { originFile } from '../tasks/pruned/origins.ts';
 import { type Pruned, pruned } from '../tasks/pruned/pruned.ts';
 import {
@@ -69,7 +70,9 @@ function filesOf(block: string, { files }: Records, others: readonly string[]): 
   const foreign = new Set(others.map((host) => originFile(block, host)));
   for (const [file, { host }] of parseRecords(files))
     if (others.includes(host)) foreign.add(file).add(file + CREATED);
-  return [...files.keys()].filter((file) => file.startsWith(`${block}/`) && !foreign.has(file));
+  const isForeign = (file: string) =>
+    foreign.has(file) || others.some((host) => file.startsWith(groupsPrefix(block, host)));
+  return [...files.keys()].filter((file) => file.startsWith(`${block}/`) && !isForeign(file));
 }
 
 function describe({ files }: Records): readonly string[] {

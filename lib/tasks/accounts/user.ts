@@ -53,7 +53,7 @@ export const userType: TaskType<UserWant, UserState> = {
     const unused = problem ? [`the password of user ${want.name} has no effect, because ${problem}`] : [];
     const unlock = `user ${want.name} is locked, and password unlocks it: to keep the lock, write passwordHash: '!' in its place`;
     const unlocked = isLocked && want.state !== 'absent' ? [unlock] : [];
-    const returned = `pruned has removed an earlier user ${want.name}. The new user gets no old password or group, but owns the old files, including SSH keys and crontab. To restore the earlier user instead, undo the run that removed it`;
+    const returned = `pruned has removed an earlier user ${want.name}. The new user gets no old password or group, but owns the old files, including SSH keys and crontab. To restore the earlier user instead, delete the new one with userdel, and undo the run that removed the earlier one`;
     return [
       ...expiryWarnings(want),
       ...unlocked,

@@ -14,7 +14,7 @@ export function originText(host: string, playbook: string, follows: string | und
 }
 
 /** Starts no program, because it precedes each change of a first run. */
-export function writeOrigin(file: string, text: string): Script {
+export function writeNote(file: string, text: string): Script {
   return sh`printf '%s\n' ${text} >"$records"/${file}`;
 }
 

@@ -1,3 +1,4 @@
+import { argumentsOf } from '../../model/arguments/arguments-of.ts';
 import { isOnceBarrier } from '../../model/flow/once.ts';
 import type { Postponed, PruneContext, PrunedBlock, Pruner } from '../../model/flow/pruning.ts';
 import { isOnRequest, knownHandlers, prunedBlockOf } from '../../model/flow/pruning.ts';
@@ -7,11 +8,12 @@ import { strictFailure } from '../../model/results/strict.ts';
 import { withDeclaration } from '../../model/results/warning-codes.ts';
 import type { Assessment, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
-import type { Script } from '../../util/sh.ts';
+import { lines, type Script } from '../../util/sh.ts';
 import { accidentOf, type BlockRecords, type Departures, type Recorded, settle } from './departures.ts';
 import { hashName, type Item, itemsOf, requireRemovable } from './items.ts';
 import { reportPartialRun, reportUnowned } from './kept.ts';
-import { originFile, originText, staleOrigins, writeOrigin } from './origins.ts';
+import { groupsPrefix, keptGroups, membershipsOf, membershipText } from './memberships.ts';
+import { originFile, originText, staleOrigins, writeNote } from './origins.ts';
 import type { PrunedRecord, Records } from './records.ts';
 import {
   CREATED,
@@ -35,8 +37,8 @@ export class StepPruner implements Pruner {
   readonly #statuses = new Map<Task, string>();
   /** The changes that wait for the end of the step. */
   readonly #updates = new Map<string, string | undefined>();
-  /** The files that name the blocks' playbook, if the host does not have them yet. */
-  readonly #origins = new Map<PrunedBlock | undefined, readonly [file: string, text: string]>();
+  /** The changes of origins and groups. Below level 4, they are only sent with other changes. */
+  readonly #notes = new Map<string, string | undefined>();
   /** The files that each block has found at its start. */
   readonly #found = new Map<PrunedBlock, Records['files']>();
   /** The blocks that have ended. Further tasks are their removals. */
@@ -88,8 +90,15 @@ export class StepPruner implements Pruner {
       if (item.isCreated(assessment.changes, assessment.state)) files.set(file + CREATED, 'true');
     }
     for (const [file, text] of files) this.#context.predicted?.set(file, text);
-    const origin = this.#origins.get(prunedBlockOf(task));
-    return files.size > 0 ? writeRecords(files, origin && writeOrigin(...origin)) : undefined;
+    if (files.size === 0) return undefined;
+    const [{ host }, { name }] = [this.#context, prunedBlockOf(task) as PrunedBlock];
+    const notes = [originFile(name, host), ...membershipsOf(name, host, [task]).map(({ file }) => file)].map(
+      (file) => {
+        const text = this.#notes.get(file);
+        return text !== undefined && writeNote(file, text);
+      },
+    );
+    return writeRecords(files, lines(...notes));
   }
 
   async removals(end: Task, state: unknown, all: readonly Task[]): Promise<readonly Task[]> {
@@ -97,6 +106,7 @@ export class StepPruner implements Pruner {
     const view = this.#view(end, state as Records, true);
     this.#ended.add(block);
     this.#record(end, view);
+    this.#reportGroups(end, state as Records);
     const isPartial = this.#tasksOf(end).some(
       (task) => !isOnRequest(task) && this.#hasStatus(task, 'excluded', 'ignored', 'rescued', 'failed'),
     );
@@ -155,7 +165,7 @@ export class StepPruner implements Pruner {
     const isDeclined = [...this.#statuses].some(
       ([task, status]) => status === 'skipped' && prunedBlockOf(task) && !this.#members.has(task),
     );
-    const files = new Map<string, string | undefined>([...this.#origins.values(), ...this.#updates]);
+    const files = new Map<string, string | undefined>([...this.#notes, ...this.#updates]);
     const isNeeded = this.#updates.size > 0 || (files.size > 0 && this.#context.recordsOrigins);
     return !isNeeded || hasFailed || isDeclined
       ? []
@@ -166,17 +176,16 @@ export class StepPruner implements Pruner {
    * @param isFinal whether its `set` changes the records of the host
    * @throws Error if a record of the block is damaged
    */
-  #view(end: Task, { directory, files: onHost }: Records, isFinal: boolean): BlockRecords {
-    const { host, playbook, predicted } = this.#context;
+  #view(end: Task, state: Records, isFinal: boolean): BlockRecords {
+    const { directory, files: onHost } = state;
+    const { predicted } = this.#context;
     const block = prunedBlockOf(end) as PrunedBlock;
     const files = new Map([...onHost, ...(predicted ?? []), ...this.#updates]);
     const records = parseRecords(files);
     const listed = this.#filesOf(end);
     requireIntact(block.name, { directory, files }, records, listed);
     this.#directory = directory;
-    const origin = [originFile(block.name, host), originText(host, playbook, end.follows?.[0])] as const;
-    if (listed.size > 0 && files.get(origin[0]) !== origin[1]) this.#origins.set(block, origin);
-    else this.#origins.delete(block);
+    this.#updateNotes(end, state, listed.size > 0);
     const created = new Set(
       [...records].flatMap(([file, { names }]) => (files.get(file + CREATED) === undefined ? [] : names)),
     );
@@ -192,6 +201,39 @@ export class StepPruner implements Pruner {
         for (const map of isFinal ? [files, this.#updates, predicted] : [files]) map?.set(file, text);
       },
     };
+  }
+
+  /** @param hasResources whether the block lists any */
+  #updateNotes(end: Task, state: Records, hasResources: boolean): void {
+    const { host, playbook } = this.#context;
+    const { name } = prunedBlockOf(end) as PrunedBlock;
+    const stale = [...state.files.keys()].filter((file) => file.startsWith(groupsPrefix(name, host)));
+    const wanted = new Map<string, string | undefined>(stale.map((file) => [file, undefined]));
+    for (const each of membershipsOf(name, host, this.#tasksOf(end)))
+      wanted.set(each.file, membershipText(each, state));
+    if (hasResources) wanted.set(originFile(name, host), originText(host, playbook, end.follows?.[0]));
+    for (const [file, text] of wanted)
+      if (state.files.get(file) === text) this.#notes.delete(file);
+      else this.#notes.set(file, text);
+  }
+
+  #reportGroups(end: Task, state: Records): void {
+    const { host, keeps, predicted } = this.#context;
+    const { name } = prunedBlockOf(end) as PrunedBlock;
+    // In check mode, the host still has the groups that a task would remove.
+    const isExclusive = (task: Task) => predicted && argumentsOf(task)['onlyGroups'];
+    for (const each of membershipsOf(
+      name,
+      host,
+      this.#tasksOf(end).filter((task) => !isExclusive(task)),
+    )) {
+      const groups = keptGroups(each, state).join(', ');
+      if (groups)
+        keeps(
+          name,
+          `user ${each.user} stays in ${groups}, which has left its groups: give its task groups and onlyGroups: true, or run gpasswd -d on the host`,
+        );
+    }
   }
 
   #own(block: string, records: BlockRecords['records']): readonly Recorded[] {

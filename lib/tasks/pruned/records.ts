@@ -1,5 +1,5 @@
 // Each block has a directory with two files for each resource: `ID` has a line of JSON, and `ID.created` exists if the block has
-// created the resource. It also has the block's origins. The directory is outside /var/lib/ts-play, so that `undo` restores the records with the resources.
+// created the resource. It also has the block's origins and groups. The directory is outside /var/lib/ts-play, so that `undo` restores the records with the resources.
 
 import { defineTask } from '../../model/define-task.ts';
 import type { Fact } from '../../model/fact.ts';
@@ -18,6 +18,8 @@ import type { Item } from './items.ts';
 
 export const FORMAT = 1;
 export const CREATED = '.created';
+/** The prefix of the files with a user's groups. */
+export const GROUPS = '.groups_';
 
 /** The record of one resource. */
 export interface PrunedRecord extends Omit<Item, 'isCreated'> {
@@ -40,6 +42,8 @@ export type RecordFiles = ReadonlyMap<string, string | undefined>;
 export interface Records {
   readonly directory: string;
   readonly files: RecordFiles;
+  /** The users of each local group, if a block has recorded groups. */
+  readonly members?: Readonly<Record<string, readonly string[]>>;
 }
 
 /** The second search finds empty files, such as a power failure leaves. */
@@ -49,11 +53,20 @@ export function recordsFact(): Fact<Records> {
     isPrivate: true,
     script: sh`${setRecords}
 echo "$records"
-[ ! -e "$records" ] || { cd "$records" && { grep -ra '' . || [ $? = 1 ]; } && find . -type f -size 0 | sed 's/$/:/'; }`,
+[ ! -e "$records" ] || { cd "$records" && { grep -ra '' . || [ $? = 1 ]; } && find . -type f -size 0 | sed 's/$/:/'; } || exit
+for file in "$records"/*/${GROUPS}*; do [ ! -e "$file" ] || sed -n 's/^\([^:]*\):.*:\(..*\)/members \1:\2/p' /etc/group; break; done`,
     parse({ code, stdout, stderr }) {
       const [directory = ''] = stdout.split('\n');
       if (code !== 0) throw new Error(`can't read the records in ${directory}: ${stderr}`);
-      return { directory, files: filesIn(stdout) };
+      const groups = [...stdout.matchAll(/^members (.*):(.*)/gm)].map(([, name, users = '']) => [
+        name,
+        users.split(','),
+      ]);
+      return {
+        directory,
+        files: filesIn(stdout),
+        ...(groups.length > 0 && { members: Object.fromEntries(groups) }),
+      };
     },
   };
 }
@@ -119,7 +132,7 @@ ${lines(...writes, ...removals, afterwards)}
 )`;
 }
 
-/** @param isChange false if only the origins of blocks differ */
+/** @param isChange false if only origins and groups differ */
 export const updateRecordsTask = ({ directory, files }: Records, isChange: boolean): Task =>
   defineTask<object, Records>({
     name: 'pruned records',

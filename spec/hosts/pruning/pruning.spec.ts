@@ -62,6 +62,35 @@ describe('pruned on a host @full', function () {
     assert.equal((await succeeds(play(block('team', BOTH, accountOf)))).said, '');
   });
 
+  it('restores a user after a mistyped name, as its warning advises', async () => {
+    await succeeds(play(customers(BOTH)));
+    await host('echo zzb:chosen | chpasswd; usermod -aG adm zzb');
+    const account = () => host('getent shadow zzb; id zzb; systemctl is-active zzb');
+    const before = await account();
+    const { events } = await succeeds(play(customers(['zza', 'zzx'])));
+    const [id] = events.flatMap((event) => (event.type === 'applying' && event.record?.id) || []);
+    assert.match((await succeeds(play(customers(BOTH)))).said, /delete the new one with userdel/);
+    await host('systemctl stop zzb; userdel zzb');
+    await perform(undoPlaybook('all', { id }));
+    await succeeds(play(customers(BOTH)));
+    assert.equal(await account(), before);
+  });
+
+  it('names a group that has left a user, until the user has left the group @ci', async () => {
+    const admin = (groups: string[], more = {}) =>
+      block('team', ['zza'], (name) => [user({ name, groups, ...more })]);
+    await succeeds(play(admin(['sudo', 'adm']), { strict: 3 }));
+    await host('gpasswd -a zza mail');
+    assert.equal((await succeeds(play(admin(['sudo', 'adm']), { drift: true }))).said, '');
+    for (const _ of [1, 2])
+      assert.match((await succeeds(play(admin(['adm'])))).said, /^user zza stays in sudo, which/);
+    assert.equal((await play(admin(['adm']), { drift: true })).exitCode, 2);
+    for (const check of [true, false])
+      assert.equal((await succeeds(play(admin(['adm'], { onlyGroups: true }), { check }))).said, '');
+    await host('gpasswd -a zza sudo');
+    assert.equal((await succeeds(play(admin(['adm']), { drift: true }))).said, '');
+  });
+
   for (const system of [true, false])
     it(`reserves the ids of an account and its group with system: ${system}${system ? ' @ci' : ''}`, async () => {
       const of = (name: string) => [
