@@ -5,7 +5,9 @@ import { appendRecord, defineCompose, defineContainers, defineShow, down, record
 import { defineHealth, quoteLog } from './health.ts';
 import { fetchImages } from './images.ts';
 import { withDependencies } from './order.ts';
-import { changeOf, containersToStop, isOnlyStarting, planOf } from './plan.ts';
+import { changeOf, containersToStop, isOnlyStarting, planOf, servingServices } from './plan.ts';
+import { rollServices } from './rolling/release.ts';
+import { ADDRESSES, defineNames } from './rolling/switch-over.ts';
 import type { Project } from './state.ts';
 import { keepDeployment } from './undo/keep.ts';
 import { defineStore } from './undo/store.ts';
@@ -60,6 +62,8 @@ function deploy(want: ComposeWant, project: Project): Script {
   const { services, containers, defined, details } = project;
   const plan = planOf(project, want);
   const obsolete = namesOf(containers.filter(({ service }) => !defined.includes(service)));
+  const isRolling = servingServices(project).length > 0;
+  const replace = lines(createContainers(project), startContainers(want));
   return lines(
     defineCompose(locationOf(want), want),
     defineShow,
@@ -70,10 +74,48 @@ function deploy(want: ComposeWant, project: Project): Script {
 before=$(containers)`,
     isOnlyStarting(plan) ? sh`[ -z "$replaced" ] || begin_deployment` : sh`begin_deployment`,
     details.copies.length > 0 && lines(sh`entries=${details.copies.join('\n')}`, appendRecord('copies')),
-    removeContainers([...new Set([...obsolete, ...details.leftovers])]),
-    createContainers(project),
-    startContainers(want),
+    removeContainers([...new Set([...(isRolling ? [] : obsolete), ...details.leftovers])]),
+    ...withAddressWarnings(
+      project,
+      isRolling
+        ? lines(
+            sh`replace() {`,
+            replace,
+            sh`}`,
+            rollServices(want, project, sh`replace`),
+            removeContainers(obsolete),
+            sh`replace`,
+          )
+        : replace,
+    ),
   );
+}
+
+/** A running service may have resolved the name of a dependency only at its start. */
+function withAddressWarnings({ containers, details }: Project, change: Script): readonly Script[] {
+  const running = [
+    ...new Set(containers.flatMap(({ service, status }) => (status === 'running' ? service : []))),
+  ];
+  const pairs = running.flatMap((client) =>
+    (details.traits[client]?.dependsOn ?? [])
+      .filter((name) => running.includes(name))
+      .map((name) => ({ client, name })),
+  );
+  if (pairs.length === 0) return [change];
+  const warning = sh`"service $client keeps running, but service $server has a new address: if $client resolves names only at its start, restart it, and set restart: true in its depends_on"`;
+  return [
+    defineNames,
+    // Rolling services are left out, because their clients follow them.
+    sh`# shellcheck disable=SC2046
+addresses_of() { docker container inspect --format ${ADDRESSES} $(names_of "$1" running) 2>/dev/null | tr '\n' ' '; }
+watched=$(printf %s ${pairs.map(({ client, name }) => `${client} ${name}\n`).join('')} | while read -r client server; do
+  has "$selected" "$client" || ! has "$selected" "$server" || echo "$client $server $(addresses_of "$server")"
+done)`,
+    change,
+    sh`[ -z "$watched" ] || printf '%s\n' "$watched" | while read -r client server old; do
+  has "\${rolled-}" "$server" || [ "$(among "$(addresses_of "$server")" "$old")" = "$(among "$old" "$old")" ] || warn ${warning}
+done`,
+  ];
 }
 
 /** The plan if these images turn out to be new. */
@@ -93,7 +135,9 @@ function selectServices(want: ComposeWant, project: Project): Script {
     const steps = planWith(images, want, project);
     const words = (some: typeof steps) => some.map(({ service }) => service).join(' ');
     const replaced = steps.filter(({ action }) => action.endsWith('created'));
-    const stopped = namesOf(steps.flatMap((step) => containersToStop(step, project))).join(' ');
+    const stopped = namesOf(steps.flatMap((step) => containersToStop(step, project)))
+      .filter((name) => !project.details.leftovers.includes(name))
+      .join(' ');
     return sh`add_to_plan ${words(steps)} ${words(replaced)} ${stopped}`;
   };
   const imageIds = new Map(mayFetch(want) ? project.services.map((each) => [each.image, each.imageId]) : []);
@@ -166,7 +210,7 @@ function reportOf(stdout: string, want: ComposeWant, project: Project): ApplyRep
   const added = planWith(after(NEW_IMAGE), want, project).filter(
     (step) => !planned.some(({ service, action }) => service === step.service && action === step.action),
   );
-  return { changes: added.map(changeOf), warnings: after(WARNING) };
+  return { changes: added.map((step) => changeOf(step, project)), warnings: after(WARNING) };
 }
 
 export function hasChanged({ stdout }: Reply): boolean {

@@ -5,7 +5,7 @@ import { sh } from '../../util/sh.ts';
 /** The exit code of a script whose last line on stdout is the error, followed by its impact. */
 export const EXPLAINED = 70;
 
-/** Defines `give_up IMPACT ERROR`. */
+/** Defines `give_up IMPACT ERROR`. The impact is `none`, `outage` or `unknown`. */
 export const defineGiveUp = sh`give_up() { printf '%s (impact: %s)\n' "$2" "$1"; exit ${EXPLAINED}; }`;
 
 /** @throws PlayError `failed` if the script has explained its failure */
@@ -15,7 +15,7 @@ export function failure({ code, stdout, stderr }: Reply): string | undefined {
   const [, what, impact] = /^(.*) \(impact: (\w+)\)$/.exec(printed.pop() ?? '') ?? [];
   if (code !== EXPLAINED || what === undefined) return `docker compose failed with exit code ${code}`;
   const why = (stderr.trim() ? stderr.trim().split('\n') : printed).slice(-15).join('\n');
-  throw failedError(what, { why, impact: impact === 'none' ? impact : 'outage' });
+  throw failedError(what, { why, ...((impact === 'none' || impact === 'outage') && { impact }) });
 }
 
 /** Marks the errors of a function that runs before any change. */

@@ -12,7 +12,8 @@ docker logs --tail 10 "$name" 2>&1 | tail -n 10
 docker container inspect --format '{{with index .State "Health"}}{{range .Log}}{{println "health check:" .ExitCode .Output}}{{end}}{{end}}{{.State.Error}}' "$name" | grep . | tail -n 2`;
 
 /**
- * Defines `await`, which waits for `$services` for `$within` seconds. The services in `$jobs` must exit with code 0.
+ * Defines `await`, which waits for `$services` for `$within` seconds. The services in `$jobs` must exit with code 0. `$only` may
+ * limit it to some containers or services, for which a restart is a failure.
  * `examine ROWS` fails for a container that will not recover, unless it has not run since these rows. For the other containers, it
  * sets `$waiting` to the likeliest cause of a delay, and `$young` if a container only has to stay up.
  * @param explain prints more about the failed container `$name`
@@ -32,6 +33,7 @@ examine() {
   now=$(containers)
   while ${readRow}; do
     [ -n "$name" ] && has "$services" "$service" || continue
+    [ -z "\${only-}" ] || has "$only" "$name" || has "$only" "$service" || continue
     case "$status $1" in exited*" exited $health $code $started "*) continue ;; esac
     kind=service; ! has "$jobs" "$service" || kind=job
     case "$kind $status $health $code" in
@@ -62,6 +64,7 @@ await() {
   while :; do
     examine ''
     [ -n "$waiting$young" ] || return 0
+    [ -z "\${only-}" ] || [ "$rank" != 4 ] || blame ''
     [ "$shown" = "\${waiting:-$young}" ] || { shown=\${waiting:-$young}; echo "waiting: service \${shown#* }"; }
     [ -z "$waiting" ] || [ "$clock" -le "$deadline" ] || blame " after $within s"
     sleep 1

@@ -1,7 +1,15 @@
 // Finds the containers that were created from other top-level definitions than the files have now.
 import { posix } from 'node:path';
 import { sha256Of } from '../files/support/checksum.ts';
-import { type ByName, inspectedOf, parseConfig, type Rows, variablesOf } from './rows.ts';
+import {
+  type ByName,
+  type Inspected,
+  inspectedOf,
+  labelOf,
+  parseConfig,
+  type Rows,
+  variablesOf,
+} from './rows.ts';
 
 interface Reference {
   readonly source?: string;
@@ -46,6 +54,29 @@ export function providedFiles(configRows: readonly string[]) {
   );
 }
 
+function renamedVolumes(config: Config, service: string, { Mounts }: Inspected) {
+  return (config.services?.[service]?.volumes ?? []).flatMap(({ type, source, target = '' }) => {
+    const wanted = source && config.volumes?.[source]?.name;
+    const mounted = Mounts?.find(({ Destination }) => Destination === posix.resolve('/', target))?.Name;
+    return type === 'volume' && wanted && mounted && wanted !== mounted ? { source, wanted, mounted } : [];
+  });
+}
+
+/** Warnings about the volumes that would replace a mounted volume, and do not exist yet. */
+export function emptyVolumes(rows: Rows, containers: Iterable<Inspected>): readonly string[] {
+  const config = parseConfig<Config>(rows('config'));
+  const existing = rows('existing-volume').map((row): string => JSON.parse(row).Name);
+  return [...containers].flatMap((container) => {
+    const service = labelOf(container, 'service');
+    return renamedVolumes(config, service, container)
+      .filter(({ wanted }) => !existing.includes(wanted))
+      .map(
+        ({ source, wanted, mounted }) =>
+          `service ${service} gets the empty volume ${wanted}, and its data stays in ${mounted}: to keep using the data, give the volume ${source} the setting name: ${mounted}`,
+      );
+  });
+}
+
 /** Returns a function that names the first changed definition of a container, such as `config nginx`. */
 export function changedDefinitions(rows: Rows): (container: string, service: string) => string | undefined {
   const config = parseConfig<Config>(rows('config'));
@@ -71,10 +102,7 @@ export function changedDefinitions(rows: Rows): (container: string, service: str
     );
     if (network) return `network ${network}`;
 
-    const volume = own.volumes?.find(({ type, source, target = '' }) => {
-      const [wanted, mounted] = [source && config.volumes?.[source]?.name, mountAt(target)?.Name];
-      return type === 'volume' && wanted && mounted && wanted !== mounted;
-    });
+    const [volume] = renamedVolumes(config, service, attachments);
     if (volume) return `volume ${volume.source}`;
 
     const differs = ({ file, content, environment }: FileSource, target: string) => {

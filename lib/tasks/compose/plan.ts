@@ -94,7 +94,7 @@ export function isOnlyStarting(plan: readonly Step[]): boolean {
   return plan.every(({ action }) => ['started', 'restarted', 'awaited'].includes(action));
 }
 
-/** Whether a container is neither healthy nor finished. */
+/** Whether a container is neither healthy nor finished, or a rolling service has both old and new containers. */
 export function isFailing({ containers, services, details }: Project): boolean {
   const isWell = ({ service, status, health, exitCode }: Container) =>
     status === 'running'
@@ -102,11 +102,30 @@ export function isFailing({ containers, services, details }: Project): boolean {
       : status === 'exited' &&
         exitCode === 0 &&
         services.find(({ name }) => name === service)?.isJob !== false;
-  return !containers.every(isWell);
+  const isInterrupted = services.some(
+    ({ name, replicas }) =>
+      details.rolling?.some((each) => each.name === name) &&
+      containers.filter(({ service }) => service === name).length > replicas,
+  );
+  return isInterrupted || !containers.every(isWell);
 }
 
-export function changeOf({ service, action, reason }: Step): Change {
-  return { what: `service ${service}`, to: `${action}: ${reason}` };
+/** The services of the option `rolling` that have traffic to keep. */
+export function servingServices({ containers, details }: Project): readonly string[] {
+  const isServing = (name: string) =>
+    containers.some(
+      (each) => each.service === name && each.status === 'running' && !details.leftovers.includes(each.name),
+    );
+  return (details.rolling ?? []).map(({ name }) => name).filter(isServing);
+}
+
+function isRolled({ service, action }: Step, project: Project): boolean {
+  return action === 'recreated' && servingServices(project).includes(service);
+}
+
+export function changeOf(step: Step, project: Project): Change {
+  const action = isRolled(step, project) ? 'replaced without an outage' : step.action;
+  return { what: `service ${step.service}`, to: `${action}: ${step.reason}` };
 }
 
 /** `up` restarts only stopped containers. The healthy replicas of a service keep running if others are stuck. */
@@ -122,14 +141,32 @@ function needsRestart({ status, health }: Container): boolean {
 
 export function diff(project: Project, want: ComposeWant): readonly Change[] {
   withoutImpact(() => checkProject(project, want));
+  withoutImpact(() => checkRolling(project, want));
   return [
-    ...planOf(project, want).map(changeOf),
+    ...planOf(project, want).map((step) => changeOf(step, project)),
     ...project.services.flatMap((service) => {
       const from = previousImage(service, project);
       return from ? { what: `image of ${service.name}`, from, to: service.image } : [];
     }),
     ...project.volumes.map((name) => ({ what: `volume ${name}`, to: 'deleted' })),
   ];
+}
+
+function checkRolling(project: Project, want: ComposeWant): void {
+  const { defined, details } = project;
+  const unknown = want.state === 'absent' ? undefined : want.rolling?.find((name) => !defined.includes(name));
+  if (unknown !== undefined)
+    throw new Error(`${unknown} in rolling is none of the services: ${defined.join(', ')}`);
+  for (const { name, obstacle, anonymousVolume } of details.rolling ?? []) {
+    const isLost =
+      anonymousVolume &&
+      planOf(project, want).some((step) => step.service === name && isRolled(step, project));
+    const reason =
+      obstacle ??
+      (isLost &&
+        `its new containers would not get the anonymous volume at ${anonymousVolume}: release it once without rolling, with a named volume or a tmpfs there`);
+    if (reason) throw new Error(`service ${name} cannot run twice, because ${reason}`);
+  }
 }
 
 function checkProject(

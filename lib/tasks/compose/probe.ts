@@ -4,6 +4,7 @@ import { lines, type Script, sh } from '../../util/sh.ts';
 import { abort } from '../support/programs.ts';
 import { defineCompose, defineContainers, printHashes } from './docker.ts';
 import { inspectDefinitions } from './inspect.ts';
+import { hasHealthCheck } from './rolling/obstacles.ts';
 import { type ComposeWant, locationOf, STANDARD_FILES } from './want.ts';
 
 /** Replaces `$root` in the paths of `env_file`. A path without it was absolute, so Compose has read the original. */
@@ -57,6 +58,9 @@ tagged project "$project"; tagged container "$rows"; tagged clock "$(date +%s)"
 [ -z "$rows" ] || inspected=$(docker container inspect --format '{{json .}}' $(printf '%s\n' "$rows" | cut -d ' ' -f 1)) || exit
 tagged inspected "\${inspected-}"`,
     want.state !== 'absent' && inspectDefinitions(),
+    want.state !== 'absent' &&
+      want.rolling &&
+      sh`for image in $images; do if ${hasHealthCheck(sh`"$image"`)}; then tagged checked "$image"; fi; done`,
     want.removeVolumes &&
       sh`volumes=$(docker volume ls --quiet --filter "label=com.docker.compose.project=$project") && tagged volume "$volumes"`,
   );

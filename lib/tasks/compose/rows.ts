@@ -38,18 +38,27 @@ export interface Container {
   /** `none` without a health check. */
   readonly health: string;
   readonly exitCode: number;
-  /** A top-level definition that has changed since the container was created, such as `config nginx`. */
+  /** A top-level definition or a setting that has changed since the container was created, such as `config nginx`. */
   readonly changedDefinition?: string | undefined;
 }
+
+type Limit =
+  | `Memory${'' | 'Reservation' | 'Swap'}`
+  | `Cpu${'Shares' | 'Quota' | 'Period'}`
+  | 'NanoCpus'
+  | 'PidsLimit'
+  | 'BlkioWeight';
 
 /** A container as `docker inspect` prints it. */
 export interface Inspected {
   readonly Id: string;
   readonly Name: string;
   readonly RestartCount?: number;
-  readonly State?: { readonly StartedAt: string };
+  readonly State?: { readonly StartedAt: string; readonly Status?: string };
   readonly Config?: { readonly Hostname?: string; readonly Labels?: ByName<string> };
-  readonly HostConfig?: {
+  readonly HostConfig?: Partial<Record<Limit, number | null>> & {
+    readonly RestartPolicy?: { readonly Name: string; readonly MaximumRetryCount: number };
+    readonly CpusetCpus?: string;
     readonly NetworkMode?: string;
     readonly UTSMode?: string;
     readonly ReadonlyRootfs?: boolean;

@@ -1,10 +1,12 @@
 // Turns the output of the probe into the state of a project.
 import type { Fact, Reply } from '../../model/fact.ts';
+import { currentLevel } from '../../model/vars/read-rules.ts';
 import { type Conflict, conflictsOf } from './conflicts.ts';
 import { withoutImpact } from './failure.ts';
 import { UPTIME } from './health.ts';
-import { changedDefinitions, providedFiles } from './outdated.ts';
+import { changedDefinitions, emptyVolumes, providedFiles } from './outdated.ts';
 import { probe } from './probe.ts';
+import { type RollingService, rollingServices } from './rolling/obstacles.ts';
 import {
   type ByName,
   type Container,
@@ -18,6 +20,7 @@ import {
 import { parseServices, type Service, type Traits, traitsOf } from './services.ts';
 import { type Blueprint, blueprintsOf } from './undo/blueprint.ts';
 import { isIgnoringOrphans, unmanagedContainers } from './unmanaged.ts';
+import { updatedSettings } from './updated.ts';
 import { unsetVariables } from './variables.ts';
 import type { ComposeWant, Location } from './want.ts';
 
@@ -54,6 +57,8 @@ interface Details {
   /** Warnings. */
   readonly remarks: readonly string[];
   readonly unsetVariables: readonly string[];
+  /** Only with the option `rolling`. */
+  readonly rolling?: readonly RollingService[];
 }
 
 /** @param isRewritten for check mode: whether an earlier task would replace this file, although the probe has seen the old file */
@@ -71,25 +76,38 @@ export function parse(reply: Reply, want: ComposeWant, isRewritten = (_path: str
     .toSorted()
     .map((row) => ({ ...parseContainer(row), origin: parseOrigin(row) }));
   const unmanaged = unmanagedContainers(all, defined, want, variables);
-  const leftovers = all.filter((each) => isLeftover(each, inspected));
+  const rolling = want.rolling && rollingServices(rows, want.rolling, services, [...inspected.values()]);
+  const leftovers = all.filter(
+    (each) => isLeftover(each, inspected) || rolling?.some(({ hidden }) => hidden.includes(each.name)),
+  );
   const running = all
     .filter(({ service, status }) => status === 'running' && service in traits)
     .flatMap((each) => inspected.get(each.name) ?? []);
   const staleMounts = running.flatMap((each) => staleMountsOf(each, rows, isRewritten));
   const changedIn = changedDefinitions(rows);
+  const updatedIn = updatedSettings(rows);
+  const updates: string[] = [];
   const compared = ({ origin: _, ...each }: (typeof all)[number]): Container => {
     const isCurrent = traits[each.service]?.labels.includes(labelOf(inspected.get(each.name), 'config-hash'));
     const stale =
       want.staleMounts === 'recreate'
         ? staleMounts.find(({ service }) => service === each.service)
         : undefined;
-    return {
-      ...each,
-      hash: services.find((service) => isCurrent && service.name === each.service)?.hash ?? each.hash,
-      changedDefinition: changedIn(each.name, each.service) ?? (stale && `mounted file ${stale.source}`),
-    };
+    const wanted = services.find((service) => service.name === each.service)?.hash;
+    const hash = (isCurrent && wanted) || each.hash;
+    const setting = hash === wanted ? updatedIn(inspected.get(each.name), each.service) : undefined;
+    const isRestored = currentLevel() >= 4;
+    if (setting && !isRestored)
+      updates.push(
+        `the ${setting} of service ${each.service} differs from the Compose file, as after docker update: put the value in the file, or recreate the service. With strict: 4, a run does that`,
+      );
+    const changed = changedIn(each.name, each.service) ?? (stale && `mounted file ${stale.source}`);
+    return { ...each, hash, changedDefinition: changed ?? (isRestored ? setting : undefined) };
   };
+  const containers = all.filter((each) => !unmanaged.includes(each)).map(compared);
   const remarks = [
+    ...updates,
+    ...emptyVolumes(rows, inspected.values()),
     ...(isIgnoringOrphans(variables) ? [] : unmanaged).map(
       ({ service, origin }) =>
         `service ${service} stays, because it was created from other files (${origin.files.join(', ')}): remove its container, or set COMPOSE_IGNORE_ORPHANS=true in .env`,
@@ -104,7 +122,7 @@ export function parse(reply: Reply, want: ComposeWant, isRewritten = (_path: str
     name,
     services,
     defined,
-    containers: all.filter((each) => !unmanaged.includes(each)).map(compared),
+    containers,
     conflicts: conflictsOf(rows),
     origin: rows('container').map(parseOrigin)[0],
     volumes: rows('volume').toSorted(),
@@ -125,6 +143,7 @@ export function parse(reply: Reply, want: ComposeWant, isRewritten = (_path: str
       remarks: [...new Set(remarks)],
       unsetVariables:
         want.state === 'absent' ? [] : unsetVariables(reply.stderr, rows('raw').join('\n'), want.path),
+      ...(rolling && { rolling }),
     },
   };
 }

@@ -32,6 +32,8 @@ export interface ComposeWant {
   readonly profiles?: readonly string[] | undefined;
   /** Services that exit when their work is done. The task waits for exit code 0. Dependencies with `service_completed_successfully` need not be listed. */
   readonly jobs?: readonly string[] | undefined;
+  /** Services to replace without an outage: their jobs run first, and new containers get traffic when they are healthy, before the old ones stop. Their clients must resolve names at least every 3 seconds. */
+  readonly rolling?: readonly string[] | undefined;
   /** `always` pulls in every run, for tags that move. Default `'missing'`. */
   readonly pull?: 'missing' | 'always' | undefined;
   /** `always` builds in every run, so that a changed build context takes effect. Default `'missing'`. */

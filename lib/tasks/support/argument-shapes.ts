@@ -158,6 +158,7 @@ export const SHAPES: Readonly<Record<Name, ObjectShape>> = {
         envFiles: [{ items: ['string'] }],
         profiles: [{ items: ['string'] }],
         jobs: [{ items: ['string'] }],
+        rolling: [{ items: ['string'] }],
         pull: [{ literal: 'missing' }, { literal: 'always' }],
         build: [{ literal: 'missing' }, { literal: 'always' }],
         logins: [

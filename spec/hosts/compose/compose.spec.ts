@@ -11,6 +11,8 @@ import { fetchPackage } from '../support/releases.ts';
 import { badReleaseTests } from './bad-releases.ts';
 import { fileTests } from './files.ts';
 import { HERE, HOST, ids, LOGIN, page, push, registry, removeProject, SECRETS, serve } from './host.ts';
+import { remarkTests } from './remarks.ts';
+import { rollingTests } from './rolling.ts';
 import { shapeTests } from './shapes.ts';
 import { taskTests } from './task.ts';
 
@@ -162,5 +164,8 @@ systemctl start containerd docker`,
         badReleaseTests(version === "Debian's" && store === 'classic' ? ' @ci' : '');
         fileTests();
         shapeTests();
+        if (store !== 'classic') return;
+        remarkTests();
+        rollingTests(version === "Debian's" ? ' @ci' : '');
       });
 });

@@ -48,7 +48,7 @@ export const project = (services: object, want: Partial<ComposeWant> = {}): read
   compose({ path, logins, ...want }),
 ];
 /** @param stopAt interrupts the run at this output */
-async function perform(playbook: Playbook, check = false, stopAt?: string) {
+async function perform(playbook: Playbook, check = false, stopAt?: string, strict?: 4) {
   const interrupt = new AbortController();
   const events: RunEvent[] = [];
   const inventory = await loadInventory({ all: { hosts: { [HOST]: LOGIN } } });
@@ -56,6 +56,7 @@ async function perform(playbook: Playbook, check = false, stopAt?: string) {
     inventory,
     check,
     undo: true,
+    ...(strict && { strict }),
     signal: interrupt.signal,
     onEvent(event) {
       events.push(event);
@@ -69,8 +70,8 @@ async function perform(playbook: Playbook, check = false, stopAt?: string) {
     .map(({ what, to }) => `${what} ${to}`);
   return { exitCode, changes, events, impact: errors[0]?.impact, said: saidIn(events) };
 }
-export const play = (tasks: readonly Task[], check = false, stopAt?: string) =>
-  perform(definePlaybook({ plays: [{ name: 'app', hosts: 'all', tasks }] }), check, stopAt);
+export const play = (tasks: readonly Task[], check = false, stopAt?: string, strict?: 4) =>
+  perform(definePlaybook({ plays: [{ name: 'app', hosts: 'all', tasks }] }), check, stopAt, strict);
 export const undo = () => perform(undoPlaybook('all', {}));
 export async function changesOf(tasks: readonly Task[], check = false): Promise<readonly string[]> {
   const { exitCode, changes, said } = await play(tasks, check);

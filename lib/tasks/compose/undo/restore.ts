@@ -1,22 +1,11 @@
 // Starts a saved deployment. It reads no Compose file, and can be repeated after an interruption.
 import { lines, type Script, sh } from '../../../util/sh.ts';
+import { definePost } from '../api.ts';
 import { makeTemporary, readRow } from '../docker.ts';
 import { defineHealth } from '../health.ts';
+import { defineNames, defineSwitchOver } from '../rolling/switch-over.ts';
 
 const readSaved = sh`read -r id name service image reference role dependencies`;
-
-/**
- * Defines `post PATH JSON`. No Docker command creates a container from its JSON, so this uses the API, through the connection that
- * Docker's SSH contexts use. The daemon would cancel a request whose input ends before the response.
- */
-const definePost = sh`mkfifo "$temporary/answered"
-post() {
-  response=$({
-    printf 'POST %s HTTP/1.0\r\nHost: docker\r\nContent-Type: application/json\r\nContent-Length: %s\r\n\r\n%s' "$1" "$(printf %s "$2" | wc -c)" "$2"
-    cat "$temporary/answered"
-  } | { docker system dial-stdio 2>&1 || :; timeout 10 tee "$temporary/answered" </dev/null; })
-  case $response in 'HTTP/1.'?' 2'*) ;; *) printf '%s\n' "$response" | tail -n 1 >&2; return 1 ;; esac
-}`;
 
 /** Sets `$lost` to the IDs of the containers to create, which include the containers that are attached to them. */
 const findLost = sh`lost= renewed=
@@ -42,7 +31,7 @@ const createLost = sh`while ${readSaved}; do
   ! exists container "$draft" || docker rm "$draft" >/dev/null
   post "/containers/create?name=$draft" "$(cat "$name.json")" || refuse "Docker cannot create the container of $service"
   tail -n +2 "$name.endpoints" | while read -r network settings; do
-    post "/networks/$network/connect" "$(printf '{"Container":"%s","EndpointConfig":%s}' "$draft" "$settings")"
+    connect "$network" "$draft" "$settings"
   done
   while read -r archive target; do
     directory=\${target%/*}/
@@ -55,9 +44,30 @@ const createLost = sh`while ${readSaved}; do
   sed -i "s/$id/$created/g" "$home"/*/*.json "$home"/*/containers
 done <containers`;
 
-/** Removes the other containers, and stops the stuck containers so that they get a new start. */
+/**
+ * Sets `$rolled` to the services in `$rolling` whose current containers serve until the saved containers `$fresh` are healthy. That
+ * needs their names to be free, and no service that restarts with them.
+ */
+const findRolled = sh`rolled= fresh=
+for candidate in $rolling; do
+  own= is_possible=1
+  while ${readSaved}; do
+    for each in $dependencies; do case $each in "$candidate":*:true) is_possible= ;; esac; done
+    [ "$service $role" = "$candidate start" ] || continue
+    own="$own $name"
+    ! exists container "ts-play-undo-$name" || ! exists container "$name" || is_possible=
+  done <containers
+  serving=$(names_of "$candidate" running)
+  [ -z "$own" ] || [ -z "$is_possible" ] || [ "$(among "$own" "$serving")" = "$serving" ] || rolled="$rolled $candidate" fresh="$fresh$own"
+done`;
+
+/**
+ * Removes the other containers, and stops the stuck containers so that they get a new start. The services `$rolled` keep their
+ * containers, and so do the new services that they may need.
+ */
 const removeOthers = sh`rows=$(containers)
 printf '%s\n' "$rows" | while ${readRow}; do
+  [ -z "\${rolled-}" ] || { ! has "$rolled" "$service" && cut -d ' ' -f 3 containers | grep -qFx "$service"; } || continue
   id=$(docker container inspect --format '{{.Id}}' "$name")
   saved=$(grep "^$id " containers | cut -d ' ' -f 6)
   case "$saved $status $health" in ' '* | 'stop running '* | *' restarting '* | *' paused '* | *' running unhealthy') docker stop "$name" ;; esac
@@ -68,7 +78,7 @@ while ${readSaved}; do ! exists container "ts-play-undo-$name" || docker rename 
 /** A dependency is `SERVICE:CONDITION:RESTART`. */
 const startSaved = sh`running=
 while ${readSaved}; do
-  [ "$role" = start ] || continue
+  [ "$role" = start ] && ! has "\${rolled-}" "$service" || continue
   services= verb=start
   for each in $dependencies; do
     case $each in *:service_healthy*) ! has "$running" "\${each%%:*}" || services="$services \${each%%:*}" ;; esac
@@ -80,6 +90,20 @@ while ${readSaved}; do
 done <containers
 services=$running`;
 
+/** An interruption may have left containers that still finish their requests. Their successors already serve. */
+const finishRetiring = sh`[ ! -f "$home/retiring" ] || while read -r id; do
+  ! exists container "$id" || { docker stop "$id" && docker rm "$id"; } >/dev/null
+done <"$home/retiring"
+forget retiring`;
+
+const switchBack = sh`if [ -n "$rolled" ]; then
+warn() { echo "warning: $1" >&2; }
+give_up() { echo "$2" >&2; exit 1; }
+${defineSwitchOver}
+services="$services$rolled"; start_fresh; retire; rolled=
+${removeOthers}
+fi`;
+
 /**
  * Carries out the request of a rollback. Without a request, the run has replaced no container: the services that were running must
  * be healthy, and an earlier release that is still failing is rolled back. A rollback does not know the secrets in a log, so it
@@ -89,7 +113,9 @@ export function restoreDeployment(
   all: readonly string[],
   running: readonly string[],
   within: number,
+  rolling: readonly string[] = [],
 ): Script {
+  const isRolling = rolling.length > 0;
   return lines(
     // The log is not quoted, because undo does not know the secrets that it would have to mask.
     defineHealth(sh`echo "service $service $1: see docker logs $name"`),
@@ -105,11 +131,14 @@ exists() { docker "$1" inspect "$2" >/dev/null 2>&1; }`,
     makeTemporary(),
     definePost,
     sh`cd "$home/$previous"`,
+    isRolling && finishRetiring,
     findLost,
     sh`note current "any $(current_deployment)"`,
     createLost,
+    isRolling && lines(defineNames, sh`rolling=${rolling.join(' ')}`, findRolled),
     removeOthers,
     startSaved,
+    isRolling && switchBack,
     sh`await
 seal "$restored"; forget fallback; forget request`,
   );

@@ -32,7 +32,7 @@ else ${down()}; seal "$previous"; forget request; forget fallback; fi`,
     values: [isKept ? deployment : runningContainers(name, prepare)],
     repeat: {
       name: `start the previous containers of ${name}`,
-      script: lines(prepare, restoreDeployment(all, running, within)),
+      script: lines(prepare, restoreDeployment(all, running, within, want.rolling)),
       completesValues: true,
     },
   };

@@ -1,0 +1,88 @@
+// Finds what keeps a service from running twice.
+import { type Script, sh } from '../../../util/sh.ts';
+import { type ByName, type Inspected, labelOf, parseConfig, type Rows } from '../rows.ts';
+import type { Service } from '../services.ts';
+
+interface Definition {
+  readonly container_name?: string;
+  readonly network_mode?: string;
+  readonly mac_address?: string;
+  readonly ports?: readonly { readonly published?: string | number }[];
+  readonly networks?: ByName<ByName<unknown> | null>;
+  readonly healthcheck?: { readonly test?: readonly string[]; readonly disable?: boolean };
+}
+
+/** An enabled service of the option `rolling`. */
+export interface RollingService {
+  readonly name: string;
+  /** Why it cannot run twice, and the remedy. */
+  readonly obstacle: string | undefined;
+  /** Whether only its image can give it a health check. */
+  readonly needsImageCheck: boolean;
+  /** The mount point of a volume that only its current containers have. */
+  readonly anonymousVolume: string | undefined;
+  /** The containers that an interrupted release has kept from traffic. */
+  readonly hidden: readonly string[];
+}
+
+export const NO_HEALTH_CHECK = 'it has no health check: give it a healthcheck';
+
+/** A shell condition. */
+export function hasHealthCheck(image: string | Script): Script {
+  return sh`docker image inspect --format '{{json .Config}}' ${image} 2>/dev/null | grep -q '"Healthcheck":{"Test":\["CMD'`;
+}
+
+export function rollingServices(
+  rows: Rows,
+  names: readonly string[],
+  services: readonly Service[],
+  containers: readonly Inspected[],
+): readonly RollingService[] {
+  const { services: definitions = {} } = parseConfig<{ services?: ByName<Definition> }>(rows('config'));
+  return services
+    .filter(({ name }) => names.includes(name))
+    .map((service) => {
+      const { name, image, imageId } = service;
+      const definition = definitions[name] ?? {};
+      const own = containers.filter((each) => labelOf(each, 'service') === name);
+      const needsImageCheck = definition.healthcheck?.test === undefined;
+      const lacksCheck = needsImageCheck && imageId !== undefined && !rows('checked').includes(image);
+      const hidden = own.filter((each) => !definition.network_mode && isHidden(each, name));
+      return {
+        name,
+        obstacle: obstacleOf(service, definition, services) ?? (lacksCheck ? NO_HEALTH_CHECK : undefined),
+        needsImageCheck,
+        anonymousVolume: own
+          .flatMap(({ Mounts }) => Mounts ?? [])
+          .find(({ Name = '' }) => /^[0-9a-f]{64}$/.test(Name))?.Destination,
+        hidden: hidden.length < own.length ? hidden.map(({ Name }) => Name.slice(1)) : [],
+      };
+    });
+}
+
+function isHidden({ NetworkSettings, State }: Inspected, service: string): boolean {
+  const endpoints = Object.values(NetworkSettings.Networks ?? {});
+  const isNamed =
+    endpoints.length > 0 && endpoints.every(({ Aliases }) => [Aliases].flat().includes(service));
+  return !isNamed || State?.Status === 'created';
+}
+
+function obstacleOf({ name, isJob }: Service, own: Definition, all: readonly Service[]): string | undefined {
+  if (isJob) return 'it is a job: list only the services that wait for it';
+  const port = own.ports?.find(({ published }) => Number(published ?? 0) !== 0)?.published;
+  if (port) return `it publishes the host port ${port}: publish the port of a proxy instead`;
+  if (own.container_name) return 'it has a container_name: remove that';
+  if (own.network_mode && !['none', 'bridge'].includes(own.network_mode))
+    return `it has the network_mode ${own.network_mode}: use a network of the project`;
+  const isFixed = (each: object | null) =>
+    ['ipv4_address', 'ipv6_address', 'mac_address'].some((key) => key in Object(each));
+  if ([own, ...Object.values(own.networks ?? {})].some(isFixed)) return 'it has a fixed address: remove that';
+  if (own.healthcheck?.disable || own.healthcheck?.test?.[0] === 'NONE') return NO_HEALTH_CHECK;
+  const attached = all.find(({ attachedTo }) => attachedTo.includes(name));
+  if (attached) return `service ${attached.name} uses its namespaces or volumes: remove that`;
+  const restarted = all.find(({ restartsWith }) => restartsWith.includes(name));
+  return (
+    restarted &&
+    `service ${restarted.name} would restart with it: remove restart: true, and let ${restarted.name} resolve names for each request`
+  );
+}

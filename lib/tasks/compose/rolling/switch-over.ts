@@ -1,0 +1,93 @@
+// Moves the traffic from old to new containers, for a release and for its rollback. Docker's DNS ignores health, so a new container starts
+// without its aliases. Only a new endpoint can add them. It gets the lowest free address again, so the container's connections survive.
+import { sh } from '../../../util/sh.ts';
+import { readRow } from '../docker.ts';
+
+/** For how many seconds both serve, so that clients with a DNS cache learn the new addresses. */
+const OVERLAP = 5;
+
+export const ADDRESSES = '{{range .NetworkSettings.Networks}}{{.IPAddress}} {{end}}';
+
+/** Defines `names_of SERVICES [STATUS]`, which prints the names of their containers, and `among LIST WORDS`. */
+export const defineNames = sh`names_of() {
+  labelled | while ${readRow}; do ! has "$1" "$service" || [ "$status" != "\${2:-$status}" ] || printf ' %s' "\${name#/}"; done
+}
+among() { for word in $2; do ! has "$1" "$word" || printf ' %s' "$word"; done; }`;
+
+/** `attach CONTAINER hide|show` needs the file `CONTAINER.endpoints` in the working directory, with `NETWORK SETTINGS` on each line. */
+const defineAttach = sh`attach() {
+  while read -r network settings; do
+    case $settings in *'"Aliases":["'*) ;; *) continue ;; esac
+    if [ "$2" = hide ]; then settings=$(printf %s "$settings" | sed 's/"Aliases":\[[^]]*\]/"Aliases":null/')
+    else
+      alias=\${settings#*'"Aliases":['}; alias=\${alias%%]*}
+      now=$(docker container inspect --format '{{with index .NetworkSettings.Networks "'"$network"'"}}{{json .Aliases}}{{end}}' "$1")
+      case $now in *"$alias"*) continue ;; esac
+    fi
+    docker network disconnect "$network" "$1" 2>/dev/null || :
+    connect "$network" "$1" "$settings" || give_up outage "Docker cannot connect $1 to the network $network"
+  done <"$1.endpoints"
+}`;
+
+/**
+ * `find_stale_client ADDRESSES` sets `$stale` to a container that keeps opening connections to them. The kernel lists each attempt with
+ * the state 02, and its address in hex, in reverse.
+ */
+const defineFindStale = sh`attempts() {
+  for client in $clients; do
+    grep -hE "($pattern):[0-9A-F]{4} 02 " /proc/"\${client#*=}"/net/tcp* 2>/dev/null | awk -v name="\${client%=*}" '{ print name, $2 }'
+  done
+}
+# shellcheck disable=SC2046,SC2086
+find_stale_client() {
+  stale= clients=$(among "$(names_of "$services" running)" "$others")
+  pattern=$(printf '%s\n' $1 | awk -F . 'NF == 4 { printf "%s%02X%02X%02X%02X", bar, $4, $3, $2, $1; bar = "|" }')
+  [ -n "$clients" ] && [ -n "$pattern" ] || return 0
+  clients=$(docker container inspect --format '{{.Name}}={{.State.Pid}}' $clients)
+  sleep 2
+  for _ in 1 2 3 4 5; do
+    earlier=$(attempts); sleep 2
+    stale=$(attempts | grep -vxF "\${earlier:-none}" | head -n 1)
+    [ -n "$stale" ] || break
+  done
+}`;
+
+/**
+ * Defines `start_fresh`, which starts the containers `$fresh` and gives them traffic when they are healthy, and `retire`, which removes the
+ * other containers of the services `$rolled`. A rollback must not mistake the containers in the note `retiring` for running ones.
+ */
+export const defineSwitchOver = sh`${defineAttach}
+${defineFindStale}
+start_fresh() {
+  for container in $fresh; do
+    ! has "$(names_of "$rolled" running)" "$container" || continue
+    attach "$container" hide
+    docker start "$container" >/dev/null || give_up outage "the container $container cannot be started"
+  done
+  only=$fresh; await
+  is_serving=1
+  for container in $fresh; do attach "$container" show; done
+  echo "the new containers get traffic:$fresh"
+  for _ in $(seq ${OVERLAP}); do sleep 1; examine ''; [ -z "$waiting" ] || blame ''; done
+  only=
+}
+# shellcheck disable=SC2086
+retire() {
+  old= others= serving=$(names_of "$rolled" running)
+  for container in $(names_of "$services"); do
+    if has "$fresh" "$container"; then :; elif has "$(names_of "$rolled")" "$container"; then old="$old $container"; else others="$others $container"; fi
+  done
+  [ -n "$old" ] || return 0
+  addresses=$(docker container inspect --format ${ADDRESSES} $old)
+  note retiring "$(docker container inspect --format '{{.Id}}' $old)" || :
+  echo "the old containers finish their requests:$old"
+  docker stop $old >/dev/null
+  for container in $(among "$serving" "$old"); do
+    [ "$(docker container inspect --format '{{.State.ExitCode}}' "$container")" != 137 ] ||
+      warn "Docker has killed $container, so its last requests may have failed: let it finish them and exit at its stop_signal, within its stop_grace_period"
+  done
+  docker rm $old >/dev/null; forget retiring
+  find_stale_client "$addresses"
+  stale=\${stale%% *}
+  [ -z "$stale" ] || give_up outage "\${stale#/} still connects to the old containers of$rolled: restart it, and let it resolve names for each request"
+}`;
