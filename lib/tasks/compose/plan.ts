@@ -94,7 +94,7 @@ export function isOnlyStarting(plan: readonly Step[]): boolean {
   return plan.every(({ action }) => ['started', 'restarted', 'awaited'].includes(action));
 }
 
-/** Whether a container is neither healthy nor finished, or a rolling service has both old and new containers. */
+/** Whether a container is neither healthy nor finished, or a rolling release has not finished. */
 export function isFailing({ containers, services, details }: Project): boolean {
   const isWell = ({ service, status, health, exitCode }: Container) =>
     status === 'running'
@@ -107,7 +107,11 @@ export function isFailing({ containers, services, details }: Project): boolean {
       details.rolling?.some((each) => each.name === name) &&
       containers.filter(({ service }) => service === name).length > replicas,
   );
-  return isInterrupted || !containers.every(isWell);
+  // A rolling release removes a failed job.
+  const lacksJob =
+    details.rolling &&
+    services.some(({ name, isJob }) => isJob && !containers.some(({ service }) => service === name));
+  return isInterrupted || lacksJob || !containers.every(isWell);
 }
 
 /** The services of the option `rolling` that have traffic to keep. */
