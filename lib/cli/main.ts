@@ -10,7 +10,7 @@ import { inProcessScope } from '../util/run-scope.ts';
 import { redactConsole } from '../util/secrets/redacted-console.ts';
 import { addCommands } from './commands.ts';
 import type { RunFlags } from './context.ts';
-import { helpFooter, withFoldedHelp } from './options/help.ts';
+import { helpFooter, helpHeader, withFoldedHelp } from './options/help.ts';
 import { runProgram } from './options/program.ts';
 import { failedCommand, showStacksFor } from './process/failed.ts';
 import { guarded, whileLoading } from './process/guard.ts';
@@ -38,11 +38,12 @@ export function main(args: readonly string[], shipped: Shipped): Promise<number>
 }
 
 async function runMain(args: readonly string[], shipped: Shipped): Promise<number> {
-  if (isHelpCommand(args)) return runMain([...helpTopic(args), '--help'], shipped);
+  if (isHelpCommand(args)) return printHelp(helpTopic(args), shipped).catch((thrown) => codeOf(thrown, args));
   let exitCode = 0;
   // An unknown option may be a parameter of the playbook: hold all output back until that is known.
   const held: (readonly [NodeJS.WriteStream, string])[] = [];
-  const program = runProgram(args)
+  const program: Command = runProgram(args)
+    .addHelpText('before', () => `${helpHeader(program)}\n`)
     .addHelpText('after', () => `\n${helpFooter(shipped)}`)
     .hook('preSubcommand', (_, command) => rejectMisplacedCommand(command.name(), args))
     .configureOutput({
@@ -93,6 +94,15 @@ async function runMain(args: readonly string[], shipped: Shipped): Promise<numbe
   function flush(): void {
     for (const [stream, text] of held) stream.write(stream === process.stderr ? printable(text) : text);
   }
+}
+
+async function printHelp(topic: readonly string[], shipped: Shipped): Promise<number> {
+  const [name] = topic;
+  const entry =
+    name === undefined ? undefined : (await import('./reference/help-topic.ts')).helpOf(name, shipped);
+  const exitCode = entry?.hasUsage === false ? EXIT.ok : await runMain([...topic, '--help'], shipped);
+  if (entry?.text) process.stdout.write(`${entry.hasUsage ? '\n' : ''}${entry.text}`);
+  return exitCode;
 }
 
 /** Whether the arguments are `help`, `help TOPIC` or `--help TOPIC`. */

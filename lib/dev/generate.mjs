@@ -8,6 +8,7 @@ import { prepareClone } from '../launch/setup.mjs';
 import { apiReference } from './api-reference.mjs';
 import { benchmarkTable, publishedResults, speedSentence } from './benchmark-results.mjs';
 import { defaultsTable } from './defaults-table.mjs';
+import { factReference, flowReference } from './flow-reference.mjs';
 import { withRecordedFigures, withRecordedRuns } from './recorded-runs.mjs';
 import { allVariables, MAIN_ROLES, roleIndex, roleReadme, shippedFolders } from './role-index.mjs';
 import { argumentShapes, optionShapes } from './shapes.mjs';
@@ -26,6 +27,8 @@ put('roles/program/shipped.ts', tidy('roles/program/shipped.ts', roleIndex(root)
 put(SHAPES, tidy(SHAPES, argumentShapes(root)));
 put(OPTION_SHAPES, tidy(OPTION_SHAPES, optionShapes(root)));
 putTable('docs/reference/tasks.md', 'tasks', taskReference(root));
+putTable('docs/reference/control-flow.md', 'flow', flowReference(root));
+putTable('docs/reference/facts.md', 'facts', factReference(root));
 putTable('docs/reference/api.md', 'api', apiReference(root));
 putTable('docs/measurements.md', 'benchmark', benchmarkTable(publishedResults()));
 putTable('README.md', 'speed', speedSentence(publishedResults()));

@@ -107,7 +107,7 @@ function tasksIn(path, types) {
 }
 
 /** @param {readonly Form[]} forms */
-function argumentTable(forms) {
+export function argumentTable(forms) {
   const required = forms.map((form) => form.filter(({ isOptional }) => !isOptional));
   const isRequired = (/** @type {string} */ name) =>
     required.every((form) => form.some((each) => each.name === name));

@@ -53,7 +53,7 @@ export interface FindOptions {
   readonly patterns?: string | readonly string[] | undefined;
   /** Shell patterns for file names to leave out. */
   readonly excludes?: string | readonly string[] | undefined;
-  /** Default `'file'`. */
+  /** The type of the paths to list. Default `'file'`. */
   readonly fileType?: 'file' | 'directory' | 'link' | 'any' | undefined;
   /** Search subdirectories too. */
   readonly recurse?: boolean | undefined;

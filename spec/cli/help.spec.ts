@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { COMMANDS } from '../../lib/cli/commands.ts';
+import { topics } from '../../lib/cli/reference/topics.ts';
+import { WARNING_CODES } from '../../lib/model/results/warning-codes.ts';
 import { FORKS } from '../../lib/run/schedule/play-hosts.ts';
+import type * as tasks from '../../lib/tasks/index.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import { Workplace } from './command.ts';
 
@@ -48,6 +52,58 @@ describe('help @ci', () => {
       assert.deepEqual(await place.run('-v', 'help', ...topic), await place.run('help', ...topic));
     });
   }
+
+  it('begins with all commands and three examples, within 24 lines', async () => {
+    const screen = (await place.run('--help')).stdout.split('\n').slice(0, 24).join('\n');
+    for (const { name, hidden } of COMMANDS) assert.ok(hidden || screen.split(/\s/).includes(name), name);
+    assert.equal(screen.match(/^ {2}ts-play /gm)?.length, 3);
+  });
+
+  for (const [name, pattern] of Object.entries({
+    file: /^file \(task type\).*sh`visudo -cf \$\{candidate\}`.*^ {2}path \(string; required\)\n {6}Absolute path\./ms,
+    pruned: /^ {2}adopt \(boolean; default: false\)/m,
+    withResult: /^ {2}stdout \(string\)/m,
+    facts: /^Usage: ts-play facts .*^ {2}network\.interfaces\[\]\.mtu \(number\)/ms,
+    rabbit_defaults: /\(cluster variable\).*^ {2}type: /ms,
+    'lock-out': /^ {2}level: 3\n {2}cause: A new login/m,
+    'vip-slow': /\(lint rule\)\n\n {2}problem: The virtual IP/,
+    strict: /\(setting\).*TS_PLAY_STRICT/s,
+  }))
+    it(`prints the reference of ${name}`, async () => {
+      const { code, stdout } = await place.run('help', name);
+      assert.match(stdout, pattern);
+      assert.doesNotMatch(stdout, /\]\(\.|```|\*\*/);
+      assert.equal(code, 0);
+    });
+
+  it('has an entry for each warning and task type', () => {
+    const names = new Set(topics().map(({ name }) => name));
+    assert.deepEqual(
+      Object.keys(WARNING_CODES).filter((name) => !names.has(name)),
+      [],
+    );
+    for (const name of ['action', 'compose', 'user'] satisfies (keyof typeof tasks)[])
+      assert.ok(names.has(name), name);
+  });
+
+  it('completes the names of entries and commands', async () => {
+    assert.match(
+      (await place.run('complete', 'ts-play help prun')).stdout,
+      /^pruned-blocks\t.*^pruned\tfunction$/ms,
+    );
+  });
+
+  it('omits the options that a command does not use, and still accepts them', async () => {
+    assert.doesNotMatch(
+      (await place.run('ping', '--help')).stdout,
+      /--resume|--diff-scripts|--run-validators/,
+    );
+    assert.doesNotMatch((await place.run('drift', '--help')).stdout, /--step/);
+    assert.equal(
+      (await place.run(...'ping all -i a, -e ansible_connection=local --diff-scripts'.split(' '))).code,
+      0,
+    );
+  });
 
   it('accepts the topic after --help', async () => {
     assert.match((await place.run('--help', 'undo')).stdout, /^Usage: ts-play undo /);
@@ -100,6 +156,8 @@ export default definePlaybook({ examples: ['${example}'], plays: [{ name: 'p', h
     ['vault nope', 'subcommands of vault are: encrypt, decrypt, view'],
     ['ansible nope', 'subcommands of ansible are: add, remove'],
     ['drain.ts mq2', 'pass values as options'],
+    ['help templat', 'similar names: template'],
+    ['help haproxy_chek', 'haproxy_check'],
     ['help undoo', 'did you mean ts-play undo?'],
     ['-i inventory.yml undo', 'undo must be the first argument'],
     ['-v ping all', 'ping must be the first argument'],

@@ -131,7 +131,7 @@ describe('the command line @ci', () => {
       const { stdout } = await place.run('--help');
       assert.match(
         stdout,
-        /^Login:\n {2}-u, --user.*^Commands:\n Without a playbook:\n {2}exec .*^Examples:\n {2}ts-play /ms,
+        /^Examples:\n {2}ts-play .*^Login:\n {2}-u, --user.*^Commands:\n Without a playbook:\n {2}exec /ms,
       );
       const lines = `${stdout}${(await place.run('apply', '--help')).stdout}`.split('\n');
       assert.deepEqual(

@@ -3,7 +3,7 @@ import type { RunEvent } from '../../model/results/events.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
 import { driftReporter, isUnchecked } from '../../report/drift.ts';
 import type { CommandContext, RunFlags } from '../context.ts';
-import { NOT_IN_CHECKS, withOptionsOfRun } from '../options/run-options.ts';
+import { NOT_IN_CHECKS, withOptionsOfRun, withUnused } from '../options/run-options.ts';
 import { addTemporalOptions } from '../options/temporal-options.ts';
 import { withYamlArguments } from '../options/yaml-arguments.ts';
 import { runCommand } from '../run-command.ts';
@@ -27,10 +27,8 @@ export function driftCommand({ args, exit }: CommandContext): Command {
       };
       exit(await runCommand(given, { ...flags, drift: true, journal: false }, how));
     });
-  return addTemporalOptions(
-    withOptionsOfRun(withYamlArguments(command), (long) => NOT_IN_CHECKS.includes(long)),
-    args,
-  );
+  withOptionsOfRun(withYamlArguments(command), (long) => NOT_IN_CHECKS.includes(long));
+  return addTemporalOptions(withUnused(command, ['--step', '--resume', '--confirm-removal']), args);
 }
 
 /** Sets the exit code in the recap, so that the output, the reports and the process agree. */

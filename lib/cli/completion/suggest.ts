@@ -45,6 +45,11 @@ const SOURCES: Readonly<Record<string, Source>> = {
  */
 export async function suggest(program: Command, words: readonly string[]): Promise<readonly Suggestion[]> {
   const start = words.at(-1) ?? '';
+  if (words.length === 2 && words[0] === 'help') {
+    const { topics } = await import('../reference/topics.ts');
+    const named = topics().map(({ name, kind }) => ({ word: name, description: kind }));
+    return [...(await suggest(program, [start])), ...named.filter(({ word }) => word.startsWith(start))];
+  }
   const typed = readTyped(program, words.slice(0, -1));
   const project = projectOf(typed, program);
   const found = await suggestions(typed, start, project);

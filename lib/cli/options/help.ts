@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { type Command, Help, type Option } from 'commander';
 import { EXIT } from '../../model/results/exit-code.ts';
 import { COLUMNS, fold } from '../../report/text/fold.ts';
+import { groupBy } from '../../util/group-by.ts';
 import { packageRoot } from '../../util/package.ts';
 import type { Shipped } from '../shipped.ts';
 
@@ -25,23 +26,32 @@ const COMMAND_GROUPS = {
 };
 
 const EXAMPLES = `Examples:
-  ts-play init                                    create a project
-  ts-play site.ts -i inventory.yml -C -D          dry run, with diffs
-  ts-play site.ts -i inventory.yml                make the changes
-  ts-play site.ts -i inventory.yml -l web1 -b     only on web1, as root
-  ts-play site.ts -i inventory.yml -e port=8080   override a variable
-  ts-play help plan                               help for a command or playbook`;
+  ts-play init                             create a project
+  ts-play site.ts -i inventory.yml -C -D   dry run, with diffs
+  ts-play site.ts -i inventory.yml -l web  make the changes on the group web
+
+ts-play help NAME describes a command, playbook, task type, cluster variable,
+setting, warning code or lint rule.`;
 
 /** The last paragraph in the help of `ts-play` and of each playbook. */
 export const EXIT_CODES = `Exit codes: ${EXIT.ok} ok, ${EXIT.input} usage or input error, ${EXIT.failed} hosts failed, ${EXIT.unreachable} hosts unreachable,
 ${EXIT.aborted} interrupted, ${EXIT.unexpected} unexpected error.`;
 
-/** The end of `ts-play --help`: the shipped playbooks, examples, the manual's location and the exit codes. */
+/** The first screen of `ts-play --help`. */
+export function helpHeader(program: Command): string {
+  const groups = groupBy(program.createHelp().visibleCommands(program), (command) => command.helpGroup());
+  const rows = [...groups].map(([heading, commands]) =>
+    fold(` ${heading.padEnd(21)}${commands.map((command) => command.name()).join(' ')}`, COLUMNS, 20),
+  );
+  const usage = `Usage: ts-play PLAYBOOK [options]\n       ts-play COMMAND [options]`;
+  return [usage, program.description(), rows.join('\n'), EXAMPLES].join('\n\n');
+}
+
+/** The end of `ts-play --help`: the shipped playbooks, the manual's location and the exit codes. */
 export function helpFooter({ playbooks = {} }: Shipped): string {
   const rows = Object.entries(playbooks).map(([file, summary]) => `  ${file.padEnd(20)}${summary}`);
   return [
     ...(rows.length > 0 ? [`Shipped playbooks:\n${rows.join('\n')}`] : []),
-    EXAMPLES,
     `Manual:\n  ${join(packageRoot, 'README.md')}`,
     EXIT_CODES,
   ].join('\n\n');
@@ -62,6 +72,7 @@ export function withGroupedHelp(program: Command): Command {
     formatHelp: (command, helper) =>
       Help.prototype.formatHelp
         .call(helper, command, helper)
+        .replace(/^.*?(?=Arguments:)/s, (start) => (command.parent ? start : ''))
         .replace(/\n\n(?= \S)/, '\n\nCommands:\n')
         .replaceAll(/\n\n(?= \S)/g, '\n'),
   });

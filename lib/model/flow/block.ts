@@ -9,6 +9,7 @@ import { flatTasks, type TaskList } from './task-list.ts';
 
 /** Tasks, and what to do if one of them fails. As in Ansible. */
 export interface Block<T = readonly Task[]> {
+  /** Run in order, until one fails. */
   readonly tasks: T;
   /**
    * Run if one of the `tasks` fails. If they succeed, the host continues after the block, and the failure counts as
@@ -21,7 +22,7 @@ export interface Block<T = readonly Task[]> {
   readonly tags?: readonly string[];
   /** Environment variables for all tasks of the block. */
   readonly env?: Environment | undefined;
-  /** The default for the `become` option of the block's tasks. */
+  /** The `become` option of the block's tasks that set none. Default: the setting of the play. */
   readonly become?: boolean;
 }
 

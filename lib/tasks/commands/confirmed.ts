@@ -14,10 +14,11 @@ import { flushHandlers } from './flush-handlers.ts';
 
 /** Tasks that may lock the operator out. */
 export interface Confirmed {
+  /** Tasks that the host can roll back. */
   readonly tasks: TaskList;
   /** Seconds from the first change until the host reverts, from 5 to 3600. Default 60. */
   readonly within?: number | undefined;
-  /** The login that must work afterwards, if the tasks change the SSH user, port or address. */
+  /** The login that must work afterwards, if the tasks change it: `{ user, address, port, privateKeyFile, password, becomePassword }`. */
   readonly login?: Login | undefined;
 }
 

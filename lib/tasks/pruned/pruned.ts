@@ -17,6 +17,7 @@ import { type Records, recordsFact } from './records.ts';
 export interface Pruned {
   /** Identifies the block on each host, in all playbooks. */
   readonly name: string;
+  /** Tasks whose resources can be removed. Wrap any other task in `unpruned`. */
   readonly tasks: TaskList;
   /** Also remove what existed before the block listed it. */
   readonly adopt?: boolean | undefined;

@@ -21,7 +21,7 @@ export function factsCommand(context: CommandContext): Command {
     .action(async (pattern: string, flags: FactsFlags) => {
       context.exit(await showFacts(pattern, flags, context));
     });
-  return withRunOptions(command);
+  return withRunOptions(command, { isReadOnly: true });
 }
 
 /** With `--output json`, stdout has one object with the facts of each host. Errors are on stderr. */

@@ -10,5 +10,5 @@ export function pingCommand(context: CommandContext): Command {
     .action(async (pattern: string, flags: AdHocFlags) => {
       context.exit(await runAdHoc(pingPlaybook(pattern), { flags }, context));
     });
-  return withRunOptions(command);
+  return withRunOptions(command, { isReadOnly: true });
 }

@@ -1,0 +1,56 @@
+// The entries that `ts-play help NAME` prints. They come from the reference pages of the package.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { packageRoot } from '../../util/package.ts';
+
+export interface Topic {
+  readonly name: string;
+  /** What it is, as in `task type`. */
+  readonly kind: string;
+  /** The path of its page. */
+  readonly page: string;
+  /** A section, or a table with one row. */
+  readonly markdown: string;
+  readonly isSection: boolean;
+}
+
+/** Each page, what it describes, and the first column's heading in its tables of names. Without a heading, each section is an entry. */
+const PAGES = [
+  ['tasks.md', 'task type'],
+  ['control-flow.md', 'function'],
+  ['facts.md', 'fact'],
+  ['variables.md', 'cluster variable', 'variable'],
+  ['variables.md', 'parameter', 'parameter'],
+  ['warnings.md', 'warning', 'code'],
+  ['lint.md', 'lint rule', 'rules'],
+  ['cli.md', 'setting', 'setting'],
+] as const;
+
+export function topics(): readonly Topic[] {
+  return PAGES.flatMap(([file, kind, heading]) => {
+    const page = join(packageRoot, 'docs/reference', file);
+    const text = readFileSync(page, 'utf8');
+    const found = heading === undefined ? sectionsIn(text) : rowsIn(text, heading);
+    return found.map(([name, markdown]) => ({
+      name,
+      kind,
+      page,
+      markdown,
+      isSection: heading === undefined,
+    }));
+  });
+}
+
+function sectionsIn(text: string): readonly (readonly [string, string])[] {
+  const sections = text.matchAll(/^## (\w+)\n(.*?)(?=^## |^<!--)/gms);
+  return [...sections].map(([, name = '', body = '']) => [name, body]);
+}
+
+function rowsIn(text: string, heading: string): readonly (readonly [string, string])[] {
+  return (text.match(/^(?:\|.*\n)+/gm) ?? []).flatMap((table) => {
+    const [head = '', rule, ...rows] = table.trim().split('\n');
+    if (!head.startsWith(`| ${heading} |`)) return [];
+    const namesIn = (row: string) => row.split('|')[1]?.match(/(?<=`)[\w-]+(?=`)/g) ?? [];
+    return rows.flatMap((row) => namesIn(row).map((name) => [name, [head, rule, row].join('\n')] as const));
+  });
+}

@@ -1,0 +1,64 @@
+// @ts-check
+// The references in docs/reference/control-flow.md and facts.md, generated from types and doc comments.
+import { join } from 'node:path';
+import { Declarations } from './declarations.mjs';
+import { argumentTable, prose, table } from './task-reference.mjs';
+
+/** @param {string} root */
+export function flowReference(root) {
+  return [
+    functionSection(root, 'model/flow/block.ts', 'block', 'Block'),
+    functionSection(root, 'tasks/commands/confirmed.ts', 'confirmed', 'Confirmed'),
+    functionSection(root, 'tasks/pruned/pruned.ts', 'pruned', 'Pruned'),
+    functionSection(root, 'tasks/pruned/pruned.ts', 'unpruned'),
+    functionSection(root, 'model/flow/with-result.ts', 'withResult', undefined, 'ScriptResult'),
+  ].join('\n\n');
+}
+
+/** @param {string} root */
+export function factReference(root) {
+  const facts = new Declarations(join(root, 'lib/model/vars/fact-types.ts'));
+  return [
+    '## facts',
+    'A function of tasks gets these values as `facts`: `tasks: ({ facts }) => [ … ]`. Sizes are in bytes.',
+    fieldTable(facts, 'HostFacts'),
+    functionSection(root, 'facts/files.ts', 'stat', 'StatOptions', 'FileInfo'),
+    functionSection(root, 'facts/files.ts', 'find', 'FindOptions'),
+    'Its result is a list with the fields of [`stat`](#stat).',
+  ].join('\n\n');
+}
+
+/** @param {string} root @param {string} path @param {string} name @param {string} [given] the type of its argument @param {string} [result] */
+function functionSection(root, path, name, given, result) {
+  const file = new Declarations(join(root, 'lib', path));
+  const [text = '', ...tags] = file.find(name).doc.split(/^(?=@)/m);
+  const options = tags.flatMap((tag) => /^@param (\w+) (.*)/s.exec(tag)?.slice(1).join(': ') ?? []);
+  return [
+    `## ${name}`,
+    ...[text, ...options].map(prose),
+    ...(given ? [argumentTable(file.forms(given)).replaceAll('| `T` |', '| `TaskList` |')] : []),
+    ...(result ? ['The result has these fields:', fieldTable(file, result)] : []),
+  ].join('\n\n');
+}
+
+/** The properties of a type, with those of the file's other interfaces that it contains. @param {Declarations} file @param {string} type */
+function fieldTable(file, type) {
+  /** @param {string} name @param {string} prefix @returns {string[][]} */
+  const rowsOf = (name, prefix) =>
+    file
+      .forms(name)
+      .flat()
+      .flatMap((field) => {
+        const [, inner = '', list = ''] = /^(\w+)(\[\])?$/.exec(field.types[0] ?? '') ?? [];
+        if (file.all.some((each) => each.name === inner))
+          return rowsOf(inner, `${prefix}${field.name}${list}.`);
+        return [
+          [
+            `\`${prefix}${field.name}${field.isOptional ? '?' : ''}\``,
+            `\`${field.types.join(' | ')}\``,
+            prose(field.doc),
+          ],
+        ];
+      });
+  return table(['field', 'type', 'description'], rowsOf(type, ''));
+}
