@@ -23,10 +23,10 @@ export function remarkTests(): void {
   });
 
   it('warns about docker update, and reverts it at level 4', async () => {
-    const limited = { image, restart: 'on-failure:3', mem_limit: '64m', cpus: 0.7, pids_limit: 50 };
+    const limited = { image, restart: 'on-failure:3', mem_limit: '64m', pids_limit: 50 };
     const deploy = {
       restart_policy: { condition: 'any' },
-      resources: { limits: { memory: '64M', cpus: '0.3' } },
+      resources: { limits: { memory: '64M' } },
     };
     const tasks = project({
       app: { image, restart: 'always' },
