@@ -17,7 +17,6 @@ import { Handoffs } from './prepare/steps/handoffs.ts';
 import { Omissions } from './prepare/steps/omissions.ts';
 import { runTags } from './prepare/steps/unknown-tags.ts';
 import { Pool, type PoolOptions } from './schedule/hosts/pool.ts';
-import { originName } from './schedule/hosts/pruned-blocks.ts';
 import { onceRecords } from './schedule/once-records.ts';
 import type { Running } from './schedule/running.ts';
 import { unseenFollowUps } from './schedule/unseen-follow-ups.ts';
@@ -48,7 +47,7 @@ export async function closeRunning(running: Running, isComplete = false): Promis
   const hasSeenAll = isComplete && roles.length + tags.length + skipTags.length === 0;
   try {
     running.pool.orphans.warn(running.emit, drift, hasSeenAll ? runName(running) : undefined);
-    running.pool.blocks.warn(running, hasSeenAll ? originName(running.options, running.playbook) : undefined);
+    running.pool.blocks.warn(running, hasSeenAll);
     const unseen = unseenFollowUps();
     if (unseen) running.emit({ type: 'warning', code: 'unseen-follow-up', text: unseen });
     reportLateWarnings((text, code) => running.emit({ type: 'warning', code, text }));

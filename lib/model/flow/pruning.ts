@@ -15,6 +15,9 @@ export const BUILT_IN_REMOVAL = Symbol.for('ts-play.built-in-removal.1');
 
 export const ROOT_RECORDS = '/var/lib/ts-play-pruned';
 
+/** The title of the task that ends a step in which the records have changed. */
+export const RECORDS_UPDATE = 'update the list of managed resources';
+
 /** Sets `$records`. Hosts may share a home, so its directory names the machine. */
 export const setRecords = sh`records=${ROOT_RECORDS}
 [ -O /var/lib ] || {
@@ -29,7 +32,11 @@ export const ORIGIN = '.origin_';
 export interface BlockOrigin {
   readonly version: 1;
   readonly host: string;
+  /** Its file name and its `name`, which are the same in every checkout. */
   readonly playbook: string;
+  /** The name of its package, and its path in that package. */
+  readonly project?: string | undefined;
+  readonly file?: string | undefined;
   /** For a block that `withResult` returns: the title of these follow-up tasks. */
   readonly follows?: string | undefined;
 }
@@ -52,7 +59,7 @@ export interface Postponed {
 /** One step on one host. */
 export interface PruneContext {
   readonly host: string;
-  readonly playbook: string;
+  readonly origin: BlockOrigin;
   /** The play's user. */
   readonly user: string | undefined;
   readonly loginUser: string;

@@ -5,7 +5,8 @@ import type { Task } from '../../model/task.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { type PlannedStep, plannedStepsOf } from '../prepare/steps/planned-step.ts';
 import { previewOf } from '../prepare/steps/preview.ts';
-import { hasTags, isThorough, originName, reportKept } from './hosts/pruned-blocks.ts';
+import { originOf } from './hosts/block-origin.ts';
+import { hasTags, isThorough, reportKept } from './hosts/pruned-blocks.ts';
 import { hostsByName, type Shells } from './hosts/shells.ts';
 import type { PlayBatch } from './play-batch.ts';
 
@@ -25,7 +26,7 @@ export function pruneContext(
   const blocks = running.pool.blocks.of(name);
   return {
     host: name,
-    playbook: originName(options, running.playbook),
+    origin: { version: 1, host: name, ...originOf(running) },
     user: shells.targetOf(name, { options: {} }).user,
     loginUser: running.connections.route(host).user,
     predicted: options.check

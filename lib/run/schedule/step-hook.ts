@@ -90,9 +90,11 @@ async function afterBlockTask(
 async function retryRemovals(pruner: Pruner, step: HostStep): Promise<boolean> {
   const [tasks = [], end] = [pruner.retries?.(), step.list.entries.findLast(isEnd)];
   if (tasks.length === 0 || !end) return true;
+  // Their first attempt was approved, and a plan has them in that step.
   const { confirmed: _, blocks = [], ...source } = end.task;
   return step.nest(await expand({ ...source, blocks: blocks.slice(-1) }, tasks, [], step), {
     selected: () => true,
+    confirm: async () => true,
   });
 }
 

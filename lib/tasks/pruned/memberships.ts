@@ -6,41 +6,50 @@ import { orUndefined } from '../../util/or-undefined.ts';
 import { hashName, itemsOf } from './items.ts';
 import { GROUPS, type Records } from './records.ts';
 
-/** A user of a block, with the supplementary groups that its tasks list. */
+/** A user of a block, now or in an earlier run. */
 export interface Membership {
   readonly file: string;
   readonly user: string;
-  readonly groups: readonly string[];
-}
-
-export function membershipsOf(block: string, host: string, tasks: readonly Task[]): readonly Membership[] {
-  const users = new Map<string, readonly string[]>();
-  for (const task of tasks.filter((each) => itemsOf(each)?.[0]?.type === 'user')) {
-    const { name, groups = [] } = argumentsOf(task) as { name: string; groups?: readonly string[] };
-    users.set(name, [...(users.get(name) ?? []), ...groups]);
-  }
-  return [...users].map(([user, groups]) => ({
-    file: `${groupsPrefix(block, host)}${hashName(user)}`,
-    user,
-    groups,
-  }));
+  /** The supplementary groups that the block's tasks list. */
+  readonly listed: readonly string[];
+  /** The groups that the user still has, although they have left the block. */
+  readonly kept: readonly string[];
 }
 
 export function groupsPrefix(block: string, host: string): string {
   return `${block}/${GROUPS}${hashName(host)}`;
 }
 
-/** The groups that the user still has, although they have left the list. */
-export function keptGroups(
-  { file, user, groups }: Membership,
-  { files, members = {} }: Records,
-): readonly string[] {
-  const recorded: readonly string[] = orUndefined(() => JSON.parse(files.get(file) ?? '').groups) ?? [];
-  return recorded.filter((group) => !groups.includes(group) && members[group]?.includes(user));
+/** The arguments of the `user` tasks among these. */
+export function usersIn(
+  tasks: readonly Task[],
+): readonly { name: string; groups?: readonly string[]; onlyGroups?: boolean }[] {
+  return tasks.flatMap((task) => (itemsOf(task)?.[0]?.type === 'user' ? Object(argumentsOf(task)) : []));
+}
+
+/** @param prefix from {@link groupsPrefix} */
+export function membershipsOf(
+  prefix: string,
+  tasks: readonly Task[],
+  { files, members = {} }: Omit<Records, 'directory'>,
+): readonly Membership[] {
+  const users = usersIn(tasks);
+  const recorded = new Map<string, readonly string[]>();
+  for (const [file, text = ''] of files) {
+    const stored = file.startsWith(prefix) && orUndefined(() => JSON.parse(text));
+    if (stored) recorded.set(stored.user, stored.groups);
+  }
+  return [...new Set([...users.map(({ name }) => name), ...recorded.keys()])].map((user) => {
+    const listed = users.flatMap(({ name, groups = [] }) => (name === user ? groups : []));
+    const kept = (recorded.get(user) ?? []).filter(
+      (group) => !listed.includes(group) && members[group]?.includes(user),
+    );
+    return { file: prefix + hashName(user), user, listed, kept };
+  });
 }
 
 /** The content of the user's file; undefined if it needs none. */
-export function membershipText(membership: Membership, records: Records): string | undefined {
-  const groups = [...new Set([...membership.groups, ...keptGroups(membership, records)])].sort();
-  return groups.length > 0 ? JSON.stringify({ version: 1, groups }) : undefined;
+export function membershipText({ user, listed, kept }: Membership): string | undefined {
+  const groups = [...new Set([...listed, ...kept])].sort();
+  return groups.length > 0 ? JSON.stringify({ version: 1, user, groups }) : undefined;
 }

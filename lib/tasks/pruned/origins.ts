@@ -1,16 +1,12 @@
 // The file that names a block's playbook, so that the playbook notices if it loses the block. 0.3.0 ignores it.
 
-import { type BlockOrigin, ORIGIN } from '../../model/flow/pruning.ts';
+import { ORIGIN } from '../../model/flow/pruning.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { hashName } from './items.ts';
 import { parseRecords, type RecordFiles } from './records.ts';
 
 export function originFile(block: string, host: string): string {
   return `${block}/${ORIGIN}${hashName(host)}`;
-}
-
-export function originText(host: string, playbook: string, follows: string | undefined): string {
-  return JSON.stringify({ version: 1, host, playbook, follows } satisfies BlockOrigin);
 }
 
 /** Starts no program, because it precedes each change of a first run. */

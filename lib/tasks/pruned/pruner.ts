@@ -1,4 +1,3 @@
-import { argumentsOf } from '../../model/arguments/arguments-of.ts';
 import { isOnceBarrier } from '../../model/flow/once.ts';
 import type { Postponed, PruneContext, PrunedBlock, Pruner } from '../../model/flow/pruning.ts';
 import { isOnRequest, knownHandlers, prunedBlockOf } from '../../model/flow/pruning.ts';
@@ -12,8 +11,8 @@ import { lines, type Script } from '../../util/sh.ts';
 import { accidentOf, type BlockRecords, type Departures, type Recorded, settle } from './departures.ts';
 import { hashName, type Item, itemsOf, requireRemovable } from './items.ts';
 import { reportPartialRun, reportUnowned } from './kept.ts';
-import { groupsPrefix, keptGroups, membershipsOf, membershipText } from './memberships.ts';
-import { originFile, originText, staleOrigins, writeNote } from './origins.ts';
+import { groupsPrefix, membershipsOf, membershipText, usersIn } from './memberships.ts';
+import { originFile, staleOrigins, writeNote } from './origins.ts';
 import type { PrunedRecord, Records } from './records.ts';
 import {
   CREATED,
@@ -92,12 +91,11 @@ export class StepPruner implements Pruner {
     for (const [file, text] of files) this.#context.predicted?.set(file, text);
     if (files.size === 0) return undefined;
     const [{ host }, { name }] = [this.#context, prunedBlockOf(task) as PrunedBlock];
-    const notes = [originFile(name, host), ...membershipsOf(name, host, [task]).map(({ file }) => file)].map(
-      (file) => {
-        const text = this.#notes.get(file);
-        return text !== undefined && writeNote(file, text);
-      },
-    );
+    const users = membershipsOf(groupsPrefix(name, host), [task], { files: new Map() });
+    const notes = [originFile(name, host), ...users.map(({ file }) => file)].map((file) => {
+      const text = this.#notes.get(file);
+      return text !== undefined && writeNote(file, text);
+    });
     return writeRecords(files, lines(...notes));
   }
 
@@ -106,18 +104,18 @@ export class StepPruner implements Pruner {
     const view = this.#view(end, state as Records, true);
     this.#ended.add(block);
     this.#record(end, view);
-    this.#reportGroups(end, state as Records);
     const isPartial = this.#tasksOf(end).some(
       (task) => !isOnRequest(task) && this.#hasStatus(task, 'excluded', 'ignored', 'rescued', 'failed'),
     );
-    if (view.left.length === 0) return [];
-    const others = isPartial ? undefined : await this.#context.otherTasks();
+    const others = view.left.length > 0 && !isPartial && (await this.#context.otherTasks());
     if (!others) {
+      await this.#reportGroups(end, state as Records, all, view.left);
       reportPartialRun(block.name, view.left, all, this.#context);
       return [];
     }
     const departures = this.#settle(view, [...all, ...others]);
     this.#checkConsent(end, view, departures);
+    await this.#reportGroups(end, state as Records, all, [...departures.removed, ...departures.unowned]);
     for (const [file] of await reportUnowned(block.name, departures.unowned, this.#context)) view.set(file);
     for (const file of staleOrigins(block.name, view.files)) view.set(file);
     const tasks = await removalTasks(departures.removed, block, all.flatMap(knownHandlers), this.#context);
@@ -205,33 +203,44 @@ export class StepPruner implements Pruner {
 
   /** @param hasResources whether the block lists any */
   #updateNotes(end: Task, state: Records, hasResources: boolean): void {
-    const { host, playbook } = this.#context;
+    const { host, origin } = this.#context;
     const { name } = prunedBlockOf(end) as PrunedBlock;
-    const stale = [...state.files.keys()].filter((file) => file.startsWith(groupsPrefix(name, host)));
-    const wanted = new Map<string, string | undefined>(stale.map((file) => [file, undefined]));
-    for (const each of membershipsOf(name, host, this.#tasksOf(end)))
-      wanted.set(each.file, membershipText(each, state));
-    if (hasResources) wanted.set(originFile(name, host), originText(host, playbook, end.follows?.[0]));
-    for (const [file, text] of wanted)
-      if (state.files.get(file) === text) this.#notes.delete(file);
-      else this.#notes.set(file, text);
+    for (const each of membershipsOf(groupsPrefix(name, host), this.#tasksOf(end), state))
+      this.#note(each.file, membershipText(each), state);
+    if (hasResources)
+      this.#note(originFile(name, host), JSON.stringify({ ...origin, follows: end.follows?.[0] }), state);
   }
 
-  #reportGroups(end: Task, state: Records): void {
-    const { host, keeps, predicted } = this.#context;
+  #note(file: string, text: string | undefined, { files }: Records): void {
+    if (files.get(file) === text) this.#notes.delete(file);
+    else this.#notes.set(file, text);
+  }
+
+  /** @param leaving the records of the resources that no task manages any more */
+  async #reportGroups(
+    end: Task,
+    state: Records,
+    all: readonly Task[],
+    leaving: readonly Recorded[],
+  ): Promise<void> {
+    const { host, keeps, predicted, otherTasks } = this.#context;
     const { name } = prunedBlockOf(end) as PrunedBlock;
-    // In check mode, the host still has the groups that a task would remove.
-    const isExclusive = (task: Task) => predicted && argumentsOf(task)['onlyGroups'];
-    for (const each of membershipsOf(
-      name,
-      host,
-      this.#tasksOf(end).filter((task) => !isExclusive(task)),
-    )) {
-      const groups = keptGroups(each, state).join(', ');
-      if (groups)
+    const isLeaving = (user: string) =>
+      leaving.some(([, { type, want }]) => type === 'user' && want['name'] === user);
+    const found = membershipsOf(groupsPrefix(name, host), this.#tasksOf(end), state).filter(
+      ({ user, kept }) => kept.length > 0 && !isLeaving(user),
+    );
+    const users = found.length > 0 ? usersIn([...all, ...((await otherTasks()) ?? [])]) : [];
+    for (const each of found) {
+      const own = users.filter((user) => user.name === each.user);
+      const kept = each.kept.filter((group) => !own.some(({ groups }) => groups?.includes(group)));
+      this.#note(each.file, membershipText({ ...each, kept }), state);
+      // The host may still have the groups that a task removes.
+      const isPending = own.some(({ onlyGroups }) => onlyGroups) && (predicted || each.listed.length === 0);
+      if (kept.length > 0 && !isPending)
         keeps(
           name,
-          `user ${each.user} stays in ${groups}, which has left its groups: give its task groups and onlyGroups: true, or run gpasswd -d on the host`,
+          `user ${each.user} stays in ${kept.join(', ')}, which has left its groups: give its task groups and onlyGroups: true, or run gpasswd -d on the host`,
         );
     }
   }

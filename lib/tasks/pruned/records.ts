@@ -3,7 +3,7 @@
 
 import { defineTask } from '../../model/define-task.ts';
 import type { Fact } from '../../model/fact.ts';
-import { setRecords } from '../../model/flow/pruning.ts';
+import { RECORDS_UPDATE, setRecords } from '../../model/flow/pruning.ts';
 import { handlerTasks } from '../../model/flow/task-handler.ts';
 import { notified } from '../../model/handler.ts';
 import { type StoredOptions, storedOptions } from '../../model/stored-handler.ts';
@@ -136,7 +136,7 @@ ${lines(...writes, ...removals, afterwards)}
 export const updateRecordsTask = ({ directory, files }: Records, isChange: boolean): Task =>
   defineTask<object, Records>({
     name: 'pruned records',
-    title: () => 'update the list of managed resources',
+    title: () => RECORDS_UPDATE,
     logStyle: { isAuxiliary: true },
     judge: () => (isChange ? undefined : { hasChanged: false }),
     undo: () => ({ files: [...files.keys()].map((file) => fetchedResource(`${directory}/${file}`, 'file')) }),

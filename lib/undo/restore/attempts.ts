@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
+import { RECORDS_UPDATE } from '../../model/flow/pruning.ts';
 import type { RecordPlace } from '../../model/resources/undo.ts';
 import type { TaskRef } from '../../model/results/events.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
@@ -124,9 +125,11 @@ function isRetry(later: RecordedRun, run: RecordedRun): boolean {
   if (later.start.playbook !== run.start.playbook || Date.parse(later.start.started) - ended > RETRY_MS)
     return false;
   const titles = new Set(later.events.flatMap(({ event }) => (event.type === 'task' ? event.task : [])));
-  const isRepeated = run.events.every(
-    ({ event }) => event.type !== 'task' || event.status !== 'changed' || titles.has(event.task),
-  );
+  const changed = tasksWith(run, 'changed');
+  // The removals of a `pruned` block do not recur once their step has finished.
+  const hasPruned = (task: TaskRef) =>
+    changed.some((each) => keyOf(each) === keyOf({ ...task, task: RECORDS_UPDATE }));
+  const isRepeated = changed.every((task) => titles.has(task.task) || hasPruned(task));
   return isRepeated && hasFailed(run);
 }
 

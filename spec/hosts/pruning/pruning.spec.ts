@@ -91,6 +91,24 @@ describe('pruned on a host @full', function () {
     assert.equal((await succeeds(play(admin(['adm']), { drift: true }))).said, '');
   });
 
+  it('names the groups of a user who has moved to another block, unless that block lists them', async () => {
+    const inGroups =
+      (...groups: string[]) =>
+      (name: string) => [user({ name, groups })];
+    const teams = (admins: string[], developers: string[]) => [
+      block('admins', admins, inGroups('sudo', 'adm')),
+      block('developers', developers, inGroups('adm')),
+    ];
+    await succeeds(play(teams([...BOTH, 'zzc'], [])));
+    for (const _ of [1, 2])
+      assert.match(
+        (await succeeds(play(teams(['zza'], ['zzb'])))).said,
+        /^user zzb stays in sudo, which[^\n]*$/,
+      );
+    await host('gpasswd -d zzb sudo');
+    assert.equal((await succeeds(play(teams(['zza'], ['zzb']), { drift: true }))).said, '');
+  });
+
   for (const system of [true, false])
     it(`reserves the ids of an account and its group with system: ${system}${system ? ' @ci' : ''}`, async () => {
       const of = (name: string) => [

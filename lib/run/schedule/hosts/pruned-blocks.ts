@@ -11,6 +11,7 @@ import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
 import { lines, quote, sh } from '../../../util/sh.ts';
 import type { RunOptions } from '../../options.ts';
+import { isOwnOrigin, type Named } from './block-origin.ts';
 
 /** Reports each block that has records, with each of its origins. It starts no program. */
 const reportBlocks = sh`${setRecords}
@@ -36,9 +37,8 @@ class HostBlocks {
   isPlayed = false;
 }
 
-interface Run {
+interface Run extends Named {
   readonly emit: Listener;
-  readonly options: RunOptions;
 }
 
 export class PrunedBlocks {
@@ -78,25 +78,17 @@ export class PrunedBlocks {
     }
   }
 
-  /** Call it at the end of the run. @param playbook from {@link originName}, if the run has seen all of its steps */
-  warn(run: Run, playbook?: string): void {
+  /** Call it at the end of the run. @param hasSeenAll whether it has seen all steps of its playbook */
+  warn(run: Run, hasSeenAll: boolean): void {
     for (const [host, own] of this.#hosts) {
       for (const report of own.reports) report([...own.records].join('\n'));
-      if (playbook !== undefined && own.isPlayed) warnOfOrphans(host, own, playbook, run);
+      if (hasSeenAll && own.isPlayed && own.found.length > 0) warnOfOrphans(host, own, run);
     }
   }
 }
 
 export function hasTags({ tags = [], skipTags = [] }: Pick<RunOptions, 'tags' | 'skipTags'>): boolean {
   return tags.length + skipTags.length > 0;
-}
-
-/** Identifies a playbook in the origin of a block. It is the same in every checkout. */
-export function originName(
-  { playbookName = '' }: RunOptions,
-  { name }: { readonly name?: string | undefined },
-): string {
-  return [playbookName.replace(/^.*\/|\.\w+$/g, ''), name && `"${name}"`].filter(Boolean).join(' ');
 }
 
 /** Whether a resource that a block keeps counts as drift, and a run always records the origins of its blocks. */
@@ -119,16 +111,12 @@ export function reportKept(
   emit({ type: 'task', ...ref, status: 'would change', changes, durationMs: 0 });
 }
 
-function warnOfOrphans(
-  host: string,
-  { found, names, continuations }: HostBlocks,
-  playbook: string,
-  run: Run,
-): void {
+function warnOfOrphans(host: string, { found, names, continuations }: HostBlocks, run: Run): void {
   const reported = new Set(names);
   for (const { name, isRoot, origin } of found) {
     const isOwn =
-      origin?.playbook === playbook &&
+      origin !== undefined &&
+      isOwnOrigin(origin, run) &&
       (origin.host === host || !run.options.inventory.hosts.has(origin.host)) &&
       !continuations.has(origin.follows ?? '');
     // The records of 0.3.0 have no origin. From level 4, the next run of their playbook adds it.
