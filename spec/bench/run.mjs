@@ -19,6 +19,7 @@ import { ansibleModules } from './changes/ansible-modules.mjs';
 import { edits } from './changes/edits.mjs';
 import { filesAgainstTree, fileTasks } from './changes/file-tasks.mjs';
 import { largeFile } from './changes/large-file.mjs';
+import { removals } from './changes/removals.mjs';
 import { smallFiles } from './changes/tree.mjs';
 import { ansibleCluster, baselineCluster, tsPlayCluster } from './clusters.mjs';
 import { interrupt } from './execute.mjs';
@@ -49,6 +50,7 @@ const parts = {
   'files-and-tree': { measure: filesAgainstTree, rounds: 5, lab: true },
   'file-tasks': { measure: fileTasks, rounds: 1, peer: true, lab: true },
   edits: { measure: edits, rounds: 3 },
+  removals: { measure: removals, rounds: 1 },
   'ansible-modules': { measure: ansibleModules, rounds: 5, peer: true, lab: true },
   'ansible-role': { measure: ansibleRole, rounds: 5, peer: true, lab: true },
   'ansible-playbook': { measure: ansiblePlaybook, rounds: 3, peer: true, lab: true },

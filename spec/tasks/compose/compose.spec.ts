@@ -157,6 +157,53 @@ describe('compose', () => {
     assert.deepEqual(changes({ web: {} }, rows, { project: 'shop' }), []);
   });
 
+  it('names a limit that differs from the file, but none that is equal or that Docker has dropped', () => {
+    const settingOf = (web: object, settings: object) => {
+      const HostConfig = { RestartPolicy: { Name: 'no', MaximumRetryCount: 0 }, ...settings };
+      const inspected = JSON.stringify({ Id: 'c', Name: '/shop-web-1', HostConfig, NetworkSettings: {} });
+      const [warning = ''] = assess({ web }, [row('web'), `inspected ${inspected}`]).warnings ?? [];
+      return /^the (.*) of service web differs/.exec(warning)?.[1];
+    };
+    const limits = { deploy: { resources: { limits: { memory: '67108864', cpus: 0.7, pids: 9 } } } };
+    for (const [web, settings, expected] of [
+      [limits, { Memory: 67108864, MemorySwap: 134217728, NanoCpus: 699999988, PidsLimit: 9 }, undefined],
+      [limits, { Memory: 0, NanoCpus: 0, PidsLimit: null }, undefined],
+      [
+        { mem_limit: '1024', cpus: 2, cpuset: '0' },
+        { Memory: 1024, NanoCpus: 2e9, CpusetCpus: '0' },
+        undefined,
+      ],
+      [limits, { Memory: 1e9 }, 'memory limit'],
+      [{}, { NanoCpus: 5e8 }, 'CPU limit'],
+      [{}, { CpusetCpus: '1' }, 'cpuset'],
+      [
+        { restart: 'on-failure:3' },
+        { RestartPolicy: { Name: 'on-failure', MaximumRetryCount: 9 } },
+        'restart policy',
+      ],
+    ] as const)
+      assert.equal(settingOf(web, settings), expected, JSON.stringify(settings));
+  });
+
+  it('rejects a rolling service that cannot run twice, and accepts one that can', () => {
+    const healthcheck = { test: ['CMD', 'true'] };
+    const rolling = (web: object, rows: readonly string[] = []) =>
+      assess({ web }, rows, { rolling: ['web'] });
+    for (const [web, reason] of [
+      [{ healthcheck, ports: [{ target: 80, published: '80' }] }, /host port 80/],
+      [{ healthcheck, network_mode: 'host' }, /network_mode host/],
+      [{ healthcheck, networks: { back: { ipv4_address: '192.0.2.2' } } }, /fixed address/],
+      [{ healthcheck: { disable: true } }, /no health check/],
+      [{}, /no health check/],
+    ] as const)
+      assert.throws(() => rolling(web), reason);
+    assert.equal(
+      rolling({ healthcheck, ports: [{ target: 80 }], networks: { back: null } }).changes.length,
+      1,
+    );
+    assert.equal(rolling({}, ['checked app:1']).changes.length, 1);
+  });
+
   it('keeps the values of variables out of its state', () => {
     const { state } = assess({ web: { environment: { TOKEN: 'tok-123456' } } }, []);
     assert.doesNotMatch(JSON.stringify(state), /tok-123456/);
