@@ -1,4 +1,4 @@
-import { type HostView, PlayError } from '../../lib/index.ts';
+import { type HostView, inputError, PlayError } from '../../lib/index.ts';
 import { frontsIn, servicesOf } from '../domain/haproxy/fronts.ts';
 import { backendOf, type Service } from '../domain/haproxy/names.ts';
 import { type ServiceLink, serviceLink } from '../domain/haproxy/services.ts';
@@ -52,9 +52,7 @@ function reachable(service: Service, broker: HostView): ServiceLink {
   if (link !== undefined) return link;
   const lines =
     service === 'management' ? 'management.tcp.port and management.tcp.ip' : `${service}.listeners.tcp`;
-  throw new PlayError({
-    kind: 'input',
-    what: `the proxies can't reach rabbitmq_${service} on ${broker.name}`,
+  throw inputError(`the proxies can't reach rabbitmq_${service} on ${broker.name}`, {
     why: 'they connect without TLS, and the plugin has no such listener outside of the loopback address',
     next: `add one with ${lines} in rabbit_config_settings, or remove haproxy_${service}_port and haproxy_${service}_tls_port`,
   });

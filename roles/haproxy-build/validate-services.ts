@@ -1,10 +1,4 @@
-import {
-  type HostView,
-  inputError,
-  PlayError,
-  type RoleHost,
-  type ValidateContext,
-} from '../../lib/index.ts';
+import { type HostView, inputError, type RoleHost, type ValidateContext } from '../../lib/index.ts';
 import { type Front, frontsIn, frontsOf } from '../domain/haproxy/fronts.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import type { HaproxyVars } from '../domain/settings/haproxy.ts';
@@ -38,9 +32,7 @@ function requireOnPartner({ port, variable }: Front, proxy: Proxy, other: HostVi
   if (frontsOf(other).some((each) => each.variable === variable && each.port === port)) return;
   const shared = virtualAddresses([proxy]).find((vip) => virtualAddresses([other]).includes(vip));
   if (shared === undefined || other.name === proxy.name) return;
-  throw new PlayError({
-    kind: 'input',
-    what: `${variable} is ${port} for ${proxy.name}, but not for ${other.name}`,
+  throw inputError(`${variable} is ${port} for ${proxy.name}, but not for ${other.name}`, {
     why: `clients would lose the port when ${shared} moves`,
     next: 'set it once, for the group of the proxies',
   });

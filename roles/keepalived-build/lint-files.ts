@@ -1,5 +1,5 @@
 import { basename, dirname, join } from 'node:path';
-import { type Finding, messageOf, PlayError } from '../../lib/index.ts';
+import { type Finding, inputError, messageOf } from '../../lib/index.ts';
 import { readSite, type Site, type Watch } from '../domain/keepalived/model.ts';
 import { parseKeepalived, type Statement } from '../domain/keepalived/parse.ts';
 import { isBroken, lintCheckScript, stopsKeepalived } from './vrrp/check-script.ts';
@@ -38,9 +38,7 @@ function siteOf(host: string, file: string, statements: readonly Statement[]): S
     where: { file, line, column },
   }));
   if (site.instances.length > 0) return site;
-  throw new PlayError({
-    kind: 'input',
-    what: 'the file has no vrrp_instance',
+  throw inputError('the file has no vrrp_instance', {
     where: { file },
     next: 'specify the keepalived.conf of a host',
   });
@@ -51,7 +49,7 @@ async function text(file: string, read: Read): Promise<string> {
     return await read(file);
   } catch (cause) {
     const why = messageOf(cause);
-    throw new PlayError({ kind: 'input', what: `${file} can't be read`, where: { file }, why, cause });
+    throw inputError(`${file} can't be read`, { where: { file }, why, cause });
   }
 }
 

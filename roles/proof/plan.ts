@@ -1,4 +1,4 @@
-import { type Inventory, type InventoryHost, PlayError } from '../../lib/index.ts';
+import { type Inventory, type InventoryHost, inputError } from '../../lib/index.ts';
 import { runName } from './ledger/record.ts';
 import { SCENARIOS, scenarioNamed } from './scenarios.ts';
 import { labOf } from './site.ts';
@@ -30,9 +30,7 @@ export function proofRuns(
   );
   wanted.delete('control');
   if (wanted.has('scale') && spare === undefined) {
-    throw new PlayError({
-      kind: 'input',
-      what: 'the scenario scale needs a spare host',
+    throw inputError('the scenario scale needs a spare host', {
       next: '-e spare=HOST',
     });
   }

@@ -1,4 +1,4 @@
-import { PlayError, type Script, sh } from '../../lib/index.ts';
+import { inputError, PlayError, type Script, sh } from '../../lib/index.ts';
 import { type ClusterState, holdersOf, leaderOf } from './cluster-state.ts';
 import type { Fault } from './fault.ts';
 import type { RunParams } from './params.ts';
@@ -207,9 +207,7 @@ done`,
 export function scenarioNamed(name: string): Scenario {
   const found = SCENARIOS.find((scenario) => scenario.name === name);
   if (found) return found;
-  throw new PlayError({
-    kind: 'input',
-    what: `there is no scenario ${name}`,
+  throw inputError(`there is no scenario ${name}`, {
     next: `the scenarios are: ${SCENARIOS.map((scenario) => scenario.name).join(', ')}`,
   });
 }

@@ -3,7 +3,7 @@ import type { Shell } from '../../host/session.ts';
 import type { ApplyOptions } from '../../host/session-options.ts';
 import type { Confirmation } from '../../model/flow/confirmation.ts';
 import { isUnreported } from '../../model/resources/reversible.ts';
-import { asPlayError, PlayError } from '../../util/errors.ts';
+import { asPlayError, failedError, PlayError } from '../../util/errors.ts';
 import { lines, sh } from '../../util/sh.ts';
 import type { HostLogin, RecordedStep } from '../engine.ts';
 import { type Entry, isUndo, randomId } from '../record/entry.ts';
@@ -100,7 +100,7 @@ export class Transaction {
     if (!this.isBegun) {
       const [answer] = await shell.ask([{ script: askOthers(this.#timer) }]);
       if (typeof answer !== 'object' || answer.code !== 1) return;
-      throw new PlayError({ kind: 'failed', what: answer.stderr });
+      throw failedError(answer.stderr);
     }
     const login = isComplete
       ? await logInBefore(this.#deadline ?? 0, this.#next, this.#step.signal)
@@ -112,10 +112,7 @@ export class Transaction {
     if (rest.includes('unguarded') && this.#host.user === 'root') this.#step.warn(UNGUARDED);
     if (verdict === 'confirmed' || (verdict === 'none' && !isComplete)) return;
     if (verdict === 'none')
-      throw new PlayError({
-        kind: 'failed',
-        what: 'the host has lost the records of the changes, so it will not revert them',
-      });
+      throw failedError('the host has lost the records of the changes, so it will not revert them');
     throw this.#reverted(login, rest);
   }
 

@@ -4,7 +4,7 @@ import { basename } from 'node:path';
 import { strictFailure } from '../../model/results/strict.ts';
 import type { StepContext } from '../../model/step.ts';
 import { isFatalRead } from '../../model/vars/read-rules.ts';
-import { PlayError } from '../../util/errors.ts';
+import { failedError, PlayError } from '../../util/errors.ts';
 import { canRollbackAffectLogin } from '../confirmed/login-risk.ts';
 import type { StoredRun } from '../store/format.ts';
 import { type Attempt, idsOf, RETRY_MS } from './attempts.ts';
@@ -196,9 +196,7 @@ function noRecords(accounts: readonly Account[], id: string | undefined): PlayEr
   );
   // With a journal, undo uses become only where the run used it.
   const byName = id === undefined ? '' : `, and name the records: ts-play undo ${id} -b -i INVENTORY`;
-  return new PlayError({
-    kind: 'failed',
-    what: `the hosts have no records of ${id === undefined ? 'a run' : `the run ${id}`}`,
+  return failedError(`the hosts have no records of ${id === undefined ? 'a run' : `the run ${id}`}`, {
     why: known.size > 0 ? `they have:\n${[...known].join('\n')}` : 'records expire, and can be switched off',
     next: stores.some(({ hasRoots }) => hasRoots) ? `root has records: add -b${byName}` : undefined,
   });

@@ -1,13 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import {
-  inputError,
-  messageOf,
-  PlayError,
-  type ValidateContext,
-  workingDirectory,
-} from '../../../lib/index.ts';
+import { inputError, messageOf, type ValidateContext, workingDirectory } from '../../../lib/index.ts';
 
 /** Where a source archive comes from: a file on the controller, or a URL that the building host downloads. */
 export type Source = { readonly path: string } | { readonly url: string; readonly isUpstream?: true };
@@ -46,9 +40,7 @@ export function requireSource(
 ): PinnedSource {
   if (sha256 !== undefined)
     return { source: text === undefined ? { url: url(version), isUpstream: true } : sourceOf(text), sha256 };
-  throw new PlayError({
-    kind: 'input',
-    what: `${name}_sha256 is missing: a build of version ${version} from source needs it`,
+  throw inputError(`${name}_sha256 is missing: a build of version ${version} from source needs it`, {
     why: `it is built in only for the versions ${Object.keys(sums).join(', ')}`,
     next: `set ${name}_sha256: ${findSum(version)}\nor use the distribution's package: ${name}_install: package`,
   });
@@ -90,9 +82,7 @@ function localSha256(path: string, variable: string): string {
     hashes.set(key, sha256);
     return sha256;
   } catch (cause) {
-    throw new PlayError({
-      kind: 'input',
-      what: `${variable} names a file that the controller can't read: ${path}`,
+    throw inputError(`${variable} names a file that the controller can't read: ${path}`, {
       why: messageOf(cause),
       next: `download the source, or set ${variable} to its http(s) URL`,
       cause,

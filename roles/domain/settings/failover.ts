@@ -1,4 +1,4 @@
-import { type HostView, PlayError } from '../../../lib/index.ts';
+import { type HostView, inputError } from '../../../lib/index.ts';
 import { joinSettings } from './rabbitmq/join.ts';
 
 /** What `rabbit_failover: fast` sets. A variable that is set explicitly overrides its value here. */
@@ -42,9 +42,7 @@ export function refuseMixedFailover(hosts: readonly HostView[]): void {
   const fast = hosts.find(hasFastFailover);
   const other = hosts.find((host) => !hasFastFailover(host));
   if (fast === undefined || other === undefined) return;
-  throw new PlayError({
-    kind: 'input',
-    what: `rabbit_failover is fast for ${fast.name}, but not for ${other.name}`,
+  throw inputError(`rabbit_failover is fast for ${fast.name}, but not for ${other.name}`, {
     why: 'brokers need the same tick time, and clients wait for the slowest check of brokers and proxies',
     next: 'set rabbit_failover once, in the variables of the group all',
   });

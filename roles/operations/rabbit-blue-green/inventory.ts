@@ -3,8 +3,8 @@ import {
   type Inventory,
   type InventoryEdit,
   type InventoryHost,
+  inputError,
   moveHost,
-  PlayError,
 } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
 
@@ -97,12 +97,10 @@ function refuseLoss(before: InventoryHost | undefined, after: InventoryHost | un
     /^(ansible_|lab_|haproxy_|keepalived_|rabbit_failover$)/.test(each),
   );
   if (before === undefined || key === undefined) return;
-  throw new PlayError({
-    kind: 'input',
-    what: `the proxy ${before.name} would lose ${key} when it leaves the group ${NEW}`,
+  throw inputError(`the proxy ${before.name} would lose ${key} when it leaves the group ${NEW}`, {
     where: before.place(key),
     next: `set it in the group all, or also in ${PROXIES}`,
   });
 }
 
-const refusal = (what: string, next: string) => new PlayError({ kind: 'input', what, next });
+const refusal = (what: string, next: string) => inputError(what, { next });

@@ -1,4 +1,11 @@
-import { action, type Layout, type NoVars, PlayError, type StepContext } from '../../../lib/index.ts';
+import {
+  action,
+  inputError,
+  type Layout,
+  type NoVars,
+  PlayError,
+  type StepContext,
+} from '../../../lib/index.ts';
 import { brokerWriter } from '../../domain/rabbitmq/erlang/call.ts';
 import { askEvidence, refuseSilent } from '../../domain/rabbitmq/facts/evidence.ts';
 import { askBroker } from '../../domain/rabbitmq/facts/snapshot.ts';
@@ -20,9 +27,7 @@ export async function stopStaleSide(
   const named = rejoin?.split(',').map((name) => name.trim()) ?? [];
   const unknown = named.filter((name) => !hosts.some((host) => host.name === name));
   if (unknown.length > 0)
-    throw new PlayError({
-      kind: 'input',
-      what: `rejoin names "${unknown.join(',')}", which is not a broker of this run`,
+    throw inputError(`rejoin names "${unknown.join(',')}", which is not a broker of this run`, {
       next: `choose from ${hosts.map(({ name }) => name).join(', ')}; status.ts shows the stale side`,
     });
   const disks = await query(playHosts, askEvidence);

@@ -1,4 +1,4 @@
-import { defineTask, lines, PlayError, sh } from '../../../lib/index.ts';
+import { defineTask, inputError, lines, PlayError, sh } from '../../../lib/index.ts';
 import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
 import { hostOfNode, isOnHost } from '../../domain/rabbitmq/facts/node-names.ts';
 import type { Blocked } from '../../domain/rabbitmq/rules/blocked.ts';
@@ -19,9 +19,7 @@ export function nodesNamed(without: string | undefined, members: readonly string
     const exact = members.filter((node) => node === name || hostOfNode(node) === name);
     const found = exact.length > 0 ? exact : members.filter((node) => isOnHost(node, name));
     if (found.length === 1) return found;
-    throw new PlayError({
-      kind: 'input',
-      what: `without names "${name}", which does not identify a member of the cluster`,
+    throw inputError(`without names "${name}", which does not identify a member of the cluster`, {
       next: `choose from ${members.map(hostOfNode).join(', ')}`,
     });
   });

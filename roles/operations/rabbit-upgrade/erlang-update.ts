@@ -1,4 +1,4 @@
-import { PlayError, packageTransaction, type StepContext } from '../../../lib/index.ts';
+import { inputError, packageTransaction, type StepContext } from '../../../lib/index.ts';
 import { orProblem } from '../../domain/rabbitmq/install/erlang.ts';
 import { askInstalled, ERLANG, isErlangRuntime } from '../../domain/rabbitmq/install/installed.ts';
 import { erlangProblem } from '../../domain/rabbitmq/rules/erlang-versions.ts';
@@ -18,9 +18,7 @@ export function onlyErlang({
   readonly version?: string | undefined;
 }): { readonly packages: readonly string[]; readonly version: string } {
   if (version !== undefined)
-    throw new PlayError({
-      kind: 'input',
-      what: '--erlang keeps the installed RabbitMQ, so it cannot be combined with --version',
+    throw inputError('--erlang keeps the installed RabbitMQ, so it cannot be combined with --version', {
       next: 'run the playbook once with each option',
     });
   return {

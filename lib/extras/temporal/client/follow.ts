@@ -1,7 +1,7 @@
 import { markRecorded } from '../../../journal/temporal-runs.ts';
 import type { Listener, RunEvent } from '../../../model/results/events.ts';
 import { EXIT } from '../../../model/results/exit-code.ts';
-import { PlayError } from '../../../util/errors.ts';
+import { failedError, PlayError } from '../../../util/errors.ts';
 import { Pages } from '../pages.ts';
 import {
   type Chunk,
@@ -183,9 +183,7 @@ function asThrown(events: readonly ErrorEvent[]): PlayError {
         ...(kind === 'failed' && { cause: null }),
       }),
   );
-  return new PlayError({
-    kind: 'failed',
-    what: '',
+  return failedError('', {
     ...first?.toTrouble(),
     ...(others.length > 0 && { others }),
   });

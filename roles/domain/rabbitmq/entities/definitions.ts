@@ -1,6 +1,12 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { messageOf, PlayError, readControllerFile, secret, workingDirectory } from '../../../../lib/index.ts';
+import {
+  inputError,
+  messageOf,
+  readControllerFile,
+  secret,
+  workingDirectory,
+} from '../../../../lib/index.ts';
 import { combined } from './combined.ts';
 import { decoded, parsedJson } from './definitions-text.ts';
 import { type Entity, leftOut } from './entity.ts';
@@ -178,9 +184,7 @@ export function readDefinitions(path: string): readonly Entity[] {
     files.set(path, { document, entities });
     return entities;
   } catch (error) {
-    throw new PlayError({
-      kind: 'input',
-      what: `${path} can't be imported: ${messageOf(error)}`,
+    throw inputError(`${path} can't be imported: ${messageOf(error)}`, {
       next: 'correct the file, or remove it from rabbit_entities_definitions',
       where: { file: path },
     });
