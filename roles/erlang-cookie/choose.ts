@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { type HostView, PlayError, Secret } from '../../lib/index.ts';
+import { type HostView, type PlayError, Secret } from '../../lib/index.ts';
+import { failedError } from '../domain/errors.ts';
 import { isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { type Cluster, clustersOf, foundingCluster, undecided } from '../domain/rabbitmq/rules/clusters.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
@@ -74,9 +75,7 @@ export function candidateCookies(
 
 function differentCookies(rivals: readonly Cluster[]): PlayError {
   const each = rivals.map(({ hosts, what }) => `${hosts.join(', ')} (${what})`).join(' and ');
-  return new PlayError({
-    kind: 'failed',
-    what: `several brokers have data and different Erlang cookies: ${each}`,
+  return failedError(`several brokers have data and different Erlang cookies: ${each}`, {
     why: 'the cookie of a broker with data would be overwritten',
     next: 'set rabbit_seed: HOST to the host that the others join, and remove the others from the group',
   });

@@ -1,4 +1,5 @@
-import { type HostView, PlayError, type StepContext } from '../../lib/index.ts';
+import type { HostView, PlayError, StepContext } from '../../lib/index.ts';
+import { failedError } from '../domain/errors.ts';
 import { askBroker, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { type Cluster, clustersOf, foundingCluster, undecided } from '../domain/rabbitmq/rules/clusters.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
@@ -83,18 +84,14 @@ export function membersOf(name: string, group: readonly HostView[], nodes: Nodes
 
 function severalClusters(name: string, rivals: readonly Cluster[]): PlayError {
   const each = rivals.map(({ hosts, what }) => `${hosts.join(', ')} (${what})`);
-  return new PlayError({
-    kind: 'failed',
-    what: `the hosts of the group ${name} are not one cluster: ${each.join('; ')}`,
+  return failedError(`the hosts of the group ${name} are not one cluster: ${each.join('; ')}`, {
     why: 'a client would find its queues with one connection and miss them with the next',
     next: 'run ts-play site.ts to see the options; rabbit_seed: HOST selects the cluster that gets the clients',
   });
 }
 
 function noCluster(name: string, why: string): PlayError {
-  return new PlayError({
-    kind: 'failed',
-    what: `the group ${name} has no cluster to send clients to`,
+  return failedError(`the group ${name} has no cluster to send clients to`, {
     why,
     next: 'first start the brokers (ts-play start-cluster.ts) or build the cluster (site.ts); haproxy_backend_hosts: all makes every host of the group a backend without a check',
   });

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type HostView, PlayError, type StepContext } from '../../lib/index.ts';
+import type { HostView, StepContext } from '../../lib/index.ts';
 import { findingsOf, type Scope, tryClients } from '../domain/client-test/try-clients.ts';
+import { failedError } from '../domain/errors.ts';
 import { askBroker } from '../domain/rabbitmq/facts/snapshot.ts';
 import { clientsSettings } from '../domain/settings/clients.ts';
 import { backendsOf } from '../domain/settings/haproxy.ts';
@@ -31,9 +32,7 @@ export async function testLogins(
     // A rollback of HAProxy does not repair the brokers. The final client check reports them.
     if (broken.length === 0 || (await failures({ brokers, proxies: [] })).length > 0) return;
     if (isLast)
-      throw new PlayError({
-        kind: 'failed',
-        what: `clients fail with the new configuration of ${[...configured].join(', ')}`,
+      throw failedError(`clients fail with the new configuration of ${[...configured].join(', ')}`, {
         why: broken.join('\n'),
         next: 'correct the haproxy_* variables, and run this again',
       });

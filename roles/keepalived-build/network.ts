@@ -1,5 +1,6 @@
 import { isIPv4 } from 'node:net';
 import { defineFact, type Fact, type HostView, PlayError, sh } from '../../lib/index.ts';
+import { failedError } from '../domain/errors.ts';
 import { type Address, parseAddresses, parseDefaultRoute } from '../domain/keepalived/addresses.ts';
 
 /** Network facts of a host. */
@@ -68,9 +69,7 @@ export function interfaceOf({ name, address }: HostView, network: Network, sourc
 export function addressOf({ name, address }: HostView, network: Network, fallback?: string): string {
   const [first = fallback] = resolved(address, network);
   if (first !== undefined) return first;
-  throw new PlayError({
-    kind: 'failed',
-    what: `no IPv4 address is known for ${name}`,
+  throw failedError(`no IPv4 address is known for ${name}`, {
     why: `${address} does not resolve`,
     next: 'set ansible_host to its IPv4 address, or set rabbit_cluster_network',
   });

@@ -1,11 +1,5 @@
-import {
-  type GateContext,
-  type HostView,
-  type Layout,
-  PlayError,
-  type StepContext,
-  type Task,
-} from '../../lib/index.ts';
+import type { GateContext, HostView, Layout, StepContext, Task } from '../../lib/index.ts';
+import { failedError } from '../domain/errors.ts';
 import { askProxyServices, recordOf } from '../domain/former-proxies/fact.ts';
 import type { ProxyMembership } from '../domain/former-proxies/membership.ts';
 import { proxiesRecorded, proxyStopped } from '../domain/former-proxies/tasks.ts';
@@ -71,9 +65,7 @@ async function isTimeToStop(context: Context, moment: 'before' | 'after'): Promi
   const faults = await keepalivedFaults(context, configured);
   if (faults.size < configured.length) return true;
   if (moment === 'before') return false;
-  throw new PlayError({
-    kind: 'failed',
-    what: 'the former proxies keep running, because no other proxy can take over',
+  throw failedError('the former proxies keep running, because no other proxy can take over', {
     why: [...faults.values()].join('\n'),
     next: 'repair a proxy, and run this again',
   });

@@ -5,8 +5,9 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { DemoLab } from '../../lib/cli/shipped.ts';
-import { PlayError, sh } from '../../lib/index.ts';
+import { sh } from '../../lib/index.ts';
 import { attempts } from '../../lib/util/attempts.ts';
+import { failedError } from '../domain/errors.ts';
 import { haproxySettings } from '../domain/settings/haproxy.ts';
 import type { Figures, QueueFigures } from '../proof/client/figures.ts';
 import type { ClientEvent, ClientSpec } from '../proof/client/spec.ts';
@@ -48,7 +49,7 @@ export function verdictOf({
 }: Pick<QueueFigures, 'outages' | 'lost' | 'confirmed'>): string {
   const pause = seconds(Math.max(...outages.map(length)));
   const text = `Longest pause: ${pause}. Lost messages: ${lost} of ${confirmed} confirmed.`;
-  if (lost > 0) throw new PlayError({ kind: 'failed', what: 'the failover lost messages', why: text });
+  if (lost > 0) throw failedError('the failover lost messages', { why: text });
   return text;
 }
 
@@ -72,7 +73,7 @@ async function awaitHolder(lab: DemoLab, vip: string, except?: string): Promise<
   const others = hostsIn(lab, 'proxies').filter(({ name }) => name !== except);
   for await (const _ of polls(lab))
     for (const { name } of others) if (await lab.exec(name, sh`ip -o address show to ${vip}`)) return name;
-  throw new PlayError({ kind: 'failed', what: `no proxy took over ${vip} within ${TIMEOUT} s` });
+  throw failedError(`no proxy took over ${vip} within ${TIMEOUT} s`);
 }
 
 async function awaitConfirms(lab: DemoLab, work: string): Promise<void> {
@@ -82,9 +83,7 @@ async function awaitConfirms(lab: DemoLab, work: string): Promise<void> {
     const events = lines.map((line) => JSON.parse(line) as ClientEvent);
     if (events.filter(([what, at]) => what === 'confirm' && at > since).length >= CONFIRMS) return;
   }
-  throw new PlayError({
-    kind: 'failed',
-    what: `the client did not get ${CONFIRMS} confirms within ${TIMEOUT} s`,
+  throw failedError(`the client did not get ${CONFIRMS} confirms within ${TIMEOUT} s`, {
     next: `see its logs in ${work}`,
   });
 }

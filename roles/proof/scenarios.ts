@@ -1,4 +1,5 @@
-import { inputError, PlayError, type Script, sh } from '../../lib/index.ts';
+import { inputError, type Script, sh } from '../../lib/index.ts';
+import { failedError } from '../domain/errors.ts';
 import { type ClusterState, holdersOf, leaderOf } from './cluster-state.ts';
 import type { Fault } from './fault.ts';
 import type { RunParams } from './params.ts';
@@ -196,8 +197,7 @@ done`,
     faults: (state, params) => {
       const on = awayFromHolder(state, params);
       const [other] = state.brokers.filter(({ name }) => name !== on);
-      if (other === undefined)
-        throw new PlayError({ kind: 'failed', what: 'a partition needs at least two brokers' });
+      if (other === undefined) throw failedError('a partition needs at least two brokers');
       return [cutOff(on, [other.address], `it is cut off from ${other.name}`)];
     },
   },
@@ -243,9 +243,7 @@ function awayFromHolder(state: ClusterState, params: RunParams): string {
 /** @param condition completes `no host …`. @throws PlayError `failed` when there is no such host */
 function target(host: string | undefined, condition: string): string {
   if (host !== undefined) return host;
-  throw new PlayError({
-    kind: 'failed',
-    what: `no host ${condition}`,
+  throw failedError(`no host ${condition}`, {
     next: 'ts-play status.ts -i …',
   });
 }

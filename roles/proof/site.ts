@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type HostView, PlayError, type Secret } from '../../lib/index.ts';
+import type { HostView, PlayError, Secret } from '../../lib/index.ts';
+import { failedError } from '../domain/errors.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import { haproxySettings } from '../domain/settings/haproxy.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
@@ -41,9 +42,7 @@ export function frontOf(
 }
 
 function missing(what: string, parameter: string): PlayError {
-  return new PlayError({
-    kind: 'failed',
-    what: `${what} is not set`,
+  return failedError(`${what} is not set`, {
     next: `-e ${parameter}=…`,
   });
 }

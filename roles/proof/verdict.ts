@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { check, defineOperation, file, inputError, PlayError, sh, step } from '../../lib/index.ts';
+import { check, defineOperation, file, inputError, sh, step } from '../../lib/index.ts';
+import { failedError } from '../domain/errors.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { ledgerOf } from './ledger/ledger.ts';
 import { renderPage } from './ledger/page.ts';
@@ -29,9 +30,7 @@ export const proofVerdict = defineOperation({
       const unstarted = await unstartedRuns(context);
       const started = names.filter((name) => !unstarted.includes(name));
       if (started.length === 0 && unstarted.length > 0)
-        throw new PlayError({
-          kind: 'failed',
-          what: 'no fault-injection run has started, so there is no new ledger',
+        throw failedError('no fault-injection run has started, so there is no new ledger', {
           next: 'correct the errors of the runs, and run this again',
         });
       const records: RunRecord[] = [];

@@ -1,4 +1,4 @@
-import { PlayError } from '../../lib/index.ts';
+import { failedError } from '../domain/errors.ts';
 import { CHECK_USER } from '../domain/haproxy/check-user.ts';
 import { type Health, queueTitle } from '../domain/rabbitmq/facts/health.ts';
 import { isRunning, type Live } from '../domain/rabbitmq/facts/snapshot.ts';
@@ -69,11 +69,8 @@ export function sourceOf(seen: Pick<Seen, 'brokers'>) {
   const live = seen.brokers.get(source ?? '')?.live;
   if (cluster === undefined || source === undefined || !live) {
     for (const [host, { foreign: unpackaged, live: answer }] of seen.brokers)
-      if (unpackaged && !answer)
-        throw new PlayError({ kind: 'failed', what: `the broker of ${host} ${silentText(unpackaged)}` });
-    throw new PlayError({
-      kind: 'failed',
-      what: 'no host has a running broker, so there is nothing to read',
+      if (unpackaged && !answer) throw failedError(`the broker of ${host} ${silentText(unpackaged)}`);
+    throw failedError('no host has a running broker, so there is nothing to read', {
       next: 'start the cluster, then run this again',
     });
   }
@@ -87,9 +84,7 @@ function isRunningOn(host: string, { brokers }: Pick<Seen, 'brokers'>): boolean 
 
 function refuseSeveral(rivals: readonly Cluster[]): void {
   if (rivals.length === 0) return;
-  throw new PlayError({
-    kind: 'failed',
-    what: `these hosts belong to ${rivals.length} different clusters`,
+  throw failedError(`these hosts belong to ${rivals.length} different clusters`, {
     why: rivals.map(({ hosts, what }) => `${hosts.join(', ')}: ${what}`).join('\n'),
     next: `write one inventory for each cluster, with only its hosts: ${rivals.map(({ hosts }) => `-i '${hosts.join()},'`).join(' or ')}`,
   });

@@ -1,4 +1,5 @@
-import { defineFact, line, PlayError, sh, type Task } from '../../lib/index.ts';
+import { defineFact, line, sh, type Task } from '../../lib/index.ts';
+import { failedError } from '../domain/errors.ts';
 import type { Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { keptLast } from './env-order.ts';
 import { ENV, INTER_NODE, TLS } from './paths.ts';
@@ -66,9 +67,7 @@ export function refuseMixture(
 ): void {
   const others = (node?.live?.up ?? []).filter((name) => name !== node?.node);
   if (hasIt === wanted || others.length === 0) return;
-  throw new PlayError({
-    kind: 'failed',
-    what: `TLS between nodes can't be turned ${wanted ? 'on' : 'off'} while the cluster runs`,
+  throw failedError(`TLS between nodes can't be turned ${wanted ? 'on' : 'off'} while the cluster runs`, {
     why: `a restarted node could not connect to the nodes that still run: ${others.join(', ')}`,
     next: 'stop all brokers of the cluster, run this again, and start them together',
     where: { host },

@@ -3,11 +3,11 @@ import {
   defineFact,
   defineTask,
   newPath,
-  PlayError,
   sh,
   type TaskType,
   uploadedPath,
 } from '../../../lib/index.ts';
+import { failedError } from '../errors.ts';
 import { written } from '../written.ts';
 import type { Artifact } from './cache.ts';
 import { folderName, homeOf, type Recipe, STAMP } from './recipe.ts';
@@ -49,9 +49,7 @@ function folderOf({ recipe, print }: InstallWant): string {
 function apply(want: InstallWant): Apply {
   const { recipe, print, artifact } = want;
   if (typeof artifact === 'string') {
-    throw new PlayError({
-      kind: 'failed',
-      what: `there is no build of ${recipe.name} ${recipe.version} to install`,
+    throw failedError(`there is no build of ${recipe.name} ${recipe.version} to install`, {
       why: artifact,
     });
   }

@@ -1,4 +1,5 @@
-import { type HostView, PlayError, type StepContext } from '../../../lib/index.ts';
+import type { HostView, StepContext } from '../../../lib/index.ts';
+import { failedError } from '../errors.ts';
 import { addressFact } from '../keepalived/vip.ts';
 import { backendsOf } from '../settings/haproxy.ts';
 import { configSettings } from '../settings/rabbitmq/config.ts';
@@ -67,9 +68,7 @@ export async function clusterAddresses(
     return {
       ...host,
       get address(): string {
-        throw new PlayError({
-          kind: 'failed',
-          what: `the cluster address of ${host.name} is unknown`,
+        throw failedError(`the cluster address of ${host.name} is unknown`, {
           why: `neither the host nor the brokers' record gives exactly one address in ${networkOf(host)}`,
           next: `bring ${host.name} back, or set rabbit_cluster_address for it`,
         });

@@ -1,12 +1,12 @@
 import {
   type FirewallWant,
   type HostView,
-  PlayError,
   packages,
   type StepContext,
   type Task,
 } from '../../../lib/index.ts';
 import { addressedContext } from '../cluster-address/resolve.ts';
+import { failedError } from '../errors.ts';
 import { layoutByHost } from '../per-host.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
 import { askProtection, askResolved } from './facts.ts';
@@ -58,9 +58,7 @@ export async function firewallWants(
     const addresses = senders?.flatMap((sender) => {
       const own = sender.names.flatMap((name) => resolved.get(name) ?? []);
       if (own.length > 0 || sender.host === undefined) return own;
-      throw new PlayError({
-        kind: 'failed',
-        what: `the firewall of ${host.name} can't be opened to ${sender.host}`,
+      throw failedError(`the firewall of ${host.name} can't be opened to ${sender.host}`, {
         why: `${sender.names[0]} resolves to no address of another machine there`,
         next: `set ansible_host or rabbit_cluster_address of ${sender.host} to its IP address`,
       });

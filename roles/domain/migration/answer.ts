@@ -1,4 +1,5 @@
-import { PlayError, type StepContext } from '../../../lib/index.ts';
+import type { StepContext } from '../../../lib/index.ts';
+import { failedError } from '../errors.ts';
 import type { Reader } from '../rabbitmq/erlang/reader.ts';
 
 type Asking = Pick<StepContext<unknown>, 'query'>;
@@ -18,9 +19,7 @@ export async function answersOf<T>({ query }: Asking, hosts: readonly Host[], re
   for (const { name } of hosts) {
     const answer = answers.get(name) ?? { why: 'its host is unreachable, or the request timed out' };
     if ('why' in answer)
-      throw new PlayError({
-        kind: 'failed',
-        what: `could not read ${fact.name} on ${name}`,
+      throw failedError(`could not read ${fact.name} on ${name}`, {
         why: answer.why,
         next,
       });
@@ -32,5 +31,5 @@ export async function answersOf<T>({ query }: Asking, hosts: readonly Host[], re
 export async function answerOf<T>(context: Asking, host: Host, reader: Reader<[], T>): Promise<T> {
   const [value] = await answersOf(context, [host], reader);
   if (value !== undefined) return value;
-  throw new PlayError({ kind: 'failed', what: `the broker on ${host.name} does not answer`, next });
+  throw failedError(`the broker on ${host.name} does not answer`, { next });
 }

@@ -1,5 +1,7 @@
 // The order in which every rolling change treats a host, whether it is a broker or a proxy.
-import { block, debug, PlayError, type Task } from '../../../lib/index.ts';
+
+import { block, debug, type PlayError, type Task } from '../../../lib/index.ts';
+import { failedError } from '../errors.ts';
 
 /** The tasks of one host in a rolling change, in the order in which they run. */
 export interface Phases {
@@ -61,9 +63,7 @@ export function returnToService({
 export function failAfterRollback(outcome: string): Task {
   return failing('report the rollback', (cause) => {
     const summary = [cause?.where.task, cause?.what].filter(Boolean).join(': ');
-    return new PlayError({
-      kind: 'failed',
-      what: outcome,
+    return failedError(outcome, {
       why: [summary, cause?.why].filter(Boolean).join('\n'),
       next: cause?.next ?? 'correct the variables or the host, and run this again',
     });

@@ -9,6 +9,7 @@ import {
   step,
   workingDirectory,
 } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
 import { clusterOf } from '../../domain/rabbitmq/cluster-step.ts';
 import { printDefinitions } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
@@ -109,9 +110,7 @@ function inFolder<T>(to: string, kind: 'input' | 'failed', work: (folder: string
 }
 
 function noneRuns(): PlayError {
-  return new PlayError({
-    kind: 'failed',
-    what: 'no member of the cluster runs on the hosts of this run, so nothing is saved',
+  return failedError('no member of the cluster runs on the hosts of this run, so nothing is saved', {
     next: 'ts-play start-cluster.ts -i INVENTORY',
   });
 }

@@ -1,4 +1,5 @@
-import { type InventoryEdit, inventoryPlay, type Play, PlayError } from '../../../lib/index.ts';
+import { type InventoryEdit, inventoryPlay, type Play } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
 import { few } from '../../domain/few.ts';
 import { askResults, tally } from '../../domain/migration/move/messages.ts';
 import { progressStored } from '../../domain/migration/progress/progress.ts';
@@ -73,7 +74,7 @@ export function restPlay(params: Params): Play {
       );
       if (missing.length > 0) {
         const what = `the new cluster lacks ${few(missing.map((link) => parameter(link).title))}`;
-        throw new PlayError({ kind: 'failed', what, next: CONTINUE });
+        throw failedError(what, { next: CONTINUE });
       }
       if (old.length === 0) return;
       const removed = imported('shovels and federation upstreams absent', old.map(parameterAbsent));
@@ -103,9 +104,7 @@ async function verify(context: Context, { shortest_pause }: Params): Promise<voi
   const left = filled.filter((each) => movable(clusterState).includes(each));
   if (left.length > 0) {
     const what = `messages still arrive on the old cluster, in ${few(left.map(idOfQueue))}`;
-    throw new PlayError({
-      kind: 'failed',
-      what,
+    throw failedError(what, {
       next: `stop the clients that bypass the proxies, and ${CONTINUE}`,
     });
   }

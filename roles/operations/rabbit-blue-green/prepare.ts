@@ -1,4 +1,5 @@
-import { type HostView, type Play, PlayError, type RoleUse } from '../../../lib/index.ts';
+import type { HostView, Play, PlayError, RoleUse } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
 import { few } from '../../domain/few.ts';
 import { answerOf, answersOf } from '../../domain/migration/answer.ts';
 import { shovelReady } from '../../domain/migration/move/messages.ts';
@@ -43,9 +44,7 @@ export async function readOld(
   ]);
   const entities = answers.get(host.name);
   if (entities !== undefined) return { clusterState, entities, terms };
-  throw new PlayError({
-    kind: 'failed',
-    what: `the definitions on ${host.name} could not be read`,
+  throw failedError(`the definitions on ${host.name} could not be read`, {
     next: CONTINUE_OR_BACK,
   });
 }
@@ -128,7 +127,7 @@ export function definitionsCopied(params: Params): RoleUse {
 export function blocked(blockers: readonly string[]): PlayError {
   const what =
     'something blocks the migration now that the new cluster runs; clients stay on the old cluster';
-  return new PlayError({ kind: 'failed', what, why: blockers.join('\n'), next: CONTINUE_OR_BACK });
+  return failedError(what, { why: blockers.join('\n'), next: CONTINUE_OR_BACK });
 }
 
 /** Gives the shovels their login, and tries it. */

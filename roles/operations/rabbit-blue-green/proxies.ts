@@ -1,5 +1,6 @@
-import { action, defineFact, type HostView, lines, PlayError, sh, type Task } from '../../../lib/index.ts';
+import { action, defineFact, type HostView, lines, sh, type Task } from '../../../lib/index.ts';
 import { withClusterAddresses } from '../../domain/cluster-address/resolve.ts';
+import { failedError } from '../../domain/errors.ts';
 import { clientAddress } from '../../domain/haproxy/client-address.ts';
 import { askGreetings, type Endpoint, missingGreeting } from '../../domain/haproxy/facts/greeting.ts';
 import { frontsOf, servicesOf } from '../../domain/haproxy/fronts.ts';
@@ -69,9 +70,7 @@ export async function refuseUnreachable({ query, group }: Reading): Promise<void
     }),
   );
   if (found.flat().length === 0) return;
-  throw new PlayError({
-    kind: 'failed',
-    what: `the proxies don't reach the new brokers: ${found.flat().join(', ')}`,
+  throw failedError(`the proxies don't reach the new brokers: ${found.flat().join(', ')}`, {
     next: `open that port to the proxies, and ${CONTINUE_OR_BACK}`,
   });
 }

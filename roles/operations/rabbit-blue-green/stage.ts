@@ -2,12 +2,12 @@ import {
   defineHandoff,
   type HostView,
   type NoVars,
-  PlayError,
   type Step,
   type StepContext,
   step,
   type Task,
 } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
 import { type Progress, progressOf, progressStored } from '../../domain/migration/progress/progress.ts';
 import {
   hasReached,
@@ -62,7 +62,7 @@ export function stageOf(context: Reading): Promise<Switch | undefined> {
     const next = isSwitch(progress)
       ? `list its hosts in the group green: ${progress.details.green.join(', ')}`
       : undefined;
-    throw new PlayError({ kind: 'failed', what: describeUnderway({ progress, vhosts: [] }).join(), next });
+    throw failedError(describeUnderway({ progress, vhosts: [] }).join(), { next });
   });
 }
 
@@ -94,9 +94,7 @@ export const namesOf = (hosts: readonly Pick<HostView, 'name'>[]): readonly stri
 export function actorOf({ group, hosts }: Pick<Context, 'group' | 'hosts'>, name: string): HostView {
   const actor = group(name).find((host) => namesOf(hosts).includes(host.name));
   if (actor !== undefined) return actor;
-  throw new PlayError({
-    kind: 'failed',
-    what: `no host of the ${name === OLD ? 'old' : 'new'} cluster answers`,
+  throw failedError(`no host of the ${name === OLD ? 'old' : 'new'} cluster answers`, {
     next: CONTINUE,
   });
 }

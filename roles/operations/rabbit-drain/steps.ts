@@ -11,6 +11,7 @@ import {
   until,
   withResult,
 } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
 import { brokerOf } from '../../domain/haproxy/facts/servers.ts';
 import { virtualAddresses } from '../../domain/keepalived/instances.ts';
 import { keepalivedFaults } from '../../domain/keepalived/standby.ts';
@@ -146,9 +147,7 @@ function needsCluster(
 async function rejectEmptyBroker(host: HostView, { query }: StepContext<NoVars>): Promise<void> {
   const broker = (await query([host], askBroker)).get(host.name);
   if (broker && hasLostMembership(broker))
-    throw new PlayError({
-      kind: 'failed',
-      what: `${host.name} stays drained, because its broker does not have the cluster's data`,
+    throw failedError(`${host.name} stays drained, because its broker does not have the cluster's data`, {
       next: 'mount its data disk. If the disk is new, run ts-play site.ts to join the cluster. Then run this again',
     });
 }
@@ -179,7 +178,7 @@ function standbyWatched(host: HostView, { context, proxyGroup }: Baseline): read
       throw error instanceof PlayError ? new PlayError({ ...error.toTrouble(), next }) : error;
     });
     const [what] = (await keepalivedFaults(context, [host])).values();
-    if (what !== undefined) throw new PlayError({ kind: 'failed', what, next });
+    if (what !== undefined) throw failedError(what, { next });
     return [];
   });
 }

@@ -1,4 +1,5 @@
 import { defineOperation, PlayError, service, step } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
 import { askEvidence, type Evidence, refuseSilent } from '../../domain/rabbitmq/facts/evidence.ts';
 import { askHealth, type Health, queueTitle } from '../../domain/rabbitmq/facts/health.ts';
 import { hostOfNode, isOnHost } from '../../domain/rabbitmq/facts/node-names.ts';
@@ -98,9 +99,7 @@ export function findNode(
 /** @param running nodes that run, as reported by themselves or by others */
 function refuseRunning(node: string, running: readonly string[]): void {
   if (!running.includes(node)) return;
-  throw new PlayError({
-    kind: 'failed',
-    what: `${node} runs, and only a stopped node can be forgotten`,
+  throw failedError(`${node} runs, and only a stopped node can be forgotten`, {
     next: 'remove it with scale-in.ts',
   });
 }
@@ -118,9 +117,7 @@ function refuseQueues(node: string, view: Health): void {
 }
 
 function noneRuns(node: string): PlayError {
-  return new PlayError({
-    kind: 'failed',
-    what: `no member other than ${node} runs, so no node can forget it`,
+  return failedError(`no member other than ${node} runs, so no node can forget it`, {
     next: "start the cluster with start-cluster.ts; if it reports that it can't start without that node: -e offline=true",
   });
 }

@@ -1,12 +1,12 @@
 import {
   defineOperation,
   type NoVars,
-  PlayError,
   type StepContext,
   step,
   type Task,
   until,
 } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
 import { growthScript, parseGrowth, synchronised } from '../../domain/rabbitmq/facts/growth.ts';
 import type { Health } from '../../domain/rabbitmq/facts/health.ts';
 import { healthOf } from '../../domain/rabbitmq/gates/cluster.ts';
@@ -61,9 +61,7 @@ async function joinedOf(context: StepContext<NoVars>, newHost: string) {
   const health = running.get(acting ?? '');
   if (node === undefined || acting === undefined || health === undefined) {
     if (check) return undefined;
-    throw new PlayError({
-      kind: 'failed',
-      what: node === undefined ? `the broker of ${newHost} does not run` : 'no other broker runs',
+    throw failedError(node === undefined ? `the broker of ${newHost} does not run` : 'no other broker runs', {
       next: 'systemctl status rabbitmq-server',
       where: { host: newHost },
     });

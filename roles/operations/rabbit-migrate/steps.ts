@@ -8,6 +8,7 @@ import {
   step,
   type VarsOf,
 } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
 import { few } from '../../domain/few.ts';
 import { answerOf, answersOf } from '../../domain/migration/answer.ts';
 import { shovelReady } from '../../domain/migration/move/messages.ts';
@@ -38,9 +39,7 @@ const planned = defineHandoff<readonly Conversion[]>({
 async function actorOf(context: Context): Promise<string> {
   const cluster = await clusterOf(context, context.hosts);
   if (cluster !== undefined) return cluster.host.name;
-  throw new PlayError({
-    kind: 'failed',
-    what: 'no member of the cluster runs',
+  throw failedError('no member of the cluster runs', {
     next: 'ts-play start-cluster.ts -i INVENTORY',
   });
 }

@@ -8,6 +8,7 @@ import {
   sh,
   step,
 } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
 import { few } from '../../domain/few.ts';
 import { clusterOf, runningMembers } from '../../domain/rabbitmq/cluster-step.ts';
 import { definitions } from '../../domain/rabbitmq/entities/definitions.ts';
@@ -110,9 +111,7 @@ function refusingOnce(name: string, body: StepBody<NoVars>): Step<NoVars> {
 }
 
 function noneRuns(): PlayError {
-  return new PlayError({
-    kind: 'failed',
-    what: 'no member of the cluster runs, so nothing can be restored',
+  return failedError('no member of the cluster runs, so nothing can be restored', {
     next: 'ts-play start-cluster.ts -i INVENTORY',
   });
 }

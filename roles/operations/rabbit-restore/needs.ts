@@ -1,4 +1,5 @@
-import { PlayError, type StepContext } from '../../../lib/index.ts';
+import type { StepContext } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
 import { few } from '../../domain/few.ts';
 import { claimOf } from '../../domain/rabbitmq/entities/claim.ts';
 import { askEntities, type Entity } from '../../domain/rabbitmq/entities/entity.ts';
@@ -71,9 +72,7 @@ export async function refuseLacking(
   const additions = grouped(lacks, 'list', 'name').map(
     ([list, names]) => `${names.join(', ')} to rabbit_entities_${list}`,
   );
-  throw new PlayError({
-    kind: 'failed',
-    what: 'nothing is restored, because the cluster lacks what the definitions need',
+  throw failedError('nothing is restored, because the cluster lacks what the definitions need', {
     why: reasons.join('\n'),
     next: `add ${additions.join('; ')}. Then run site.ts, and run this again. Or restore a copy of the file without these items`,
   });

@@ -1,5 +1,6 @@
 import { gunzipSync } from 'node:zlib';
-import { defineFact, type Fact, PlayError, sh } from '../../../lib/index.ts';
+import { defineFact, type Fact, sh } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
 import { BEFORE_RESTORE, SAVED_FOLDER } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 
 /** A file with definitions on a host. */
@@ -33,9 +34,7 @@ export function chooseFile(
   const chosen = path ?? all.findLast((each) => !each.endsWith(BEFORE_RESTORE));
   const [host] = [...saved].find(([, paths]) => chosen !== undefined && paths.includes(chosen)) ?? [];
   if (chosen !== undefined && host !== undefined) return { host, path: chosen };
-  throw new PlayError({
-    kind: 'failed',
-    what: path === undefined ? 'no host has saved definitions' : `no host has ${path}`,
+  throw failedError(path === undefined ? 'no host has saved definitions' : `no host has ${path}`, {
     why:
       path === undefined
         ? 'they are saved before a playbook removes, stops or upgrades a broker'

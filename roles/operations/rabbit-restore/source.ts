@@ -1,4 +1,5 @@
-import { type NoVars, PlayError, type StepContext } from '../../../lib/index.ts';
+import type { NoVars, PlayError, StepContext } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
 import { askQueues } from '../../domain/rabbitmq/facts/health.ts';
 import { ownHistory, readBackup } from './backup.ts';
 import { allFiles, askSaved, chooseFile, readSaved } from './saved.ts';
@@ -61,9 +62,7 @@ export function onController(
 }
 
 function unpackaged(path: string, why: string, choice: string): PlayError {
-  return new PlayError({
-    kind: 'failed',
-    what: `${path} has the definitions of another cluster`,
+  return failedError(`${path} has the definitions of another cluster`, {
     why,
     next: `accept it with --other-cluster${choice}`,
   });

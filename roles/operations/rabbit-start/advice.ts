@@ -1,4 +1,5 @@
-import { PlayError } from '../../../lib/index.ts';
+import type { PlayError } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
 import type { Blocked } from '../../domain/rabbitmq/rules/blocked.ts';
 import { canForce, forcedStart, reasonToWait } from '../../domain/rabbitmq/rules/waiting.ts';
 import { BROKER_HOME, BROKER_SERVICE, BROKER_USER } from '../../domain/rabbitmq/scripts/commands.ts';
@@ -16,9 +17,7 @@ export function blockedError(blocked: Blocked): PlayError {
     store === 'khepri' && lost.length > 1
       ? `start as many of ${names} as a majority needs, and run this again`
       : `start ${names} and run this again`;
-  return new PlayError({
-    kind: 'failed',
-    what: `the cluster can't start without ${names}`,
+  return failedError(`the cluster can't start without ${names}`, {
     why: reasonToWait(blocked),
     next: [bring, ...(store === 'khepri' ? khepri(host) : canForce(blocked) ? mnesia(blocked) : [])].join(
       '\n',

@@ -1,12 +1,5 @@
-import {
-  defineHandoff,
-  defineOperation,
-  type Gate,
-  PlayError,
-  step,
-  type Task,
-  until,
-} from '../../../lib/index.ts';
+import { defineHandoff, defineOperation, type Gate, step, type Task, until } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
 import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
 import { disksMounted } from '../../domain/rabbitmq/location/mounts.ts';
 import {
@@ -71,9 +64,7 @@ export const rabbitStart = defineOperation({
         brokers.get(host)?.state === 'forgotten' || isForgotten(disk, members) ? [host] : [],
       );
       if ([...brokers.values()].every(({ state }) => state === 'unjoined'))
-        throw new PlayError({
-          kind: 'failed',
-          what: 'the brokers have not formed a cluster yet',
+        throw failedError('the brokers have not formed a cluster yet', {
           next: SITE,
         });
       const held = [...brokers].filter(([, { state }]) => ['offline', 'full', 'unjoined'].includes(state));

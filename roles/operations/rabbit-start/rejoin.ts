@@ -1,11 +1,5 @@
-import {
-  action,
-  inputError,
-  type Layout,
-  type NoVars,
-  PlayError,
-  type StepContext,
-} from '../../../lib/index.ts';
+import { action, inputError, type Layout, type NoVars, type StepContext } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
 import { brokerWriter } from '../../domain/rabbitmq/erlang/call.ts';
 import { askEvidence, refuseSilent } from '../../domain/rabbitmq/facts/evidence.ts';
 import { askBroker } from '../../domain/rabbitmq/facts/snapshot.ts';
@@ -50,9 +44,7 @@ export async function stopStaleSide(
   const isStale = (name: string) => split.stale.includes(disks.get(name)?.node ?? '');
   const kept = views.find(({ node }) => split.kept.includes(node))?.node;
   if (kept === undefined || !named.every(isStale) || !stale.every((name) => named.includes(name)))
-    throw new PlayError({
-      kind: 'failed',
-      what: describeSplit(split),
+    throw failedError(describeSplit(split), {
       ...(named.length > 0 ? { why: `rejoin names ${named.join(', ')}, which is not the stale side` } : {}),
       next: wayOut(split, hostOf),
     });

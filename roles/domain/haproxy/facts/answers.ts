@@ -1,4 +1,5 @@
-import { defineFact, type Fact, PlayError, type Script, sh } from '../../../../lib/index.ts';
+import { defineFact, type Fact, type Script, sh } from '../../../../lib/index.ts';
+import { failedError } from '../../errors.ts';
 import { HEALTH_URI } from '../../settings/haproxy/monitor.ts';
 import { PID_FILE } from '../paths.ts';
 
@@ -17,9 +18,7 @@ export function answersFact(port: number): Fact<true> {
 ${awaitAnswer(port)} || { systemctl status --no-pager --lines=8 haproxy.service; exit 1; } 2>&1`,
     parse({ code, stdout, stderr }) {
       if (code === 0) return true;
-      throw new PlayError({
-        kind: 'failed',
-        what: `HAProxy does not answer on 127.0.0.1:${port}${HEALTH_URI}`,
+      throw failedError(`HAProxy does not answer on 127.0.0.1:${port}${HEALTH_URI}`, {
         why: stdout || stderr,
         next: 'journalctl -u haproxy',
       });

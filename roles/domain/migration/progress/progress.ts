@@ -3,11 +3,11 @@ import {
   atomicWrite,
   defineFact,
   defineTask,
-  PlayError,
   type StepContext,
   sh,
   type TaskType,
 } from '../../../../lib/index.ts';
+import { failedError } from '../../errors.ts';
 
 /** The file on each host. Only root can read it. */
 export const PROGRESS_FILE = '/var/lib/ts-play/rabbitmq/migration.json';
@@ -34,9 +34,7 @@ export function parseProgress(text: string): Progress | undefined {
   if (text === '') return undefined;
   const { format, ...progress } = fieldsIn(text);
   if (typeof format === 'number' && format > FORMAT) {
-    throw new PlayError({
-      kind: 'failed',
-      what: `${PROGRESS_FILE} has format ${format}, and this ts-play reads only format ${FORMAT}`,
+    throw failedError(`${PROGRESS_FILE} has format ${format}, and this ts-play reads only format ${FORMAT}`, {
       next: 'finish the migration with the version of ts-play that started it',
     });
   }
@@ -47,9 +45,7 @@ export function parseProgress(text: string): Progress | undefined {
     texts.every((each) => typeof each === 'string')
   )
     return progress as unknown as Progress;
-  throw new PlayError({
-    kind: 'failed',
-    what: `${PROGRESS_FILE} is damaged`,
+  throw failedError(`${PROGRESS_FILE} is damaged`, {
     next: 'replace it with the copy from another host of the migration',
   });
 }

@@ -1,4 +1,5 @@
-import { defineFact, PlayError, type Reply, sh } from '../../../../lib/index.ts';
+import { defineFact, type Reply, sh } from '../../../../lib/index.ts';
+import { failedError } from '../../errors.ts';
 import { fieldsOf } from '../../fields.ts';
 import { answerIn, brokerReader, saidRunning } from '../erlang/reader.ts';
 import { BROKER_SERVICE, setNode } from '../scripts/commands.ts';
@@ -71,9 +72,7 @@ export const askEvidence = defineFact<Evidence>({
 export function refuseSilent(disks: ReadonlyMap<string, Evidence>): void {
   for (const { node, silent } of disks.values()) {
     if (silent === undefined) continue;
-    throw new PlayError({
-      kind: 'failed',
-      what: `${node} runs, but does not answer, so it can't be treated as stopped`,
+    throw failedError(`${node} runs, but does not answer, so it can't be treated as stopped`, {
       why: silent,
       next: `inspect it with status.ts, or stop it: systemctl stop ${BROKER_SERVICE}`,
     });

@@ -9,6 +9,7 @@ import {
   sh,
   type Task,
 } from '../../../../lib/index.ts';
+import { failedError } from '../../errors.ts';
 import { virtualAddresses } from '../../keepalived/instances.ts';
 import { addressFact, awaitVips, failoverSeconds } from '../../keepalived/vip.ts';
 import { askVrrpLines, routerIds } from '../../keepalived/vrrp-lines.ts';
@@ -156,9 +157,7 @@ function testAfterStart(service: ServiceName, host: string, verify: readonly Tas
 function requireAll<V>(service: ServiceName, planned: readonly Planned[], { hosts }: StepContext<V>): void {
   const failed = planned.map(({ name }) => name).filter((name) => !hosts.some((host) => host.name === name));
   if (failed.length === 0) return;
-  throw new PlayError({
-    kind: 'failed',
-    what: `the change of ${service} failed on ${failed.join(', ')}`,
+  throw failedError(`the change of ${service} failed on ${failed.join(', ')}`, {
     next: `correct the error of ${failed.join(', ')}, and run this again`,
   });
 }
