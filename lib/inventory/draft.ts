@@ -1,4 +1,5 @@
 import { inputError, type Place, type PlayError } from '../util/errors.ts';
+import { getOrInsert } from '../util/get-or-insert.ts';
 import type { Value } from './inventory.ts';
 
 /** A variable's value and where it was written. */
@@ -52,9 +53,7 @@ export class Draft {
 
   /** The group of this name; created when it is new. */
   group(name: string, place?: Place): DraftGroup {
-    const known = this.groups.get(name);
-    if (known !== undefined) return known;
-    const group: DraftGroup = {
+    return getOrInsert(this.groups, name, () => ({
       name,
       place,
       vars: new Map(),
@@ -63,9 +62,7 @@ export class Draft {
       children: new Set(),
       parents: new Set(),
       priority: 1,
-    };
-    this.groups.set(name, group);
-    return group;
+    }));
   }
 
   /**

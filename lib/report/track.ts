@@ -1,5 +1,6 @@
 import type { GateMoment } from '../model/flow/gate.ts';
 import type { EventError, RunEvent, TaskRef } from '../model/results/events.ts';
+import { getOrInsert } from '../util/get-or-insert.ts';
 import { predictionNotes, unlistedNote } from './notes.ts';
 import {
   type FirstError,
@@ -220,9 +221,7 @@ export class Tracker {
 
   #host(event: { readonly play: string; readonly host: string }, now: number): HostState {
     const { hosts } = this.#play(event.play, now);
-    const host = hosts.get(event.host) ?? newHost(event.host);
-    hosts.set(event.host, host);
-    return host;
+    return getOrInsert(hosts, event.host, () => newHost(event.host));
   }
 
   #role(host: HostState, name: string, now: number): RoleState {

@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
 import { unmarked } from '../../model/results/warning.ts';
 import type { TaskType } from '../../model/task.ts';
+import { getOrInsert } from '../../util/get-or-insert.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { accountsOf, validateAttributes } from '../files/support/attributes.ts';
 import { backupWarnings, validateBackup } from '../files/support/backup.ts';
@@ -58,9 +59,7 @@ const sources = perRun(() => new WeakMap<TreeWant, readonly SourceEntry[]>());
 
 /** The entries as they were first read: a run sends exactly what it compared. */
 function sourceOf(want: TreeWant): readonly SourceEntry[] {
-  const entries = sources().get(want) ?? readTree(want.source, excluder(want.exclude), want.decrypt);
-  sources().set(want, entries);
-  return entries;
+  return getOrInsert(sources(), want, () => readTree(want.source, excluder(want.exclude), want.decrypt));
 }
 
 function validate(want: TreeWant): void {

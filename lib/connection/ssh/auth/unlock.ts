@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
 import type { AskSecret } from '../../definition.ts';
 import type { Wanted } from '../config/settings.ts';
@@ -53,11 +54,7 @@ type KeyState = 'open' | 'locked' | 'unusable';
 
 /** Whether a private key is encrypted, without loading the SSH library. */
 function stateOf(file: string, { keyStates }: SshRun): KeyState {
-  const known = keyStates.get(file);
-  if (known !== undefined) return known;
-  const state = readState(file);
-  keyStates.set(file, state);
-  return state;
+  return getOrInsert(keyStates, file, () => readState(file));
 }
 
 function readState(file: string): KeyState {

@@ -43,9 +43,9 @@ const defined = perRun(() => new Map<RoleSearch, readonly Definitions[]>());
 
 /** Ansible is asked only if a file of the role has changed. @throws PlayError `input` if it can't load the role */
 export function outlineOf(search: RoleSearch, playbookFolder?: string): Outline {
-  const outline = known().get(search) ?? read(search, resolve(playbookFolder ?? search.folders[0] ?? '.'));
-  known().set(search, outline);
-  return outline;
+  return getOrInsert(known(), search, () =>
+    read(search, resolve(playbookFolder ?? search.folders[0] ?? '.')),
+  );
 }
 
 /** Empty if Ansible can't load the role: its check reports that, unless `--role` leaves it out. */
