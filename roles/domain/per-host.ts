@@ -17,3 +17,10 @@ export async function layoutByHost<H extends Pick<HostView, 'name'>>(
   const tasks = await byHost(hosts, tasksOf);
   return ({ name }) => tasks.get(name) ?? [];
 }
+
+/** One line for each text, with the hosts that it is about. */
+export function withHosts(texts: Iterable<readonly [host: string, text: string]>): readonly string[] {
+  const found = new Map<string, readonly string[]>();
+  for (const [host, text] of texts) found.set(text, [...(found.get(text) ?? []), host]);
+  return [...found].map(([text, hosts]) => `${hosts.join(', ')}: ${text}`);
+}

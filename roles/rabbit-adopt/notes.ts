@@ -1,8 +1,9 @@
+import { withHosts } from '../domain/per-host.ts';
 import { isRunning, type Live } from '../domain/rabbitmq/facts/snapshot.ts';
 import type { Cluster } from '../domain/rabbitmq/rules/clusters.ts';
 import { chooseAdministrator } from './administrator.ts';
 import { isProxy } from './proxies/facts.ts';
-import { type Adopted, few, withHosts } from './render.ts';
+import { type Adopted, few } from './render.ts';
 import type { Seen } from './seen.ts';
 import { operatedPolicies, shadowedPolicies } from './shadowed/policies.ts';
 import { shadowedSettings } from './shadowed/settings.ts';

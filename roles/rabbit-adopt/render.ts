@@ -98,13 +98,6 @@ function comment(text: string): string {
   return `# ${text.replaceAll(/[\p{Cc}\u2028\u2029\ufffe\uffff]+/gu, ' ')}`;
 }
 
-/** One line for each text, with the hosts that it is about. */
-export function withHosts(texts: Iterable<readonly [host: string, text: string]>): readonly string[] {
-  const found = new Map<string, readonly string[]>();
-  for (const [host, text] of texts) found.set(text, [...(found.get(text) ?? []), host]);
-  return [...found].map(([text, hosts]) => `${hosts.join(', ')}: ${text}`);
-}
-
 /** The first names, and the number of the others. @param total if `names` are not all of them */
 export function few(names: readonly string[], most = MAX_NAMES, total = names.length): string {
   const rest = total - most;

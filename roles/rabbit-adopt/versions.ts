@@ -1,6 +1,6 @@
+import { withHosts } from '../domain/per-host.ts';
 import { unpackagedText } from '../domain/rabbitmq/facts/unpackaged.ts';
 import type { Front } from './proxies/facts.ts';
-import { withHosts } from './render.ts';
 import type { Seen } from './seen.ts';
 
 /** The versions of all programs, and how each is installed. Hosts with the same ones share a line. */

@@ -1,3 +1,4 @@
+import { withHosts } from '../domain/per-host.ts';
 import { KEY } from './partition-files.ts';
 import {
   type ExplicitValue,
@@ -65,10 +66,5 @@ function ofHost(view: PartitionView, plan: PartitionPlan): readonly string[] {
  * /etc/rabbitmq/rabbitmq.conf`.
  */
 function grouped(explicit: readonly ExplicitValue[]): readonly string[] {
-  const hosts = new Map<string, readonly string[]>();
-  for (const { host, value, where } of explicit) {
-    const place = `${KEY} = ${value} in ${where}`;
-    hosts.set(place, [...(hosts.get(place) ?? []), host]);
-  }
-  return [...hosts].map(([place, names]) => `${names.join(', ')}: ${place}`);
+  return withHosts(explicit.map(({ host, value, where }) => [host, `${KEY} = ${value} in ${where}`]));
 }

@@ -9,15 +9,10 @@ import { askChecklist } from '../domain/rabbitmq/facts/checklist.ts';
 import { askHealthAnswer } from '../domain/rabbitmq/facts/health.ts';
 import { askPeers } from '../domain/rabbitmq/facts/peers.ts';
 import { askPrivatePorts } from '../domain/rabbitmq/facts/private-ports.ts';
-import {
-  askBroker,
-  askDisk,
-  isRunning,
-  type Live,
-  type Snapshot,
-} from '../domain/rabbitmq/facts/snapshot.ts';
+import { askBroker, askDisk, type Live, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { healthOf } from '../domain/rabbitmq/gates/cluster.ts';
 import { askLocation } from '../domain/rabbitmq/location/fact.ts';
+import { viewsOf } from '../domain/rabbitmq/rules/cluster-faults.ts';
 import { clustersOf, foundingCluster } from '../domain/rabbitmq/rules/clusters.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { ordered } from '../domain/rabbitmq/rules/founding-node.ts';
@@ -210,8 +205,5 @@ function healthCheck({ wrong, causes = [] }: Status): Task {
 function membersOf(nodes: ReadonlyMap<string, Snapshot>): readonly Live[] {
   const founding = foundingOf([]);
   const hosts = foundingCluster(clustersOf(nodes, founding), founding)?.hosts ?? [];
-  return hosts.flatMap((host) => {
-    const node = nodes.get(host);
-    return node?.live && isRunning(node) ? [node.live] : [];
-  });
+  return viewsOf(hosts, nodes);
 }

@@ -1,6 +1,7 @@
 import { defineFact, type Reply, type Script, sh } from '../../../../lib/index.ts';
 import { fieldsOf } from '../../fields.ts';
 import { isDrained } from '../../markers/drained.ts';
+import { memoize } from '../../memoize.ts';
 import { answerIn, brokerReader, saidRunning } from '../erlang/reader.ts';
 import { BOOT_SECONDS, bootOver, defineBootChecks, defineLone } from '../scripts/boot.ts';
 import { BROKER_SERVICE, setNode } from '../scripts/commands.ts';
@@ -155,15 +156,8 @@ ${askLive.script()}
 # A running broker on Khepri lists its members itself. Reading them from its disk takes longer.
 if ! { on_khepri && ${saidRunning}; }; then echo "members=$(disk_members)"; fi`;
 
-/** Many gates, steps and tasks parse the same reply. */
-const snapshots = new WeakMap<Reply, Snapshot>();
-
-/** @throws Error when the output is incomplete */
-export function parseSnapshot(reply: Reply): Snapshot {
-  const snapshot = snapshots.get(reply) ?? snapshotIn(reply);
-  snapshots.set(reply, snapshot);
-  return snapshot;
-}
+/** Many gates, steps and tasks parse the same reply. @throws Error when the output is incomplete */
+export const parseSnapshot = memoize(snapshotIn);
 
 function snapshotIn(reply: Reply): Snapshot {
   const { stdout, stderr } = reply;

@@ -29,7 +29,7 @@ export interface ObservedCluster {
  */
 export function clusterFaults(observed: ObservedCluster): readonly string[] {
   const { nodes, cluster } = observed;
-  const views = viewsOf(observed);
+  const views = viewsOf(cluster.hosts, nodes);
   const hosts = new Map([...nodes].map(([host, { node }]) => [node, host]));
   const unclaimed = cluster.members.filter((node) => !hosts.has(node));
   const { unlisted } = matchUnreachable(unclaimed, observed.silent);
@@ -61,8 +61,8 @@ export function metadataRepair(host: string, isKhepri: boolean): string {
 }
 
 /** The answers of the running members. */
-function viewsOf({ nodes, cluster }: ObservedCluster): readonly Live[] {
-  return cluster.hosts.flatMap((host) => {
+export function viewsOf(hosts: readonly string[], nodes: ReadonlyMap<string, Snapshot>): readonly Live[] {
+  return hosts.flatMap((host) => {
     const node = nodes.get(host);
     return node?.live && isRunning(node) ? [node.live] : [];
   });
