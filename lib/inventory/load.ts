@@ -197,5 +197,5 @@ function valuePart(kind: 'module' | 'data', value: unknown, file: string): Part 
   const mistakes: PlayError[] = [];
   const data = toData(value, { file }, mistakes);
   refuse(mistakes);
-  return dataPart(kind, plainFile(data, { file }, false), file);
+  return dataPart(kind, plainFile(data, { file }), file);
 }

@@ -1,15 +1,11 @@
-import { templateIn } from '../../template/template.ts';
 import { inputError, type Place, type PlayError } from '../../util/errors.ts';
 import { LIMITS } from '../../util/limits.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import type { Value } from '../inventory.ts';
 import type { YamlFile } from '../yaml/yaml-file.ts';
 
-/**
- * Data that a program made, as if it were read from a YAML file; all of it has the same place.
- * @param hasTemplates whether strings with braces are templates
- */
-export function plainFile(data: Value, place: Place, hasTemplates: boolean): YamlFile {
+/** Data that a program made, as if it were read from a YAML file; all of it has the same place. */
+export function plainFile(data: Value, place: Place): YamlFile {
   return {
     data,
     place,
@@ -22,7 +18,7 @@ export function plainFile(data: Value, place: Place, hasTemplates: boolean): Yam
             isString: true,
             value,
             place,
-            template: hasTemplates && templateIn(value) ? place : undefined,
+            template: undefined,
           })),
   };
 }
