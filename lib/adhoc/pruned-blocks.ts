@@ -2,7 +2,7 @@ import type { BlockOrigin } from '../model/flow/pruning.ts';
 import { playSteps } from '../model/operation.ts';
 import type { Playbook } from '../model/play.ts';
 import { groupsPrefix } from '../tasks/pruned/memberships.ts';
-import { originFile } from '../tasks/pruned/origins.ts';
+import { originFile } from '../tasks/pruned/notes.ts';
 import { type Pruned, pruned } from '../tasks/pruned/pruned.ts';
 import {
   CREATED,

@@ -7,12 +7,11 @@ import { strictFailure } from '../../model/results/strict.ts';
 import { withDeclaration } from '../../model/results/warning-codes.ts';
 import type { Assessment, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
-import { lines, type Script } from '../../util/sh.ts';
+import type { Script } from '../../util/sh.ts';
 import { accidentOf, type BlockRecords, type Departures, type Recorded, settle } from './departures.ts';
 import { hashName, type Item, itemsOf, requireRemovable } from './items.ts';
 import { reportPartialRun, reportUnowned } from './kept.ts';
-import { groupsPrefix, membershipsOf, membershipText, usersIn } from './memberships.ts';
-import { originFile, staleOrigins, writeNote } from './origins.ts';
+import { Notes, staleOrigins } from './notes.ts';
 import type { PrunedRecord, Records } from './records.ts';
 import {
   CREATED,
@@ -36,8 +35,7 @@ export class StepPruner implements Pruner {
   readonly #statuses = new Map<Task, string>();
   /** The changes that wait for the end of the step. */
   readonly #updates = new Map<string, string | undefined>();
-  /** The changes of origins and groups. Below level 4, they are only sent with other changes. */
-  readonly #notes = new Map<string, string | undefined>();
+  readonly #notes: Notes;
   /** The files that each block has found at its start. */
   readonly #found = new Map<PrunedBlock, Records['files']>();
   /** The blocks that have ended. Further tasks are their removals. */
@@ -49,6 +47,7 @@ export class StepPruner implements Pruner {
 
   constructor(context: PruneContext) {
     this.#context = context;
+    this.#notes = new Notes(context);
     this.#postponed = context.postponed ?? new Set();
   }
 
@@ -89,14 +88,8 @@ export class StepPruner implements Pruner {
       if (item.isCreated(assessment.changes, assessment.state)) files.set(file + CREATED, 'true');
     }
     for (const [file, text] of files) this.#context.predicted?.set(file, text);
-    if (files.size === 0) return undefined;
-    const [{ host }, { name }] = [this.#context, prunedBlockOf(task) as PrunedBlock];
-    const users = membershipsOf(groupsPrefix(name, host), [task], { files: new Map() });
-    const notes = [originFile(name, host), ...users.map(({ file }) => file)].map((file) => {
-      const text = this.#notes.get(file);
-      return text !== undefined && writeNote(file, text);
-    });
-    return writeRecords(files, lines(...notes));
+    const { name = '' } = prunedBlockOf(task) ?? {};
+    return files.size > 0 ? writeRecords(files, this.#notes.before(name, task)) : undefined;
   }
 
   async removals(end: Task, state: unknown, all: readonly Task[]): Promise<readonly Task[]> {
@@ -107,15 +100,16 @@ export class StepPruner implements Pruner {
     const isPartial = this.#tasksOf(end).some(
       (task) => !isOnRequest(task) && this.#hasStatus(task, 'excluded', 'ignored', 'rescued', 'failed'),
     );
+    const noted = { name: block.name, tasks: this.#tasksOf(end), state: state as Records };
     const others = view.left.length > 0 && !isPartial && (await this.#context.otherTasks());
     if (!others) {
-      await this.#reportGroups(end, state as Records, all, view.left);
+      await this.#notes.reportGroups(noted, all, view.left);
       reportPartialRun(block.name, view.left, all, this.#context);
       return [];
     }
     const departures = this.#settle(view, [...all, ...others]);
     this.#checkConsent(end, view, departures);
-    await this.#reportGroups(end, state as Records, all, [...departures.removed, ...departures.unowned]);
+    await this.#notes.reportGroups(noted, all, [...departures.removed, ...departures.unowned]);
     for (const [file] of await reportUnowned(block.name, departures.unowned, this.#context)) view.set(file);
     for (const file of staleOrigins(block.name, view.files)) view.set(file);
     const tasks = await removalTasks(departures.removed, block, all.flatMap(knownHandlers), this.#context);
@@ -163,7 +157,7 @@ export class StepPruner implements Pruner {
     const isDeclined = [...this.#statuses].some(
       ([task, status]) => status === 'skipped' && prunedBlockOf(task) && !this.#members.has(task),
     );
-    const files = new Map<string, string | undefined>([...this.#notes, ...this.#updates]);
+    const files = new Map<string, string | undefined>([...this.#notes.changes, ...this.#updates]);
     const isNeeded = this.#updates.size > 0 || (files.size > 0 && this.#context.recordsOrigins);
     return !isNeeded || hasFailed || isDeclined
       ? []
@@ -183,7 +177,10 @@ export class StepPruner implements Pruner {
     const listed = this.#filesOf(end);
     requireIntact(block.name, { directory, files }, records, listed);
     this.#directory = directory;
-    this.#updateNotes(end, state, listed.size > 0);
+    this.#notes.update(
+      { name: block.name, tasks: this.#tasksOf(end), state },
+      listed.size > 0 && end.follows?.[0],
+    );
     const created = new Set(
       [...records].flatMap(([file, { names }]) => (files.get(file + CREATED) === undefined ? [] : names)),
     );
@@ -199,50 +196,6 @@ export class StepPruner implements Pruner {
         for (const map of isFinal ? [files, this.#updates, predicted] : [files]) map?.set(file, text);
       },
     };
-  }
-
-  /** @param hasResources whether the block lists any */
-  #updateNotes(end: Task, state: Records, hasResources: boolean): void {
-    const { host, origin } = this.#context;
-    const { name } = prunedBlockOf(end) as PrunedBlock;
-    for (const each of membershipsOf(groupsPrefix(name, host), this.#tasksOf(end), state))
-      this.#note(each.file, membershipText(each), state);
-    if (hasResources)
-      this.#note(originFile(name, host), JSON.stringify({ ...origin, follows: end.follows?.[0] }), state);
-  }
-
-  #note(file: string, text: string | undefined, { files }: Records): void {
-    if (files.get(file) === text) this.#notes.delete(file);
-    else this.#notes.set(file, text);
-  }
-
-  /** @param leaving the records of the resources that no task manages any more */
-  async #reportGroups(
-    end: Task,
-    state: Records,
-    all: readonly Task[],
-    leaving: readonly Recorded[],
-  ): Promise<void> {
-    const { host, keeps, predicted, otherTasks } = this.#context;
-    const { name } = prunedBlockOf(end) as PrunedBlock;
-    const isLeaving = (user: string) =>
-      leaving.some(([, { type, want }]) => type === 'user' && want['name'] === user);
-    const found = membershipsOf(groupsPrefix(name, host), this.#tasksOf(end), state).filter(
-      ({ user, kept }) => kept.length > 0 && !isLeaving(user),
-    );
-    const users = found.length > 0 ? usersIn([...all, ...((await otherTasks()) ?? [])]) : [];
-    for (const each of found) {
-      const own = users.filter((user) => user.name === each.user);
-      const kept = each.kept.filter((group) => !own.some(({ groups }) => groups?.includes(group)));
-      this.#note(each.file, membershipText({ ...each, kept }), state);
-      // The host may still have the groups that a task removes.
-      const isPending = own.some(({ onlyGroups }) => onlyGroups) && (predicted || each.listed.length === 0);
-      if (kept.length > 0 && !isPending)
-        keeps(
-          name,
-          `user ${each.user} stays in ${kept.join(', ')}, which has left its groups: give its task groups and onlyGroups: true, or run gpasswd -d on the host`,
-        );
-    }
   }
 
   #own(block: string, records: BlockRecords['records']): readonly Recorded[] {
