@@ -141,6 +141,8 @@ type CauseName =
   /** The subject is the rule of strict mode that has failed a task. */
   | 'rule'
   | 'too-much-output'
+  /** The error is in a text that an earlier task writes, so it is certain in check mode. */
+  | 'written-text'
   /** The host has restarted during a change, which may be incomplete. */
   | 'restarted'
   /** A change has begun, and its end is unknown. */

@@ -92,20 +92,21 @@ before=$(containers)`,
 }
 
 /** A running service may have resolved the name of a dependency only at its start. */
-function withAddressWarnings({ containers, details }: Project, change: Script): readonly Script[] {
+function withAddressWarnings(project: Project, change: Script): readonly Script[] {
+  const { containers, details } = project;
   const running = [
     ...new Set(containers.flatMap(({ service, status }) => (status === 'running' ? service : []))),
   ];
   const pairs = running.flatMap((client) =>
     (details.traits[client]?.dependsOn ?? [])
-      .filter((name) => running.includes(name))
+      // The clients of a rolling service follow it.
+      .filter((name) => running.includes(name) && !servingServices(project).includes(name))
       .map((name) => ({ client, name })),
   );
   if (pairs.length === 0) return [change];
   const warning = sh`"service $client keeps running, but service $server has a new address: if $client resolves names only at its start, restart it, and set restart: true in its depends_on"`;
   return [
     defineNames,
-    // Rolling services are left out, because their clients follow them.
     sh`# shellcheck disable=SC2046
 addresses_of() { docker container inspect --format ${ADDRESSES} $(names_of "$1" running) 2>/dev/null | tr '\n' ' '; }
 watched=$(printf %s ${pairs.map(({ client, name }) => `${client} ${name}\n`).join('')} | while read -r client server; do
@@ -113,7 +114,7 @@ watched=$(printf %s ${pairs.map(({ client, name }) => `${client} ${name}\n`).joi
 done)`,
     change,
     sh`[ -z "$watched" ] || printf '%s\n' "$watched" | while read -r client server old; do
-  has "\${rolled-}" "$server" || [ "$(among "$(addresses_of "$server")" "$old")" = "$(among "$old" "$old")" ] || warn ${warning}
+  [ "$(among "$(addresses_of "$server")" "$old")" = "$(among "$old" "$old")" ] || warn ${warning}
 done`,
   ];
 }

@@ -46,15 +46,20 @@ function actionOf(service: Service, project: Project): readonly [Step['action'],
     (other) => service.attachedTo.includes(other.name) && isReplaced(other, project),
   );
   if (replaced) return ['recreated', `it is attached to ${replaced.name}`];
-  if (own.length !== replicas) return ['scaled', `it has ${own.length} of ${replicas} replicas`];
+  // A replica that Compose starts would get traffic before it is healthy.
+  const isRenewed =
+    servingServices(project).includes(name) &&
+    (own.length < replicas || own.some((each) => each.status !== 'running' || needsRestart(each)));
+  const or = (action: Step['action']) => (isRenewed ? 'recreated' : action);
+  if (own.length !== replicas) return [or('scaled'), `it has ${own.length} of ${replicas} replicas`];
   const stuck = own.find(needsRestart);
-  if (stuck) return ['restarted', `it is ${stuck.status === 'running' ? stuck.health : stuck.status}`];
+  if (stuck) return [or('restarted'), `it is ${stuck.status === 'running' ? stuck.health : stuck.status}`];
   const stopped = own.find(
     ({ status, exitCode }) => status !== 'running' && !(isJob && status === 'exited' && exitCode === 0),
   );
   if (stopped)
     return [
-      'started',
+      or('started'),
       stopped.status === 'exited' ? `it has exited with code ${stopped.exitCode}` : 'it is not running',
     ];
   if (own.some(({ status, health }) => status === 'running' && (isJob || health === 'starting')))
@@ -120,7 +125,9 @@ export function servingServices({ containers, details }: Project): readonly stri
     containers.some(
       (each) => each.service === name && each.status === 'running' && !details.leftovers.includes(each.name),
     );
-  return (details.rolling ?? []).map(({ name }) => name).filter(isServing);
+  return (details.rolling ?? [])
+    .filter(({ name, formerNames }) => [name, ...formerNames].some(isServing))
+    .map(({ name }) => name);
 }
 
 function isRolled({ service, action }: Step, project: Project): boolean {

@@ -5,6 +5,7 @@ import type { Fact } from '../../model/fact.ts';
 import { pendingStates } from '../../model/resources/predicted.ts';
 import { parentsOf } from '../../model/resources/resource.ts';
 import type { Pending } from '../../model/task.ts';
+import { Cause, failedError } from '../../util/errors.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { pathAfter, requireUnchanged } from '../support/path-resource.ts';
@@ -12,6 +13,7 @@ import { removedAt } from '../support/pending.ts';
 import { makeTemporary } from './docker.ts';
 import { providedFiles } from './outdated.ts';
 import { COPY, probe } from './probe.ts';
+import { NO_HEALTH_CHECK } from './rolling/obstacles.ts';
 import { rowsOf, variablesOf } from './rows.ts';
 import { type Project, parse } from './state.ts';
 import { type ComposeWant, DEFAULT_FILES, locationOf } from './want.ts';
@@ -83,7 +85,17 @@ for directory in ${directories}; do mkdir -p "$root$directory" || exit; done`,
       for (const { file } of providedFiles(rows('config'))) if (file) requireKnown(file);
       for (const file of variablesOf(rows)['COMPOSE_FILE']?.split(':') ?? [])
         requireKnown(posix.resolve(path, file));
-      return parse(reply, want, isRewritten);
+      const project = parse(reply, want, isRewritten);
+      // An earlier task may still bring an image with a health check.
+      const rejected = project.details.rolling?.find(
+        ({ obstacle }) => obstacle && obstacle !== NO_HEALTH_CHECK,
+      );
+      if (rejected && inputs.some((id) => texts.has(id)))
+        throw failedError(`service ${rejected.name} cannot run twice, because ${rejected.obstacle}`, {
+          impact: 'none',
+          cause: new Cause('written-text'),
+        });
+      return project;
     },
   };
 }

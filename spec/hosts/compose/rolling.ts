@@ -105,6 +105,47 @@ export function rollingTests(tag: string): void {
       assert.deepEqual([await page(8081), await changesOf(shop('1', TWO))], ['1', []]);
     });
 
+    it('fails no request when a replica is added, started again or removed, and in their undo', async () => {
+      await changesOf(shop('1'));
+      await withoutFailure('added replica', () => changesOf(shop('1', TWO)));
+      await inProject('docker stop $(docker compose ps -q app | head -n 1); sleep 2');
+      await withoutFailure('stopped replica', () => changesOf(shop('1', TWO)));
+      await withoutFailure('removed replica', async () => {
+        assert.doesNotMatch((await play(shop('1'))).said, /new address/);
+        await rollBack();
+      });
+      assert.deepEqual(await changesOf(shop('1', TWO)), []);
+    });
+
+    it('fails no request when a service is renamed and keeps its alias, and in its undo', async () => {
+      const web = { image: 'shop-nginx:2', healthcheck, networks: { default: { aliases: ['app'] } } };
+      const renamed = {
+        more: { app: undefined, web },
+        proxy: { depends_on: [] },
+        want: { rolling: ['web'] },
+      };
+      await changesOf(shop('1', { proxy: { depends_on: [] } }));
+      await withoutFailure('renamed service', async () => {
+        await changesOf(shop('1', { ...renamed, want: { ...renamed.want, jobs: ['migrate'] } }));
+        assert.equal(await page(8081), '2');
+        await rollBack();
+      });
+      assert.equal(await page(8081), '1');
+      assert.match(await names(), /^myapp-app-\d myapp-migrate-1 myapp-proxy-1 myapp-worker-1$/);
+    });
+
+    it('gives the tag back to the old image after a bad build', async () => {
+      const built = (tag: string) =>
+        shop('1', { app: { image: 'shop-built', build: '.' }, want: { build: 'always' } }).toSpliced(
+          1,
+          0,
+          put('Dockerfile', `FROM shop-nginx:${tag}\n`),
+        );
+      await changesOf(built('1'));
+      await rejected(built('sick'), /app is unhealthy/);
+      assert.equal(await inProject('docker run --rm shop-built busybox cat /www/index.html'), '1');
+    });
+
     it('fails no request for a failed migration or health check', async () => {
       await changesOf(shop('1'));
       await withoutFailure('failed migration', () =>
@@ -181,6 +222,8 @@ export function rollingTests(tag: string): void {
         [{ want: { rolling: ['ap'] } }, /ap in rolling is none of the services/],
       ] as const)
         await rejected(shop('2', shape), pattern);
+      const { exitCode, said } = await play(shop('2', { app: { ports: ['8082:8000'] } }), true);
+      assert.deepEqual([exitCode, /host port 8082/.test(said)], [2, true]);
     });
 
     it('is compared with docker compose up', async () => {

@@ -23,6 +23,8 @@ export interface RollingService {
   readonly anonymousVolume: string | undefined;
   /** The containers that an interrupted release has kept from traffic. */
   readonly hidden: readonly string[];
+  /** The services that the files no longer define, and whose containers have one of its aliases. */
+  readonly formerNames: readonly string[];
 }
 
 export const NO_HEALTH_CHECK = 'it has no health check: give it a healthcheck';
@@ -48,8 +50,18 @@ export function rollingServices(
       const needsImageCheck = definition.healthcheck?.test === undefined;
       const lacksCheck = needsImageCheck && imageId !== undefined && !rows('checked').includes(image);
       const hidden = own.filter((each) => !definition.network_mode && isHidden(each, name));
+      const aliases = [
+        name,
+        ...Object.values(definition.networks ?? {}).flatMap((each) => each?.['aliases']),
+      ];
+      const former = containers.filter(
+        (each) =>
+          !(labelOf(each, 'service') in definitions) &&
+          aliasesOf(each).some((some) => some.some((alias) => aliases.includes(alias))),
+      );
       return {
         name,
+        formerNames: [...new Set(former.map((each) => labelOf(each, 'service')))],
         obstacle: obstacleOf(service, definition, services) ?? (lacksCheck ? NO_HEALTH_CHECK : undefined),
         needsImageCheck,
         anonymousVolume: own
@@ -60,11 +72,15 @@ export function rollingServices(
     });
 }
 
-function isHidden({ NetworkSettings, State }: Inspected, service: string): boolean {
-  const endpoints = Object.values(NetworkSettings.Networks ?? {});
-  const isNamed =
-    endpoints.length > 0 && endpoints.every(({ Aliases }) => [Aliases].flat().includes(service));
-  return !isNamed || State?.Status === 'created';
+/** The aliases of a container on each of its networks. */
+function aliasesOf({ NetworkSettings }: Inspected): readonly (readonly unknown[])[] {
+  return Object.values(NetworkSettings.Networks ?? {}).map(({ Aliases }) => [Aliases ?? []].flat());
+}
+
+function isHidden(container: Inspected, service: string): boolean {
+  const endpoints = aliasesOf(container);
+  const isNamed = endpoints.length > 0 && endpoints.every((aliases) => aliases.includes(service));
+  return !isNamed || container.State?.Status === 'created';
 }
 
 function obstacleOf({ name, isJob }: Service, own: Definition, all: readonly Service[]): string | undefined {

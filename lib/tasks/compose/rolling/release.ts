@@ -16,7 +16,7 @@ const ENDPOINTS = `${RAW}{{range $k, $v := .NetworkSettings.Networks}}{{$k}} {{p
 /** The seconds of the task's timeout that a job leaves for its error. */
 const RESERVE = 10;
 
-/** Removes the new containers before it reports the error. A job that is still running or has succeeded stays. */
+/** Before it reports the error, it removes the new containers, and undoes a pull or build. A job that is still running or has succeeded stays. */
 const defineAbandon = sh`give_up() {
   new=$(labelled | while ${readRow}; do
     if has "$jobs" "$service"; then has "$early" "$service" && [ "$status" != running ] && [ "$status $code" != 'exited 0' ] || continue
@@ -25,6 +25,7 @@ const defineAbandon = sh`give_up() {
   done)
   # shellcheck disable=SC2086
   [ -z "$new" ] || { [ -z "$is_serving" ] || docker stop $new; docker rm --force $new; } >/dev/null 2>&1 || :
+  restore_tags >/dev/null 2>&1 || :
   seal "$deployment"
   printf '%s; the old containers of%s keep running (impact: %s)\n' "$2" "$rolled" "$cost"; exit ${EXPLAINED}
 }`;
@@ -72,6 +73,9 @@ for each in $services; do
   if has "$rolled" "$each"; then :; elif has ${first.join(' ')} "$each"; then early="$early $each"; else late="$late $each"; fi
 done
 forget retiring`,
+    sh`restore_tags() { :`,
+    ...rolling.map(({ image, imageId }) => imageId !== undefined && sh`docker tag ${imageId} ${image}`),
+    sh`}`,
     defineAbandon,
     ...checks,
     definePhase,

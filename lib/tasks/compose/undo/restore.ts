@@ -46,10 +46,10 @@ done <containers`;
 
 /**
  * Sets `$rolled` to the services in `$rolling` whose current containers serve until the saved containers `$fresh` are healthy. That
- * needs their names to be free, and no service that restarts with them.
+ * needs their names to be free, and no service that restarts with them. The services `$former` have been renamed.
  */
 const findRolled = sh`rolled= fresh=
-for candidate in $rolling; do
+for candidate in $rolling $former; do
   own= is_possible=1
   while ${readSaved}; do
     for each in $dependencies; do case $each in "$candidate":*:true) is_possible= ;; esac; done
@@ -58,7 +58,9 @@ for candidate in $rolling; do
     ! exists container "ts-play-undo-$name" || ! exists container "$name" || is_possible=
   done <containers
   serving=$(names_of "$candidate" running)
-  [ -z "$own" ] || [ -z "$is_possible" ] || [ "$(among "$own" "$serving")" = "$serving" ] || rolled="$rolled $candidate" fresh="$fresh$own"
+  [ -n "$serving" ] || has "$former" "$candidate" || continue
+  [ "$(among "$own" "$serving")$(among "$serving" "$own")" != "$serving$own" ] || continue
+  [ -z "$own" ] || [ -z "$is_possible" ] || rolled="$rolled $candidate" fresh="$fresh$own"
 done`;
 
 /**
@@ -114,6 +116,7 @@ export function restoreDeployment(
   running: readonly string[],
   within: number,
   rolling: readonly string[] = [],
+  former: readonly string[] = [],
 ): Script {
   const isRolling = rolling.length > 0;
   return lines(
@@ -135,7 +138,7 @@ exists() { docker "$1" inspect "$2" >/dev/null 2>&1; }`,
     findLost,
     sh`note current "any $(current_deployment)"`,
     createLost,
-    isRolling && lines(defineNames, sh`rolling=${rolling.join(' ')}`, findRolled),
+    isRolling && lines(defineNames, sh`rolling=${rolling.join(' ')} former=${former.join(' ')}`, findRolled),
     removeOthers,
     startSaved,
     isRolling && switchBack,

@@ -27,12 +27,13 @@ else ${down()}; seal "$previous"; forget request; forget fallback; fi`,
   const running = all.filter((each) =>
     containers.some(({ service, status }) => service === each && status === 'running'),
   );
+  const former = project.details.rolling?.flatMap(({ formerNames }) => formerNames);
   const isKept = mayFetch(want) || !isOnlyStarting(planOf(project, want));
   return {
     values: [isKept ? deployment : runningContainers(name, prepare)],
     repeat: {
       name: `start the previous containers of ${name}`,
-      script: lines(prepare, restoreDeployment(all, running, within, want.rolling)),
+      script: lines(prepare, restoreDeployment(all, running, within, want.rolling, former)),
       completesValues: true,
     },
   };
