@@ -58,7 +58,7 @@ async function runMain(args: readonly string[], shipped: Shipped): Promise<numbe
       }
       // For `-v help`. This call throws, and the handler below prints the help.
       if (playbook === 'help') command.help();
-      if (flags.typeCheck === false) {
+      if (flags.typeCheck === false || flags.confirmRemoval !== undefined) {
         // The option may belong to a parameter of the playbook.
         exitCode = await runWithParams(playbook, args);
         return;
@@ -81,7 +81,7 @@ async function runMain(args: readonly string[], shipped: Shipped): Promise<numbe
     await program.parseAsync([...args], { from: 'user' });
   } catch (thrown) {
     if (program.args[0] === 'help') return runMain(program.args, shipped);
-    const playbook = playbookBefore(thrown, program);
+    const playbook = playbookBefore(thrown, program, args);
     if (playbook !== undefined) return runWithParams(playbook, args);
     flush();
     if (hasExcessArguments(thrown, program))
@@ -98,6 +98,7 @@ async function runMain(args: readonly string[], shipped: Shipped): Promise<numbe
 
 async function printHelp(topic: readonly string[], shipped: Shipped): Promise<number> {
   const [name] = topic;
+  if (name === 'help') return printHelp(topic.slice(1), shipped);
   const entry =
     name === undefined ? undefined : (await import('./reference/help-topic.ts')).helpOf(name, shipped);
   const exitCode = entry?.hasUsage === false ? EXIT.ok : await runMain([...topic, '--help'], shipped);
@@ -117,10 +118,13 @@ function helpTopic([, ...words]: readonly string[]): readonly string[] {
 }
 
 /** The playbook before an unknown option or `--help`: both may belong to the playbook. */
-function playbookBefore(thrown: unknown, program: Command): string | undefined {
+function playbookBefore(thrown: unknown, program: Command, args: readonly string[]): string | undefined {
   if (!(thrown instanceof CommanderError)) return undefined;
-  if (!['commander.unknownOption', 'commander.helpDisplayed'].includes(thrown.code)) return undefined;
-  const [first] = program.args;
+  // As a parameter, this option may have no value.
+  const isDoubtful = args.includes('--confirm-removal');
+  if (!isDoubtful && !['commander.unknownOption', 'commander.helpDisplayed'].includes(thrown.code))
+    return undefined;
+  const [first = isDoubtful ? args[0] : undefined] = program.args;
   const commands = program.commands.map((command) => command.name());
   return first === undefined || first.startsWith('-') || commands.includes(first) ? undefined : first;
 }

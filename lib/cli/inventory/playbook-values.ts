@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import type { Vars } from '../../inventory/inventory.ts';
 import type { LoadedPlaybook } from '../../load/load-playbook.ts';
-import type { HostView } from '../../model/host-view.ts';
+import { type HostView, hostDefaults } from '../../model/host-view.ts';
 import { isRoleUse, type RoleUse } from '../../model/role.ts';
 import type { Sources } from '../../request/sources.ts';
 import { playHosts } from '../../run/prepare/hosts-of.ts';
@@ -100,7 +100,7 @@ function defaultsOf({ name: role, schema, source }: RoleUse, files: readonly str
 
 function hostDefaultsOf(use: RoleUse, host: HostView, { context }: HostViews): readonly Named[] {
   const from = `default of ${use.name} for this host`;
-  return Object.entries(use.defaults?.(host, context) ?? {}).flatMap(([variable, value]) =>
+  return Object.entries(hostDefaults(use, host, context) ?? {}).flatMap(([variable, value]) =>
     value === undefined ? [] : [[variable, { value, place: {}, from }]],
   );
 }

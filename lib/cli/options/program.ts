@@ -10,9 +10,15 @@ import { addTemporalOptions } from './temporal-options.ts';
 import { addVaultAliases } from './vault-options.ts';
 import { withYamlArguments } from './yaml-arguments.ts';
 
+/** Options that are newer than the parameters of playbooks, so a parameter with the same name keeps its flag. */
+const YIELDING = new Map([
+  ['type-check', 'typeCheck'],
+  ['confirm-removal', 'confirmRemoval'],
+]);
+
 /**
  * `ts-play [playbook]` with the options of every run.
- * @param params the playbook's parameters; `type_check` keeps its options
+ * @param params the playbook's parameters
  */
 export function runProgram(args: readonly string[], params: readonly string[] = []): Command {
   const program = new Command('ts-play')
@@ -26,9 +32,8 @@ export function runProgram(args: readonly string[], params: readonly string[] = 
       '[playbook]',
       'a TypeScript file whose default export is definePlaybook({ … }), or an Ansible playbook',
     );
-  const hasTypeCheckParam = params.some((name) => /^type[-_]check$/.test(name));
-  for (const [name, option] of runFlags())
-    if (name !== 'typeCheck' || !hasTypeCheckParam) program.addOption(option);
+  const taken = params.map((name) => YIELDING.get(name.replaceAll('_', '-')));
+  for (const [name, option] of runFlags()) if (!taken.includes(name)) program.addOption(option);
   addVaultAliases(program)
     .option('--step', 'ask before each change')
     .option('-v, --verbose', 'more output; repeat for more, up to -vvv', counted, 0)

@@ -81,7 +81,7 @@ function partsIn(output: string): readonly Part[] {
     previous = codes;
     for (const [index, code] of codes.entries()) {
       const isDiscarded = index < codes.length - 1 || (trap === 'exit' && isPiped);
-      const discarded = isPiped ? 'substitution' : 'pipeline';
+      const discarded = isPiped && codes.at(-1) !== 0 ? 'substitution' : 'pipeline';
       const lostIn = isDiscarded ? discarded : status === '0' && isNew ? 'negation' : undefined;
       if (code !== 0 && code !== SIGPIPE) parts.push({ code, hasPrinted: false, lostIn });
     }

@@ -5,7 +5,7 @@ import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { numberWarnings } from '../../inventory/vars/templates.ts';
 import { requireDecrypted } from '../../inventory/vars/vault-errors.ts';
 import { externalPlayOf, wholeRunOf } from '../../model/external.ts';
-import type { CheckedVars, HostView, RoleHost } from '../../model/host-view.ts';
+import { type CheckedVars, type HostView, hostDefaults, type RoleHost } from '../../model/host-view.ts';
 import type { Play, Playbook } from '../../model/play.ts';
 import { checkAllow, strictly } from '../../model/results/strict.ts';
 import { type CodedWarn, withCode } from '../../model/results/warning.ts';
@@ -259,7 +259,7 @@ function planPlay(
       mistakes.attempt(() =>
         vars.set(
           host.name,
-          roleVars({ role: use, host, extra, scope }, use.defaults?.(views.of(host), views.context)),
+          roleVars({ role: use, host, extra, scope }, hostDefaults(use, views.of(host), views.context)),
         ),
       );
     }

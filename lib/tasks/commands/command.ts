@@ -181,7 +181,12 @@ function openAfter(
  */
 function unlessProbe(unless: Script): Script {
   return sh`if unless_code=0
-command() { case $1 in -[vV]) (unset -f command; command "$@") || return 1 ;; *) unset -f command; command "$@" ;; esac; }
+ts_play_wrap() {
+  command() {
+    case $1 in -[vV]) (unset -f command; command "$@") || return 1; return ;; esac
+    unset -f command; command "$@"; set -- "$?"; ts_play_wrap; return "$1"
+  }
+}; ts_play_wrap
 type() { (unset -f type; type "$@") || return 1; }; (
 ${unless}
 ) </dev/null >/dev/null; then :; else unless_code=$?; echo unless; fi`;

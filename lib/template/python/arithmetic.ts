@@ -13,7 +13,7 @@ export function calculate(sign: string, left: unknown, right: unknown): unknown 
     if (Array.isArray(a) && Array.isArray(b)) return [...a, ...b];
   }
   if (sign === '*') {
-    const repeated = isFloat(left) || isFloat(right) ? undefined : (repeat(a, b) ?? repeat(b, a));
+    const repeated = repeat(a, b) ?? repeat(b, a);
     if (repeated !== undefined) return repeated;
   }
   if (sign === '%' && typeof a === 'string') return format(a, Array.isArray(b) ? b : [right]);
@@ -24,7 +24,8 @@ export function calculate(sign: string, left: unknown, right: unknown): unknown 
 
 /** Python's `"-" * 3` and `[0] * 3`; undefined if the values are no such pair. */
 function repeat(value: unknown, times: unknown): unknown {
-  if (!isNumeric(times) || (typeof value !== 'string' && !Array.isArray(value))) return undefined;
+  if (!isNumeric(times) || Number(times) % 1 !== 0 || (typeof value !== 'string' && !Array.isArray(value)))
+    return undefined;
   const count = value.length === 0 ? 0 : Math.max(0, Number(times));
   if (count * value.length > LIMITS.templateItems)
     throw inputError(

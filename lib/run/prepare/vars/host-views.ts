@@ -1,12 +1,13 @@
 import type { Inventory, InventoryHost } from '../../../inventory/inventory.ts';
 import { findHost } from '../../../inventory/missing-hosts.ts';
 import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-vars.ts';
-import type {
-  CheckedVars,
-  DefaultsContext,
-  HostView,
-  RoleHost,
-  RoleSettings,
+import {
+  type CheckedVars,
+  type DefaultsContext,
+  type HostView,
+  hostDefaults,
+  type RoleHost,
+  type RoleSettings,
 } from '../../../model/host-view.ts';
 import type { Play } from '../../../model/play.ts';
 import type { CodedWarn } from '../../../model/results/warning.ts';
@@ -204,7 +205,7 @@ export class HostViews {
     return roleVar(
       { role, host, extra: this.extra, scope },
       name,
-      of.defaults?.(this.#plain(host), this.context),
+      hostDefaults(of, this.#plain(host), this.context),
     );
   }
 }

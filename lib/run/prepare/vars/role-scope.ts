@@ -8,7 +8,7 @@ import { asRefusal, type Slot, settled, switching } from '../../../inventory/var
 import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import { mergeMaps, overridden } from '../../../inventory/vars/merge.ts';
 import { boundVars, isTemplate, writtenVar } from '../../../inventory/vars/templates.ts';
-import type { DefaultsContext, HostView } from '../../../model/host-view.ts';
+import { type DefaultsContext, type HostView, hostDefaults } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import { hasLevelOf } from '../../../model/vars/read-rules.ts';
 import type { RoleSource } from '../../../model/vars/role-source.ts';
@@ -210,7 +210,7 @@ export class RoleScope {
       const former = schema.formerly?.find((each) => Object.hasOwn(host.vars, each));
       const slot = () => {
         if (former !== undefined) return Object.getOwnPropertyDescriptor(host.vars, former);
-        const value = role.defaults?.(view, context)[name] ?? schema.default;
+        const value = hostDefaults(role, view, context)?.[name] ?? schema.default;
         return value === undefined
           ? undefined
           : slotOf(withUnsetSecrets(withSecrets(value, schema), name, role));

@@ -13,7 +13,8 @@ type Values = Readonly<Record<string, unknown>>;
  * The values are getters, because the test whether one fits reads variables of other hosts that most reads do not need.
  */
 export function withReleaseDefaults(vars: VarsSchema, others: (host: HostView) => Values = () => ({})) {
-  return (host: HostView, groups: Groups = { group: () => [] }): Values => {
+  return (host: HostView, given?: Groups): Values => {
+    const groups = given ?? { group: () => [] };
     const older = others(host);
     if (!hasReleaseDefaults(host)) return older;
     const values = { ...older };
