@@ -17,6 +17,7 @@ import { WHOLE_STATE, wholeState, wholeStateId } from './resources/whole-state.t
 import { withRules } from './results/warning.ts';
 import type {
   Assessment,
+  BuiltInType,
   Change,
   Predicted,
   Task,
@@ -33,7 +34,7 @@ const unreadTasks = new WeakMap<object, Validated<unknown>>();
 
 /** The public `defineTask` without its deprecated form. @param isCustom whether the type is from outside the library */
 export function defineTask<Want, State>(
-  declared: TaskType<Want, State>,
+  declared: BuiltInType<Want, State>,
   isCustom = false,
 ): (want: Want, options?: WrittenTaskOptions) => Task {
   const mark = isCustom && { [CUSTOM_TYPE]: declared.name };
@@ -48,7 +49,7 @@ export function defineTask<Want, State>(
     const warnings = [...args.warnings, ...checkedOptions.warnings];
     const validated = validateTask(declared, args, options, make, warnings, unreadTasks.get(given as object));
     const { want, searches, unread } = validated;
-    const type = unread ? placeholderType(declared, unread) : declared;
+    const type: typeof declared = unread ? placeholderType(declared, unread) : declared;
     const written = asWritten(given, args.value, want);
     if (unread) unreadTasks.set(written as object, validated);
     const hasPlainSecrets = containsPlainSecrets(args);

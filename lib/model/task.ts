@@ -231,11 +231,6 @@ export interface TaskType<Want, State> {
    */
   removal?(want: Want): { readonly script: Script; exists(state: State): boolean };
   /**
-   * @internal The `removal` of a built-in type. Its records name a task instead of a script, so that a removal has a state check and `undo`.
-   * @param name the name of the task's line, or else of its first resource
-   */
-  builtInRemoval?(want: Want, name: string, as: string | undefined): readonly Removable<State>[] | undefined;
-  /**
    * Lets changes of unrelated resources share a round trip. The returned function gets the state before the change, and returns
    * a pattern of the shell's `case` that the fact's output matches only in the wanted state.
    */
@@ -248,6 +243,15 @@ export interface TaskType<Want, State> {
         after(state: State, want: Want): State | undefined;
       }
     | undefined;
+}
+
+/** A task type of the library itself. */
+export interface BuiltInType<Want, State> extends TaskType<Want, State> {
+  /**
+   * The `removal` of a built-in type. Its records name a task instead of a script, so that a removal has a state check and `undo`.
+   * @param name the name of the task's line, or else of its first resource
+   */
+  builtInRemoval?(want: Want, name: string, as: string | undefined): readonly Removable<State>[] | undefined;
 }
 
 /** How the result of a change's script counts. */

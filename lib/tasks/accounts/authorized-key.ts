@@ -1,6 +1,6 @@
 import { defineTask } from '../../model/define-task.ts';
 import type { Resource } from '../../model/resources/resource.ts';
-import type { Change, Pending, TaskType } from '../../model/task.ts';
+import type { BuiltInType, Change, Pending } from '../../model/task.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { reveal, type Secret } from '../../util/secrets/secret.ts';
 import { linesOf, mapLines, spliced, withOnly } from '../edits/edit.ts';
@@ -44,7 +44,7 @@ export interface AuthorizedKeyWant {
   readonly path?: string | undefined;
 }
 
-const authorizedKeyType: TaskType<AuthorizedKeyWant, KeyFile> = {
+const authorizedKeyType: BuiltInType<AuthorizedKeyWant, KeyFile> = {
   name: 'authorizedKey',
   argumentShape: SHAPES.AuthorizedKeyWant,
   title(want) {

@@ -3,7 +3,7 @@ import { defineTask } from '../../model/define-task.ts';
 import type { Reply } from '../../model/fact.ts';
 import { primaryUsers, willHaveAccount } from '../../model/resources/accounts.ts';
 import { pendingStates } from '../../model/resources/predicted.ts';
-import type { Change, Pending, TaskType } from '../../model/task.ts';
+import type { BuiltInType, Change, Pending } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
@@ -33,7 +33,7 @@ export interface GroupState {
   readonly members?: string;
 }
 
-export const groupType: TaskType<GroupWant, GroupState> = {
+export const groupType: BuiltInType<GroupWant, GroupState> = {
   name: 'group',
   argumentShape: SHAPES.GroupWant,
   title: ({ name, state }) => `group ${name}${state === 'absent' ? ' absent' : ''}`,

@@ -2,7 +2,7 @@ import { defineTask } from '../../model/define-task.ts';
 import { newPath } from '../../model/new-path.ts';
 import { willHaveAccount } from '../../model/resources/accounts.ts';
 import { unmarked } from '../../model/results/warning.ts';
-import type { Change, Pending, TaskType } from '../../model/task.ts';
+import type { BuiltInType, Change, Pending } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { refuseMounts } from '../files/support/mounts.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
@@ -21,7 +21,7 @@ import type { Account, UserState, UserWant } from './user-state.ts';
 
 export type { UserWant } from './user-state.ts';
 
-export const userType: TaskType<UserWant, UserState> = {
+export const userType: BuiltInType<UserWant, UserState> = {
   name: 'user',
   argumentShape: SHAPES.UserWant,
   title: ({ name, state }) => `user ${name}${state === 'absent' ? ' absent' : ''}`,

@@ -3,7 +3,7 @@ import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import type { Reply } from '../../model/fact.ts';
 import type { Removable } from '../../model/resources/removable.ts';
-import type { Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
+import type { BuiltInType, Task, WrittenTaskOptions } from '../../model/task.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { lines, Script, sh } from '../../util/sh.ts';
@@ -76,7 +76,7 @@ const common = {
 };
 
 /** The state is the text of the table. */
-const crontabType: TaskType<CronWant, string> = {
+const crontabType: BuiltInType<CronWant, string> = {
   ...common,
   resources(want) {
     const { part, desired } = editOf(want);
@@ -138,7 +138,7 @@ const editedFile = editType<CronWant>(common, (want) => ({
   ifMissing: want.state === 'absent' ? 'nothing' : 'create',
 }));
 
-const cronFileType: TaskType<CronWant, HostText> = {
+const cronFileType: BuiltInType<CronWant, HostText> = {
   ...editedFile,
   // The warning of an edit asks for `mode`, which this type does not have.
   warnings: () => [],

@@ -1,7 +1,7 @@
 import { containsRevealedSecret } from '../../model/arguments/plain-secrets.ts';
 import type { Deferral } from '../../model/flow/deferral.ts';
 import { type MarkRule, unmarked } from '../../model/results/warning.ts';
-import type { Change, Pending, TaskType } from '../../model/task.ts';
+import type { BuiltInType, Change, Pending } from '../../model/task.ts';
 import { currentStack } from '../../util/caller.ts';
 import type { Origin } from '../../util/secrets/origin.ts';
 import { findOrigin, hasPlainValues } from '../../util/secrets/plain-values.ts';
@@ -73,7 +73,7 @@ export function ifMissing(
   return create ? 'create' : 'ask for create';
 }
 
-export interface EditType<Want> extends TaskType<Want, HostText> {
+export interface EditType<Want> extends BuiltInType<Want, HostText> {
   apply(want: Want, changes: readonly Change[], state: HostText): Script;
 }
 
@@ -84,7 +84,7 @@ const lastEdits = new WeakMap<HostText, { readonly want: unknown; readonly next:
 
 /** The task type for a kind of edit. */
 export function editType<Want>(
-  own: Pick<TaskType<Want, HostText>, 'name' | 'argumentShape' | 'title' | 'validate' | 'builtInRemoval'>,
+  own: Pick<BuiltInType<Want, HostText>, 'name' | 'argumentShape' | 'title' | 'validate' | 'builtInRemoval'>,
   editOf: (want: Want) => FileEdit,
 ): EditType<Want> {
   // The edits of shipped roles contain no secrets, but may contain a word that an encrypted file has, too.

@@ -3,7 +3,7 @@ import { defineTask } from '../../model/define-task.ts';
 import type { Reply } from '../../model/fact.ts';
 import { relabel } from '../../model/new-path.ts';
 import type { Resource } from '../../model/resources/resource.ts';
-import type { Change, Pending, TaskType } from '../../model/task.ts';
+import type { BuiltInType, Change, Pending } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { expectedEntry } from '../support/expected.ts';
@@ -47,7 +47,7 @@ export type DirectoryState =
   | (Entry & { readonly contents?: readonly Existing[] })
   | { readonly kind: 'full' | 'empty' | 'link'; readonly mounts?: readonly string[] };
 
-export const directoryType: TaskType<DirectoryWant, DirectoryState> = {
+export const directoryType: BuiltInType<DirectoryWant, DirectoryState> = {
   name: 'directory',
   argumentShape: SHAPES.DirectoryWant,
   title: ({ path, state }) => `directory ${path}${state === 'absent' ? ' absent' : ''}`,

@@ -1,7 +1,7 @@
 import { defineTask } from '../../model/define-task.ts';
 import type { Removable } from '../../model/resources/removable.ts';
 import { unmarked } from '../../model/results/warning.ts';
-import type { Apply, Change, Pending, TaskType } from '../../model/task.ts';
+import type { Apply, BuiltInType, Change, Pending } from '../../model/task.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { restoredSecret, secretOrigin } from '../../util/secrets/decrypted-secret.ts';
 import { type Origin, UNKNOWN_ORIGIN } from '../../util/secrets/origin.ts';
@@ -85,7 +85,7 @@ export type FileWant = FileOptions &
     | { readonly state: 'absent'; readonly content?: undefined; readonly source?: undefined }
   );
 
-export const fileType: TaskType<FileWant, FileState> = {
+export const fileType: BuiltInType<FileWant, FileState> = {
   name: 'file',
   argumentShape: SHAPES.FileWant,
   title: ({ path, state }) => `file ${path}${state === 'absent' ? ' absent' : ''}`,

@@ -3,7 +3,7 @@ import { defineTask } from '../../model/define-task.ts';
 import type { Reply } from '../../model/fact.ts';
 import { newLink } from '../../model/new-path.ts';
 import { renameOver } from '../../model/rename.ts';
-import type { Change, Pending, TaskType } from '../../model/task.ts';
+import type { BuiltInType, Change, Pending } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { pathResource, pathStates, typeAfter } from '../support/path-resource.ts';
@@ -32,7 +32,7 @@ export interface LinkState {
   readonly isFull?: true;
 }
 
-export const linkType: TaskType<LinkWant, LinkState> = {
+export const linkType: BuiltInType<LinkWant, LinkState> = {
   name: 'link',
   argumentShape: SHAPES.LinkWant,
   title: ({ path, to }) => `link ${path} → ${to}`,

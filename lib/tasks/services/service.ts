@@ -3,7 +3,7 @@ import { defineTask } from '../../model/define-task.ts';
 import { pendingStates, predicted } from '../../model/resources/predicted.ts';
 import type { Removable } from '../../model/resources/removable.ts';
 import type { Restorable, Undo } from '../../model/resources/undo.ts';
-import type { Change, Pending, Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
+import type { BuiltInType, Change, Pending, Task, WrittenTaskOptions } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { willExist } from '../support/pending.ts';
@@ -33,7 +33,7 @@ export interface ServiceWant extends ScopedUnit {
 /** A unit without an [Install] section can be neither enabled nor disabled: other units start it. */
 const FIXED = ['static', 'indirect', 'generated', 'transient', 'alias'];
 
-export const serviceType: TaskType<ServiceWant, UnitState> = {
+export const serviceType: BuiltInType<ServiceWant, UnitState> = {
   name: 'service',
   argumentShape: SHAPES.ServiceWant,
   title: ({ state, ...unit }) => `service ${unitId(unit)}${state ? ` ${state}` : ''}`,

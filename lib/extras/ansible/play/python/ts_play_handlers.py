@@ -69,7 +69,8 @@ class Batch:
         while isinstance(parent, Handler):
             root, parent = root if getattr(parent, 'statically_loaded', False) else parent, parent.get_first_parent_include()
         # The name of a handler is rendered for one host when it runs.
-        own = {self._labels.get(root._uuid) or label(next((each for each in self.handlers() if each._uuid == root._uuid), root))} if isinstance(root, Handler) else set()
+        original = (each for each in self.handlers() if each._uuid == root._uuid) if isinstance(root, Handler) else None
+        own = set() if original is None else {self._labels.get(root._uuid) or label(next(original, root))}
         if status in ('failed', 'rescued', 'unreachable'):
             failed.update(own, map(label, self.find(is_changed and task.notify)))
         else:

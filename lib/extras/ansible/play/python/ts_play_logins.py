@@ -91,5 +91,6 @@ def changed_logins(changes: list[tuple[str, Any]], queue: Any, play: Any, setup:
             logins.update({(name, repr(login)): (name, login)} if is_supported(kind, setup) and not kind.endswith('local') else {})
             allowed += [name] if is_switched_on(variables, templar, 'ts_play_allow_lock_out') else []
         except AnsibleError as error:
-            Display().warning(f'the login to {name} is not tested after "{task.get_name()}", because its connection variables are unknown now: {error}')
+            reason = f'its connection variables are unknown now: {error}'
+            Display().warning(f'the login to {name} is not tested after "{task.get_name()}", because {reason}')
     return {'logins': list(logins.values()), 'allowed': allowed}

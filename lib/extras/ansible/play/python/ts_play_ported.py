@@ -52,7 +52,8 @@ def load_includes(play: Any, seen: set[object], blocks: list[Any] | None = None,
                     included: list[Any] = sum(task.get_block_list(play=play, variable_manager=variables, loader=loader), [])
                 else:
                     data = load_file(loader, loader.path_dwim_relative_stack(task.get_search_path(), 'tasks', target))
-                    included = load_list_of_blocks(data, play, task.build_parent_block(), task._role, variable_manager=variables, loader=loader)
+                    parent = task.build_parent_block()
+                    included = load_list_of_blocks(data, play, parent, task._role, variable_manager=variables, loader=loader)
                 tasks += load_includes(play, seen, included, possible)
     return tasks
 
