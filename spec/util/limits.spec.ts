@@ -6,6 +6,7 @@ import { MAX_OUTPUT } from '../../lib/host/shell/shell.ts';
 import { MAX_HOSTS } from '../../lib/inventory/sources/ranges.ts';
 import { CONTENT_LIMIT, DIFF_LIMIT } from '../../lib/tasks/files/support/content.ts';
 import { MAX_ENTRIES } from '../../lib/tasks/transfers/tree/source.ts';
+import { BOUNDS as UNDO } from '../../lib/undo/store/store.ts';
 import { LIMITS } from '../../lib/util/limits.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import { MAX_LINES } from '../../lib/util/text/diff.ts';
@@ -21,6 +22,8 @@ const ALL = {
   DIFF_LIMIT,
   MAX_LINES,
   MAX_OUTPUT,
+  undoPaths: UNDO.paths,
+  undoFree: UNDO.free * 1024,
 };
 
 /** How the row of each limit begins. */
@@ -48,6 +51,8 @@ const ROWS: Readonly<Record<keyof typeof ALL, string>> = {
   wholeJournal: 'a journal that is read',
   journals: 'number of journals',
   journalsSize: 'size of all journals',
+  undoPaths: 'paths below one directory',
+  undoFree: 'disk space that records',
 };
 
 describe('docs/reference/limits.md', () => {
