@@ -204,6 +204,16 @@ describe('compose', () => {
     assert.equal(rolling({}, ['checked app:1']).changes.length, 1);
   });
 
+  it('replaces a rolling service instead of starting one of its replicas', () => {
+    const second = (state: string) => row('web', { state }).replace('web-1', 'web-2');
+    const plan = (scale: number, ...rows: readonly string[]) =>
+      changes({ web: { scale } }, ['checked app:1', row('web'), ...rows], { rolling: ['web'] }).join();
+    assert.match(plan(2), /without an outage: it has 1 of 2/);
+    assert.match(plan(2, second('exited none 1')), /without an outage: it has exited/);
+    assert.match(plan(2, second('running unhealthy 0')), /without an outage: it is unhealthy/);
+    assert.match(plan(1, second('running healthy 0')), /scaled: it has 2 of 1/);
+  });
+
   it('keeps the values of variables out of its state', () => {
     const { state } = assess({ web: { environment: { TOKEN: 'tok-123456' } } }, []);
     assert.doesNotMatch(JSON.stringify(state), /tok-123456/);
