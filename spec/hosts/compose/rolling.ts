@@ -198,15 +198,26 @@ export function rollingTests(tag: string): void {
       assert.match(await inProject('docker exec myapp-db-1 busybox cat /tmp/log'), /2$/);
     });
 
-    it('fails if a proxy keeps the old address', async () => {
+    it('restarts a proxy that keeps the old address, and fails', async () => {
       const nginx =
         'server { listen 80; location / { proxy_pass http://app:8000; proxy_connect_timeout 1s; } }';
       await changesOf(shop('1', { nginx }));
       await underLoad(async () => {
         const { said, impact } = await play(shop('2', { nginx }));
-        assert.match(said, /myapp-proxy-1 still connects to the old containers of app/);
+        assert.match(said, /myapp-proxy-1 kept connecting to the old containers of app/);
         assert.equal(impact, 'outage');
       });
+      assert.equal(await page(8081), '2');
+    });
+
+    it('names a dependency that a bad release has changed', async () => {
+      const shape = (value: string) => ({
+        app: { depends_on: ['db'] },
+        more: { db: { image: 'shop-nginx:1', environment: { value } } },
+        want: { jobs: ['migrate'] },
+      });
+      await changesOf(shop('1', shape('a')));
+      assert.match((await play(shop('crash', shape('b')))).said, /only undo reverts the change to db/);
     });
 
     it('rejects a service that cannot run twice before any change', async () => {

@@ -27,7 +27,7 @@ const defineAbandon = sh`give_up() {
   [ -z "$new" ] || { [ -z "$is_serving" ] || docker stop $new; docker rm --force $new; } >/dev/null 2>&1 || :
   restore_tags >/dev/null 2>&1 || :
   seal "$deployment"
-  printf '%s; the old containers of%s keep running (impact: %s)\n' "$2" "$rolled" "$cost"; exit ${EXPLAINED}
+  printf '%s; the old containers of%s keep running%s (impact: %s)\n' "$2" "$rolled" "\${touched:+, but only undo reverts the change to$touched}" "$cost"; exit ${EXPLAINED}
 }`;
 
 /** Defines `phase SERVICES`, which limits the plan to them. */
@@ -68,7 +68,7 @@ export function rollServices(want: ComposeWant, project: Project, replace: Scrip
     defineNames,
     sh`rolled=$(among "$replaced" ${serving.join(' ')})
 if [ -n "$rolled" ]; then
-early= late= cost=none is_serving= existing=$(names_of "$services") usual=$within
+early= late= touched= cost=none is_serving= existing=$(names_of "$services") usual=$within
 for each in $services; do
   if has "$rolled" "$each"; then :; elif has ${first.join(' ')} "$each"; then early="$early $each"; else late="$late $each"; fi
 done
@@ -81,7 +81,8 @@ forget retiring`,
     definePhase,
     sh`phase "$early"
 if [ -n "$selected" ]; then
-  [ -z "$(among "$selected" ${running.map(({ name }) => name).join(' ')})" ] || cost=outage
+  touched=$(among "$selected" ${running.map(({ name }) => name).join(' ')})
+  [ -z "$touched" ] || cost=outage
   only=$selected hashes=$(printf '%s\n' "$hashes" | while read -r each hash; do ! has "$selected" "$each" || echo "$each $hash"; done)
   within=${want.within ?? sh`$((end - $(date +%s) - ${RESERVE}))`}
   ${replace}

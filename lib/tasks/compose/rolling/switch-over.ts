@@ -30,7 +30,7 @@ const defineAttach = sh`attach() {
 }`;
 
 /**
- * `find_stale_client ADDRESSES` sets `$stale` to a container that keeps opening connections to them. The kernel lists each attempt with
+ * `find_stale_client ADDRESSES` sets `$stale` to the containers that keep opening connections to them. The kernel lists each attempt with
  * the state 02, and its address in hex, in reverse.
  */
 const defineFindStale = sh`attempts() {
@@ -47,7 +47,7 @@ find_stale_client() {
   sleep 2
   for _ in 1 2 3 4 5; do
     earlier=$(attempts); sleep 2
-    stale=$(attempts | grep -vxF "\${earlier:-none}" | head -n 1)
+    stale=$(attempts | grep -vxF "\${earlier:-none}" | cut -d ' ' -f 1 | sort -u | tr -d / | xargs)
     [ -n "$stale" ] || break
   done
 }`;
@@ -88,6 +88,7 @@ retire() {
   done
   docker rm $old >/dev/null; forget retiring
   find_stale_client "$addresses"
-  stale=\${stale%% *}
-  [ -z "$stale" ] || give_up outage "\${stale#/} still connects to the old containers of$rolled: restart it, and let it resolve names for each request"
+  [ -n "$stale" ] || return 0
+  docker restart $stale >/dev/null
+  give_up outage "$stale kept connecting to the old containers of$rolled, so requests failed until it was restarted: let it resolve names for each request"
 }`;
