@@ -16,8 +16,8 @@ import { isOwnOrigin, type Named } from './block-origin.ts';
 /** Reports each block that has records, with each of its origins. It starts no program. */
 const reportBlocks = sh`${setRecords}
 for block in "$records"/*; do for row in "$block"/????????????????; do
-  [ ! -f "$row" ] || for row in "$block"/${ORIGIN}*; do
-    { read -r row <"$row" || row=; } 2>/dev/null; mark notice block "$block $row"
+  [ ! -f "$row" ] || for origin in "$block"/${ORIGIN}*; do
+    { read -r row <"$origin" || row=; } 2>/dev/null; mark notice block "$block $row"
   done
   break
 done; done`;
