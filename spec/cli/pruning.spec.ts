@@ -77,6 +77,12 @@ export default { plays: [
     assert.equal(out(), before);
   });
 
+  it('leaves a block to the playbook with the same name in another package', async () => {
+    await start();
+    place.write({ 'package.json': '{ "name": "other" }', 'box.mjs': site('', [`new-${first}`, 'zz']) });
+    assert.doesNotMatch(await run(0, 'drift', 'box.mjs'), /resources of pruned/);
+  });
+
   it('names a block that was renamed together with its playbook', async () => {
     await start();
     place.write({ 'new-box.mjs': site('a', [`new-${first}`, second]) });

@@ -60,8 +60,10 @@ systemd-run python3 -m http.server -d /srv 8080`,
       await workstation.ok(`echo "team: { dev.one: [$(cat ~/.ssh/id_ed25519.pub)] }" >team.yml`);
       await workstation.tsPlay('site.ts -e @team.yml');
       assert.equal(await on(HOST, 'runuser -u dev.one -- sudo -n whoami'), 'root');
-      assert.match((await workstation.ok('ts-play drift site.ts', 2)).stdout, /user dev.one absent/);
-      await workstation.tsPlay('site.ts');
+      const { code, stdout, stderr } = await workstation.shell('ts-play drift site.ts');
+      assert.deepEqual([code, /user dev.one absent/.test(stdout)], [2, true]);
+      assert.match(stdout + stderr, /pruned "team" removes all of its resources/);
+      await workstation.tsPlay('site.ts --confirm-removal team');
       const left =
         'id dev.one 2>/dev/null; grep -rl dev.one /etc/sudoers.d; wc -l </home/dev.one/.ssh/authorized_keys';
       assert.equal(await on(HOST, `set +e; ${left}`), '0');
@@ -69,7 +71,7 @@ systemd-run python3 -m http.server -d /srv 8080`,
       // useradd warns that the home of the returning person exists.
       assert.equal((await workstation.shell('ts-play site.ts -e @team.yml')).code, 0);
       assert.equal(await on(HOST, 'stat -c %U:%G /home/dev.*'), 'dev.one:dev.one\ndev.two:dev.two');
-      await workstation.tsPlay('site.ts');
+      await workstation.tsPlay('site.ts --confirm-removal team');
     });
 
     itExcludesTheClusterFromUpdates(HOST);

@@ -51,6 +51,7 @@ const mergedSlots = new WeakSet<Slot>();
 export class RoleScope {
   readonly #around: Surroundings;
   readonly #role: RoleUse | undefined;
+  readonly #external: readonly RoleUse[];
   #overridden: ReadonlySet<string> | undefined;
   #made: { readonly slots: Slots; readonly vars: Vars } | undefined;
 
@@ -58,6 +59,7 @@ export class RoleScope {
   constructor(around: Surroundings, role?: RoleUse) {
     this.#around = around;
     this.#role = role;
+    this.#external = around.roles.filter(({ foreign }) => foreign);
   }
 
   get vars(): Vars {
@@ -80,7 +82,7 @@ export class RoleScope {
 
   /** Whether the value that counts comes from an external role. @param hasDefault a play's default overrides that of a role */
   isFromExternalRole(name: string, hasDefault: boolean): boolean {
-    return this.#around.roles
+    return this.#external
       .flatMap((role) => this.#visibleFiles(role))
       .some(
         ({ kind, file, names }) =>
@@ -105,7 +107,7 @@ export class RoleScope {
 
   /** The play's external roles; undefined if no read can raise the rule. */
   #watchedRoles(): readonly RoleUse[] | undefined {
-    const roles = this.#around.roles.filter((use) => use.foreign && !use.allow?.includes('unseen-variable'));
+    const roles = this.#external.filter((use) => !use.allow?.includes('unseen-variable'));
     const isExempt = this.#role?.selfContained || this.#role?.allow?.includes('unseen-variable');
     return roles.length + this.#around.earlier.length > 0 && !isExempt ? roles : undefined;
   }

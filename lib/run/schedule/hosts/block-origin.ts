@@ -25,7 +25,8 @@ export function originOf({
 export function isOwnOrigin({ playbook, project, file = '' }: BlockOrigin, run: Named): boolean {
   const own = packageOf(run.options.playbookName ?? '');
   const isGone = own !== undefined && own.project === project && !existsSync(join(own.root, file));
-  return isGone || playbook === originOf(run).playbook;
+  const isOtherProject = own !== undefined && project !== undefined && own.project !== project;
+  return isGone || (!isOtherProject && playbook === originOf(run).playbook);
 }
 
 function packageOf(playbook: string): Readonly<Record<'root' | 'project' | 'file', string>> | undefined {
