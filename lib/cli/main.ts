@@ -124,7 +124,8 @@ function playbookBefore(thrown: unknown, program: Command, args: readonly string
   const isDoubtful = args.includes('--confirm-removal');
   if (!isDoubtful && !['commander.unknownOption', 'commander.helpDisplayed'].includes(thrown.code))
     return undefined;
-  const [first = isDoubtful ? args[0] : undefined] = program.args;
+  const isLast = thrown.code === 'commander.optionMissingArgument' && args.at(-1) === '--confirm-removal';
+  const [first] = isLast ? runProgram(args).parseOptions(args.slice(0, -1)).operands : program.args;
   const commands = program.commands.map((command) => command.name());
   return first === undefined || first.startsWith('-') || commands.includes(first) ? undefined : first;
 }

@@ -59,19 +59,21 @@ export interface RoleSettings<S extends VarsSchema> {
   defaults?(host: HostView, context?: DefaultsContext): CheckedVars;
 }
 
-/** What the function `defaults` of a role can read from its second parameter, which must have no default value. */
+/** What the function `defaults` of a role gets as its second argument if it has the property `readsGroups`. */
 export interface DefaultsContext {
   /** All hosts of a group. Empty for an unknown group. */
   group(name: string): readonly HostView[];
 }
 
-/** A function whose second parameter has a default value has its own use for it, so it gets no context. */
+/** A function may have its own use for an optional second parameter, so it must ask for the context. */
 export function hostDefaults(
   role: Pick<RoleSettings<VarsSchema>, 'defaults'>,
   host: HostView,
   context: DefaultsContext,
 ): CheckedVars | undefined {
-  return role.defaults?.length === 2 ? role.defaults(host, context) : role.defaults?.(host);
+  return role.defaults && 'readsGroups' in role.defaults
+    ? role.defaults(host, context)
+    : role.defaults?.(host);
 }
 
 /** A host with its variables for the role. */

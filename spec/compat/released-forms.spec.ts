@@ -14,7 +14,7 @@ describe('a program of 0.3.0 @ci', () => {
 
   async function written(playbook: string, ...args: readonly string[]): Promise<string> {
     place.write({ 'site.mjs': `import * as t from 'ts-play';\nexport default ${playbook};` });
-    const { code, stderr } = await place.run('site.mjs', '-i', 'hosts.yml', ...args);
+    const { code, stderr } = await place.run('-i', 'hosts.yml', 'site.mjs', ...args);
     assert.equal(code, 0, stderr);
     return readFileSync(place.path('out'), 'utf8');
   }
@@ -33,11 +33,11 @@ describe('a program of 0.3.0 @ci', () => {
       assert.equal(await written(playbook, '--confirm-removal', ...args), expected);
     });
 
-  it('keeps the default value of the second parameter of defaults', async () => {
+  it('keeps the optional second parameter of defaults unset', async () => {
     const role = `t.defineRole({
   name: 'app',
   vars: { type: 'object', properties: { app_url: { type: 'string' } } },
-  defaults: (host, port = 8080) => ({ app_url: host.name + ':' + port }),
+  defaults: (host, port) => ({ app_url: host.name + ':' + (port ?? 8080) }),
   tasks: ({ vars }) => ${write('vars.app_url')},
 })`;
     const playbook = `t.definePlaybook({ plays: [{ name: 'p', hosts: 'all', roles: [${role}()] }] })`;

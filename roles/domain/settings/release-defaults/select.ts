@@ -13,8 +13,7 @@ type Values = Readonly<Record<string, unknown>>;
  * The values are getters, because the test whether one fits reads variables of other hosts that most reads do not need.
  */
 export function withReleaseDefaults(vars: VarsSchema, others: (host: HostView) => Values = () => ({})) {
-  return (host: HostView, given?: Groups): Values => {
-    const groups = given ?? { group: () => [] };
+  const defaults = (host: HostView, groups: Groups = { group: () => [] }): Values => {
     const older = others(host);
     if (!hasReleaseDefaults(host)) return older;
     const values = { ...older };
@@ -24,6 +23,7 @@ export function withReleaseDefaults(vars: VarsSchema, others: (host: HostView) =
     }
     return values;
   };
+  return Object.assign(defaults, { readsGroups: true });
 }
 
 /** Whether a host has other defaults than those of the schemas. */
