@@ -42,6 +42,7 @@ export interface Surroundings {
 
 const ofFiles = new WeakMap<VarsFile, Slots>();
 const entries = new WeakMap<Slot, Entry>();
+const externalRoles = new WeakMap<readonly RoleUse[], readonly RoleUse[]>();
 const mergedSlots = new WeakSet<Slot>();
 
 /**
@@ -59,7 +60,8 @@ export class RoleScope {
   constructor(around: Surroundings, role?: RoleUse) {
     this.#around = around;
     this.#role = role;
-    this.#external = around.roles.filter(({ foreign }) => foreign);
+    this.#external = externalRoles.get(around.roles) ?? around.roles.filter(({ foreign }) => foreign);
+    externalRoles.set(around.roles, this.#external);
   }
 
   get vars(): Vars {
