@@ -8,10 +8,15 @@ export interface Part {
   readonly hasPrinted: boolean;
   /** Where the shell has discarded the code. Undefined if the guard could read it. */
   readonly lostIn?: 'pipeline' | 'substitution' | 'negation' | undefined;
+  /** Whether the command around it has succeeded, so that the guard could not notice the failure. */
+  readonly isMasked?: boolean;
+  /** Whether a later `test` has succeeded because an operand was empty. */
+  readonly isTakenForEmpty?: boolean;
 }
 
 /** A line with the trap that wrote it, `$?`, and the codes of the last pipeline. `piped` means that its subshell writes to a pipe. */
 const STATUS = /^ts-play-status (piped-)?(next|exit) (\d+) ([\d ]+)$/;
+const EMPTY = 'ts-play-status empty';
 const SIGPIPE = 141;
 
 /** sudo ends with 1 for a missing program, so it is then asked for the program. */
@@ -19,15 +24,20 @@ const PRELUDE = sh`# This script is for bash, not for POSIX sh.
 # shellcheck disable=SC3000-SC3999
 exec 97>&2; printf '\nts-play-status start\n' >&97
 sudo() {
-  env sudo "$@" && return; local code=$? program="$1"; [ "$1" != -u ] || program=$3
+  env sudo "$@" && return; local code=$? program="$1"; [[ $1 != -u ]] || program=$3
   case $code:$program in 1:-* | 1:*=*) ;; 1:*) env sudo -n -l "$@" >/dev/null 2>&1 || code=127 ;; esac
   return "$code"
 }
+ts_play_test() {
+  builtin "$@" || return
+  local IFS=%; case $*% in *%-z%%* | *%%!=%* | *%!=%%*) printf '\n%s\n' ${EMPTY} >&97 ;; esac
+}
+test() { ts_play_test test "$@"; }; alias '[=ts_play_test ['
 ts_play_status() {
-  if [ "\${FUNCNAME[1]-}" = ts_play_status ]; then return 0; fi
-  local IFS=' ' piped=; if [ -p /dev/fd/1 ]; then piped=piped-; fi
+  case \${FUNCNAME[1]-} in ts_play_status | ts_play_test | test) return 0 ;; esac
+  local IFS=' ' piped=; if [[ -p /dev/fd/1 ]]; then piped=piped-; fi
   case $* in *[1-9]*) printf '\nts-play-status %s\n' "$piped$*" >&97 ;; esac
-  if [ "$BASH_SUBSHELL" != "$ts_play_level" ]; then trap 'ts_play_status exit $? "\${PIPESTATUS[@]}"' EXIT; fi
+  if [[ $BASH_SUBSHELL != "$ts_play_level" ]]; then trap 'ts_play_status exit $? "\${PIPESTATUS[@]}"' EXIT; fi
   ts_play_level=$BASH_SUBSHELL
 }
 # Without a trap on ERR, bash replaces the subshell of a substitution with its only command.
@@ -67,10 +77,11 @@ function partsIn(output: string): readonly Part[] {
   const parts: Part[] = [];
   const printed = new Set<number>();
   let [previous, hasMessage] = [[] as readonly number[], false];
-  for (const line of output.split('\n')) {
+  const lines = output.split('\n').filter(Boolean);
+  for (const [at, line] of lines.entries()) {
     const [, isPiped, trap, status, list] = STATUS.exec(line) ?? [];
     const codes = list?.split(' ').map(Number);
-    hasMessage ||= !codes && line !== '';
+    hasMessage ||= !codes && line !== EMPTY;
     if (!codes?.some(Boolean)) continue;
     // Bash repeats a status before each member of the next pipeline, while the earlier members already print.
     const isNew = `${codes}` !== `${previous}`;
@@ -79,11 +90,15 @@ function partsIn(output: string): readonly Part[] {
       hasMessage = false;
     }
     previous = codes;
+    // The next line of the parent shell has the code of a subshell, unless a command has replaced it.
+    const passedOn = STATUS.exec(lines[at + 1] ?? '')?.[4]?.split(' ');
+    const isMasked = status === '0' || (trap === 'exit' && !!isPiped && !passedOn?.includes(`${status}`));
+    const isTakenForEmpty = lines.includes(EMPTY, at);
     for (const [index, code] of codes.entries()) {
       const isDiscarded = index < codes.length - 1 || (trap === 'exit' && isPiped);
       const discarded = isPiped && codes.at(-1) !== 0 ? 'substitution' : 'pipeline';
       const lostIn = isDiscarded ? discarded : status === '0' && isNew ? 'negation' : undefined;
-      if (code !== 0 && code !== SIGPIPE) parts.push({ code, hasPrinted: false, lostIn });
+      if (code !== 0 && code !== SIGPIPE) parts.push({ code, hasPrinted: false, lostIn, isMasked, isTakenForEmpty });
     }
   }
   return parts.map((part) => ({ ...part, hasPrinted: printed.has(part.code) }));

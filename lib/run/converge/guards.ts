@@ -56,11 +56,9 @@ async function judge(entry: Entry, step: HostStep): Promise<Warning | undefined>
 }
 
 /** Level 3 was released with guards that handle a failure, such as `a || b`, or succeed with the output of a failed part. */
-function isOverlooked({ code, lostIn }: Part, guard: Reply): boolean {
-  if (code === guard.code || lostIn === 'substitution') return true;
-  return cannotRun(code)
-    ? guard.code !== 0 || lostIn !== undefined
-    : guard.code !== 0 && lostIn === 'pipeline';
+function isOverlooked({ code, lostIn, isMasked, isTakenForEmpty }: Part, guard: Reply): boolean {
+  if (guard.code === 0) return lostIn !== undefined && !!(isTakenForEmpty || (cannotRun(code) && isMasked));
+  return code === guard.code || cannotRun(code) || lostIn === 'substitution' || lostIn === 'pipeline';
 }
 
 /** The last lines that the task's guard has written to standard error. */
