@@ -16,6 +16,11 @@ import { rollingTests } from './rolling.ts';
 import { shapeTests } from './shapes.ts';
 import { taskTests } from './task.ts';
 
+/** Each variant takes up to 45 minutes, so it is a spec of its own, which sets this variable. */
+const VARIANT = process.env.TS_PLAY_COMPOSE_VARIANT ?? '';
+const IS_NEWEST = VARIANT.includes('newest');
+const STORE = VARIANT.includes('containerd') ? 'containerd' : 'classic';
+
 describe('Docker Compose on a new host @full', function () {
   this.timeout('10m');
 
@@ -36,6 +41,7 @@ describe('Docker Compose on a new host @full', function () {
   });
 
   describe('the program in the manual', () => {
+    if (VARIANT !== '') return;
     before(async () => {
       const vars = Object.entries(LOGIN).map(([name, value]) => `${name}: ${value}`);
       for (const [name, value] of Object.entries(SECRETS)) {
@@ -155,17 +161,16 @@ systemctl start containerd docker`,
     await lab('enter', '--', 'scp', '-q', '-F', ssh, program, `${HOST}:/root/.docker/cli-plugins/`);
   }
 
-  for (const version of ["Debian's", 'the newest'])
-    for (const store of ['classic', 'containerd'])
-      describe(`the task with ${version} Compose and the ${store} store`, () => {
-        before(() => install(version === 'the newest', store === 'containerd'));
-        afterEach(removeProject);
-        taskTests();
-        badReleaseTests(version === "Debian's" && store === 'classic' ? ' @ci' : '');
-        fileTests();
-        shapeTests();
-        if (store !== 'classic') return;
-        remarkTests();
-        rollingTests(version === "Debian's" ? ' @ci' : '');
-      });
+  describe(`the task with ${IS_NEWEST ? 'the newest' : "Debian's"} Compose and the ${STORE} store`, () => {
+    const tag = VARIANT === '' ? ' @ci' : '';
+    before(() => install(IS_NEWEST, STORE === 'containerd'));
+    afterEach(removeProject);
+    taskTests();
+    badReleaseTests(tag);
+    fileTests();
+    shapeTests();
+    if (STORE !== 'classic') return;
+    remarkTests();
+    rollingTests(tag);
+  });
 });
