@@ -145,9 +145,13 @@ export function revealValue<T>(value: T): Exclude<T, Secret> | string {
 
 /** The secrets in a value, at any depth. */
 export function secretsIn(value: unknown): readonly Secret[] {
-  if (typeof value !== 'object' || value === null) return [];
-  if (value instanceof Secret) return [value];
-  const found: (readonly Secret[])[] = [];
-  for (const each of Object.values(value)) if (typeof each === 'object') found.push(secretsIn(each));
-  return found.flat();
+  return typeof value === 'object' && value !== null ? collectSecrets(value, []) : [];
+}
+
+function collectSecrets(value: object, found: Secret[]): readonly Secret[] {
+  if (value instanceof Secret) found.push(value);
+  else
+    for (const each of Object.values(value))
+      if (typeof each === 'object' && each !== null) collectSecrets(each, found);
+  return found;
 }
