@@ -242,7 +242,7 @@ class CallbackModule(CallbackBase):
   it('suggests only the tags of the playbook for an unknown tag', async () => {
     project.write({ 'site.yml': play('{ debug: {}, tags: [db, web] }') });
     const { stdout, stderr } = await project.run('site.yml', '--tags=missing', '--skip-tags=slow,db');
-    assert.match(stdout + stderr, /"missing"; the tags are: db, web$/m);
+    assert.match(stdout + stderr, /"missing"; the tags are: db, web \[unknown-tag]$/m);
   });
 
   it('succeeds with an empty group, but not with a missing inventory', async () => {
