@@ -39,7 +39,7 @@ for (const release of releasesSince('0a0234e4'))
       assert.deepEqual(containers(), before);
     });
 
-    it('is updated by its stored plan', () => {
+    it(`is updated by its stored plan${release === 'af848bc3' ? ' @ci' : ''}`, () => {
       const events: readonly RunEvent[] = JSON.parse(site.read('plan.json'));
       // A task with the status `unknown` would not be compared.
       const planned = events.findLast((event) => event.type === 'task');

@@ -57,6 +57,8 @@ interface Details {
   /** Warnings. */
   readonly remarks: readonly string[];
   readonly unsetVariables: readonly string[];
+  /** Further warnings. The plans of 0.3.0 have a hash of `remarks` without them. */
+  readonly notices?: readonly string[];
   /** Only with the option `rolling`. */
   readonly rolling?: readonly RollingService[];
 }
@@ -105,9 +107,8 @@ export function parse(reply: Reply, want: ComposeWant, isRewritten = (_path: str
     return { ...each, hash, changedDefinition: changed ?? (isRestored ? setting : undefined) };
   };
   const containers = all.filter((each) => !unmanaged.includes(each)).map(compared);
+  const notices = [...new Set([...updates, ...emptyVolumes(rows, inspected.values())])];
   const remarks = [
-    ...updates,
-    ...emptyVolumes(rows, inspected.values()),
     ...(isIgnoringOrphans(variables) ? [] : unmanaged).map(
       ({ service, origin }) =>
         `service ${service} stays, because it was created from other files (${origin.files.join(', ')}): remove its container, or set COMPOSE_IGNORE_ORPHANS=true in .env`,
@@ -143,6 +144,7 @@ export function parse(reply: Reply, want: ComposeWant, isRewritten = (_path: str
       remarks: [...new Set(remarks)],
       unsetVariables:
         want.state === 'absent' ? [] : unsetVariables(reply.stderr, rows('raw').join('\n'), want.path),
+      ...(notices.length > 0 && { notices }),
       ...(rolling && { rolling }),
     },
   };

@@ -9,6 +9,7 @@ export function warnings(project: Project, want: ComposeWant, rule: MarkRule = u
   return [
     ...imageWarnings(project, want),
     ...conflicts.map((each) => describeConflict(each, each.minor, project.name)),
+    ...(project.details.notices ?? []),
     ...project.details.remarks,
     ...mountWarnings(project, want, rule),
     ...rule('unset-compose-variable', project.details.unsetVariables),
