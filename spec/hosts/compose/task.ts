@@ -15,6 +15,7 @@ import {
   project,
   push,
   registry,
+  removeProject,
   rollBack,
   serve,
   undo,
@@ -104,6 +105,8 @@ export function taskTests(): void {
     const crash = { image, command: ['sh', '-c', 'echo no database; exit 3'] };
     const loop = await play(project({ app: { ...crash, restart: 'always' } }, { within: 4 }));
     assert.match(loop.said, /^service app keeps restarting after 4 s\n.*no database/s);
+    // Otherwise the next run may find the container between two crashes, and warn about it first.
+    await removeProject();
     const app = { image, depends_on: { migrate: { condition: 'service_completed_successfully' } } };
     const { said } = await play(project({ app, migrate: crash }));
     assert.match(said, /^service migrate has exited with code 3\n.*no database/s);
