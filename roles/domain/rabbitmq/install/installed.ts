@@ -66,7 +66,9 @@ fi 2>/dev/null`,
 /** Whether the broker is not installed yet, or its first installation was interrupted. Its package starts it immediately. */
 export const brokerMissing = defineFact<boolean>({
   name: 'whether the broker is missing',
-  script: sh`if [ ! -e /usr/lib/rabbitmq/bin ]; then echo missing; else
+  // The link exists while the unit runs, and spares each converged run a query of dpkg's database.
+  script: sh`if [ ! -e /usr/lib/rabbitmq/bin ]; then echo missing
+elif [ ! -L ${`/run/systemd/units/invocation:${BROKER_SERVICE}.service`} ]; then
   case $(dpkg-query -W -f '\${db:Status-Status},\${Config-Version}' ${BROKER_SERVICE} 2>/dev/null) in
     half-installed, | unpacked, | half-configured,) systemctl is-active -q ${BROKER_SERVICE} || echo missing ;;
   esac
