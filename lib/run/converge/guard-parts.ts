@@ -98,7 +98,8 @@ function partsIn(output: string): readonly Part[] {
       const isDiscarded = index < codes.length - 1 || (trap === 'exit' && isPiped);
       const discarded = isPiped && codes.at(-1) !== 0 ? 'substitution' : 'pipeline';
       const lostIn = isDiscarded ? discarded : status === '0' && isNew ? 'negation' : undefined;
-      if (code !== 0 && code !== SIGPIPE) parts.push({ code, hasPrinted: false, lostIn, isMasked, isTakenForEmpty });
+      if (code !== 0 && code !== SIGPIPE)
+        parts.push({ code, hasPrinted: false, lostIn, isMasked, isTakenForEmpty });
     }
   }
   return parts.map((part) => ({ ...part, hasPrinted: printed.has(part.code) }));
