@@ -93,7 +93,10 @@ describe('undo after a failed run without changes @full', () => {
       await start('two.mjs', [failing()]);
       const { exitCode, content, said } = await undo(3);
       assert.deepEqual([exitCode, content], [0, 'old']);
-      assert.match(said, /^undo includes the earlier run of one\.mjs at \S+$/);
+      assert.match(
+        said,
+        /^undo includes the earlier run of one\.mjs at \S+, because the last run has failed without a change$/,
+      );
     });
 
   describe('without a journal', () => {
