@@ -67,8 +67,8 @@ export function chosenTier(words) {
  */
 export function chosenHostSpecs(parts, tiers) {
   return HOST_ROWS.filter(({ key, isLong }) => {
-    const isRare = !isLong && !hasTestsIn(key, ['ci']);
+    const isRare = parts.includes('rare') && !isLong && !hasTestsIn(key, ['ci']);
     const isInGroup = parts.includes(isLong ? 'long' : 'hosts') && hasTestsIn(key, tiers);
-    return isInGroup || parts.includes(specName(key)) || (isRare && parts.includes('rare'));
+    return isInGroup || parts.includes(specName(key)) || isRare;
   }).map(({ key }) => key);
 }
