@@ -50,7 +50,8 @@ export function fittingGate(gate: Gate): Gate {
       if (!context.playHosts.some(hasReleaseDefaults)) return gate.check(context);
       const fit = fitterOf(await misfitsOf(context, context.next));
       if (fit === undefined) return gate.check(context);
-      return gate.check({ ...context, next: context.next.map(fit), playHosts: context.playHosts.map(fit) });
+      const [next, playHosts] = [context.next.map(fit), context.playHosts.map(fit)];
+      return gate.check({ ...context, next, playHosts, group: (name) => context.group(name).map(fit) });
     },
   };
 }

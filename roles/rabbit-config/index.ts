@@ -26,7 +26,7 @@ import { hasFastFailover } from '../domain/settings/failover.ts';
 import { configSettings, type Vars } from '../domain/settings/rabbitmq/config.ts';
 import { hasPrivatePorts } from '../domain/settings/rabbitmq/listeners.ts';
 import { isLeftToRelease } from '../domain/settings/release-defaults/select.ts';
-import { sharedSettings } from '../domain/shared-settings/gate.ts';
+import { fittedSharedSettings, sharedSettings } from '../domain/shared-settings/gate.ts';
 import { advancedTasks, isAdvancedManaged } from './advanced.ts';
 import { diskLimitFits } from './disk-limit.ts';
 import { emptiedFiles, isConfWritten } from './emptied.ts';
@@ -165,17 +165,19 @@ export const rabbitConfig = defineRole({
   validate,
   lint: lintConfig,
   gates: [
+    // Other roles have these gates too, and a play checks the same object only once.
     ...oneCluster,
+    reachesPrivatePorts,
+    sharedSettings,
     ...[
       ownFiles,
       readByBroker,
       possibleConfig,
       reachedByProxies,
-      reachesPrivatePorts,
       oneTickTime,
       keepsCertificate,
       diskLimitFits,
-      sharedSettings,
+      fittedSharedSettings,
     ].map(fittingGate),
   ],
   steps: [

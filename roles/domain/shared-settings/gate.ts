@@ -1,6 +1,7 @@
-import { defineHandoff, type Gate, type HostView } from '../../../lib/index.ts';
+import { defineHandoff, type Gate, type GateContext, type HostView } from '../../../lib/index.ts';
 import { few } from '../few.ts';
-import { statusOf } from '../role-parts.ts';
+import { BROKER_CONFIG, statusOf } from '../role-parts.ts';
+import { isLeftToRelease } from '../settings/release-defaults/select.ts';
 import { workingCommand } from './advice.ts';
 import { Comparison, type Conflict, type Selection } from './compare.ts';
 import { siteOf, unique } from './relations.ts';
@@ -16,24 +17,36 @@ const isCompared = defineHandoff<boolean>({
 export const sharedSettings: Gate = {
   name: 'all hosts and roles agree on their shared settings',
   at: ['preflight'],
-  async check(context) {
-    // One comparison covers all plays. Their preflights start together, so the mark is set before anything is awaited.
-    const isDone = context.received(isCompared, () => false);
-    context.handOff(isCompared, true);
-    if (await isDone) return [];
-    const site = siteOf(context);
-    const hosts = unique([...site.brokers, ...site.proxies]);
-    const comparison = new Comparison(SHARED_SETTINGS, site, context);
-    const conflicts = await comparison.conflicts(currentSelection(hosts));
-    const reasons = [...new Set(conflicts.flatMap((conflict) => reasonsFor(conflict, conflicts)))];
-    if (conflicts.length === 0 || conflicts.some(({ cause }) => cause !== 'partial')) return reasons;
-    const command = await workingCommand(comparison, hosts, conflicts);
-    return [
-      ...reasons,
-      `to change both sides together, run this with the same -i and -e options: ${command}`,
-    ];
-  },
+  check: (context) => (dependsOnFit(context) ? [] : compare(context)),
 };
+
+/** Takes the place of `sharedSettings` if only the role rabbit-config knows the tick time. That role removes the defaults that do not fit. */
+export const fittedSharedSettings: Gate = {
+  name: `${sharedSettings.name}, with the defaults that fit`,
+  at: ['preflight'],
+  check: (context) => (dependsOnFit(context) ? compare(context) : []),
+};
+
+/** Whether the run may give a broker the fast failover of `rabbit_defaults`. */
+function dependsOnFit({ group }: GateContext): boolean {
+  const isConfigured = (host: HostView) => ['selected', 'uncertain'].includes(statusOf(host, BROKER_CONFIG));
+  return group('all').some((host) => isConfigured(host) && isLeftToRelease(host, 'rabbit_failover'));
+}
+
+async function compare(context: GateContext): Promise<readonly string[]> {
+  // One comparison covers all plays. Their preflights start together, so the mark is set before anything is awaited.
+  const isDone = context.received(isCompared, () => false);
+  context.handOff(isCompared, true);
+  if (await isDone) return [];
+  const site = siteOf(context);
+  const hosts = unique([...site.brokers, ...site.proxies]);
+  const comparison = new Comparison(SHARED_SETTINGS, site, context);
+  const conflicts = await comparison.conflicts(currentSelection(hosts));
+  const reasons = [...new Set(conflicts.flatMap((conflict) => reasonsFor(conflict, conflicts)))];
+  if (conflicts.length === 0 || conflicts.some(({ cause }) => cause !== 'partial')) return reasons;
+  const command = await workingCommand(comparison, hosts, conflicts);
+  return [...reasons, `to change both sides together, run this with the same -i and -e options: ${command}`];
+}
 
 function currentSelection(hosts: readonly HostView[]): Selection {
   const isLimited = hosts.some((host) => host.selection?.().isOutsideLimit);

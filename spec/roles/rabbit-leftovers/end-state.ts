@@ -24,7 +24,7 @@ export function endState({ metadata, machines }: Site): ReadonlyMap<string, stri
   for (const { name, files, claims, plugins, rules } of machines) {
     for (const [path, text] of files)
       if (text.replaceAll(/^(#.*|%.*|\[\]\.|\[Service\])$/gm, '').trim() !== '')
-        parts.push([`${name}: ${path}`, path.endsWith('.cookie') ? 'the cookie' : text]);
+        parts.push([`${name}: ${path}`, path.endsWith('.cookie') ? 'the cookie' : withEpmdFirst(text)]);
     for (const [managedItem, value] of claims)
       if (
         !value.startsWith('directory') &&
@@ -37,6 +37,11 @@ export function endState({ metadata, machines }: Site): ReadonlyMap<string, stri
     for (const rule of rules) parts.push([`${name}: firewall ${rule}`, 'open']);
   }
   return new Map(parts);
+}
+
+/** No other line of rabbitmq-env.conf reads the address of epmd, so its position has no effect. */
+function withEpmdFirst(text: string): string {
+  return text.replace(/^([\s\S]*?)^(ERL_EPMD_ADDRESS=.*\n)/m, '$2$1');
 }
 
 /** Data, logins with their permissions, and feature flags; with the name that a warning must have. */

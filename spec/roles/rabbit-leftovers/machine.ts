@@ -89,6 +89,12 @@ export class Machine {
     return said(rows.filter(Boolean).join('\n'));
   }
 
+  /** What the fact `askPrivatePorts` prints. */
+  get privatePortsReply(): Reply {
+    const [, address] = /^ERL_EPMD_ADDRESS=(.*)/m.exec(this.files.get(ENV) ?? '') ?? [];
+    return said(address === undefined ? '' : `recorded=${address}\nepmd-unit=yes`);
+  }
+
   get hasInterNode(): boolean {
     return this.files.get(ENV)?.includes(INTER_NODE) ?? false;
   }

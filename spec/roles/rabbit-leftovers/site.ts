@@ -213,6 +213,8 @@ export class Site {
       'partition handling in configuration files': () => fact.parse(machine.configReply),
       "platform, and keys of RabbitMQ's repositories": () =>
         fact.parse(said(`platform|debian|12|x86_64|glibc 2.36||bookworm\n${madeUpKey('upstream').text}`)),
+      'origin of files': () => fact.parse(said('unused\n.\n'.repeat(20))),
+      'private ports': () => fact.parse(machine.privatePortsReply),
       'TLS between nodes': () => machine.hasInterNode,
       'whether a firewall or SELinux is on': () => fact.parse(said('firewall')),
       'existence of an account': () => true,

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { type Playbook, prepare } from '../../../../lib/index.ts';
 import { asDeployed } from '../../../../roles/domain/client-test/deployed.ts';
 import { loginOf, waysOf } from '../../../../roles/domain/client-test/tours.ts';
+import { reachesPrivatePorts } from '../../../../roles/domain/host-names/private-ports.ts';
+import { sharedSettings } from '../../../../roles/domain/shared-settings/gate.ts';
 import { inventoryOf, loadSite, type Values } from '../../rabbit-leftovers/site.ts';
 import { BASE, checkedBy } from './inventories.ts';
 import { Preflight } from './preflight.ts';
@@ -91,6 +93,22 @@ describe('shared settings @ci', () => {
         rabbit_config_settings: { 'management.tcp.port': '15680' },
       };
       assert.match(await rejection(ADMIN, moved), /first run .* -e haproxy_check=amqp/);
+    });
+
+    it('is checked once in a play, although several roles have it', () => {
+      const gates = new Set(playbook.plays[0]?.roles?.flatMap((use) => use.gates ?? []));
+      for (const { name } of [sharedSettings, reachesPrivatePorts])
+        assert.equal([...gates].filter((gate) => gate.name === name).length, 1, name);
+    });
+
+    it('compares the tick time of rabbit_defaults only if the brokers can have it', async () => {
+      const ONE = { hosts: ['one'] };
+      const fits = { rabbit_defaults: '0.4' };
+      const staysOff = { ...fits, rabbit_config_partition_handling: 'keep' };
+      assert.equal(await rejection(staysOff, staysOff, ONE), '');
+      assert.equal(await rejection(staysOff, staysOff, { ...ONE, roles: ['rabbit-config'] }), '');
+      assert.match(await rejection({}, fits, ONE), /about the tick time/);
+      assert.match(await rejection(staysOff, { ...staysOff, ...PASSWORD }, ONE), /VRRP password/);
     });
 
     it('rejects a VRRP change while the other proxy is unreachable', async () => {

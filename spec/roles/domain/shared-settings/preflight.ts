@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import type { Fact, GateContext, Playbook } from '../../../../lib/index.ts';
+import type { Fact, Gate, GateContext, Playbook } from '../../../../lib/index.ts';
 import { RunSelection } from '../../../../lib/run/prepare/selection.ts';
 import { Handoffs, handoffContext } from '../../../../lib/run/prepare/steps/handoffs.ts';
 import { askBroker, type Snapshot } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
@@ -21,7 +21,7 @@ export class Preflight {
   /** Replaces the state of these hosts' brokers, which by default are the running members of one cluster. */
   readonly brokers = new Map<string, Snapshot>();
   readonly context: GateContext;
-  readonly #hasGate: boolean;
+  readonly #gates: readonly Gate[];
 
   constructor(playbook: Playbook, transition: Transition, options: Options) {
     const plays = planOf(playbook, transition.to, 'all');
@@ -31,7 +31,8 @@ export class Preflight {
         selection.add(host.name, { name, play, isInLimit: options.hosts?.includes(host.name) ?? true }),
       ),
     );
-    this.#hasGate = uses.some(({ gates }) => gates?.includes(sharedSettings));
+    const gates = new Set(uses.flatMap((use) => use.gates ?? []));
+    this.#gates = [...gates].filter(({ name }) => name.startsWith(sharedSettings.name));
     const viewsOf = (name: string) =>
       plays[0]?.views.group(name).map((host) => ({ ...host, selection: () => selection.of(host.name) }));
     const groups = new Map(['all', 'brokers', 'proxies', 'pair'].map((name) => [name, viewsOf(name)]));
@@ -63,7 +64,8 @@ export class Preflight {
 
   /** Empty if the run is accepted. */
   async rejection(): Promise<string> {
-    return this.#hasGate ? (await sharedSettings.check(this.context)).join('\n') : '';
+    const reasons = await Promise.all(this.#gates.map((gate) => gate.check(this.context)));
+    return reasons.flat().join('\n');
   }
 }
 
@@ -90,6 +92,8 @@ function answer<T>({ before: world, from, version }: Transition, host: string, f
     'value of the Erlang cookie': () => fact.parse(said(String(from['erlang_cookie']))),
     'what ts-play made on the host': () =>
       fact.parse(said(world.get(`${host} record`)?.replaceAll(/^/gm, 'made=') ?? '')),
+    'IPv4 addresses': () =>
+      fact.parse(said(`2: eth0 inet 192.0.2.1${BROKERS.indexOf(host) + 1}/24 scope global eth0`)),
     'listeners of plugins': () => listenersOf(world, host),
     'listeners of the broker': () => ({ ...listenersOf(world, host)[0], hasAddress: false }),
     'whether the brokers answer the proxy': () =>
