@@ -1,5 +1,6 @@
 import { types } from 'node:util';
 import { brandClass } from './brand.ts';
+import { Cause } from './cause.ts';
 import { ownPlace } from './stack.ts';
 import { CODE, excerpt } from './text/excerpt.ts';
 import { someOf } from './text/some-of.ts';
@@ -130,36 +131,6 @@ export class PlayError extends Error {
 }
 
 brandClass(PlayError, 'error');
-
-type CauseName =
-  | 'missing-user'
-  | 'wrong-password'
-  /** The controller can no longer use a key or certificate. The subject says why. */
-  | 'lost-credential'
-  | 'no-vault-password'
-  | 'unknown-name'
-  /** The subject is the rule of strict mode that has failed a task. */
-  | 'rule'
-  | 'too-much-output'
-  /** The error is in a text that an earlier task writes, so it is certain in check mode. */
-  | 'written-text'
-  /** The host has restarted during a change, which may be incomplete. */
-  | 'restarted'
-  /** A change has begun, and its end is unknown. */
-  | 'incomplete'
-  /** The message is about a Temporal worker. */
-  | 'worker';
-
-/** The `cause` by which ts-play recognizes its own error. Unlike a `code`, it is neither public nor stored. */
-export class Cause {
-  readonly name: CauseName;
-  readonly subject: string;
-
-  constructor(name: CauseName, subject = '') {
-    this.name = name;
-    this.subject = subject;
-  }
-}
 
 export function causeOf(thrown: unknown): Cause | undefined {
   return isError(thrown) && thrown.cause instanceof Cause ? thrown.cause : undefined;

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
-import { Cause, inputError, type Place, type PlayError } from '../util/errors.ts';
+import { Cause } from '../util/cause.ts';
+import { inputError, type Place, type PlayError } from '../util/errors.ts';
 import { isCommandLine } from '../util/run-scope.ts';
 import { decrypt, encrypt, prepare } from './cipher.ts';
 import { type Envelope, formatEnvelope, parseEnvelope } from './envelope.ts';

@@ -6,7 +6,8 @@ import { limitParts } from '../../inventory/patterns/patterns.ts';
 import { isHostList } from '../../inventory/sources/host-list.ts';
 import { shippedPlaybook } from '../../load/find-playbook.ts';
 import type { RunRequest } from '../../model/results/run-request.ts';
-import { Cause, inputError } from '../../util/errors.ts';
+import { Cause } from '../../util/cause.ts';
+import { inputError } from '../../util/errors.ts';
 import { packageRoot } from '../../util/package.ts';
 import { absolutePath, workingDirectory } from '../../util/working-directory.ts';
 

@@ -1,4 +1,5 @@
-import { Cause, causeOf, failedError, PlayError } from '../../util/errors.ts';
+import { Cause } from '../../util/cause.ts';
+import { causeOf, failedError, PlayError } from '../../util/errors.ts';
 import type { BecomeUser } from './become-user.ts';
 
 /** Why sudo, su or doas refused, and what to do. */

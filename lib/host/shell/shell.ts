@@ -1,7 +1,8 @@
 import { PassThrough } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '../../connection/connection.ts';
-import { Cause, failedError, PlayError } from '../../util/errors.ts';
+import { Cause } from '../../util/cause.ts';
+import { failedError, PlayError } from '../../util/errors.ts';
 import { randomHex } from '../../util/random-hex.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import type { Script } from '../../util/sh.ts';

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { Cause, inputError, messageOf, type PlayError } from '../../util/errors.ts';
+import { Cause } from '../../util/cause.ts';
+import { inputError, messageOf, type PlayError } from '../../util/errors.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import { plural } from '../../util/text/plural.ts';
 import { workingDirectory } from '../../util/working-directory.ts';

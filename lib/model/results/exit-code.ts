@@ -1,3 +1,4 @@
+import { Cause } from '../../util/cause.ts';
 import type { Kind, PlayError } from '../../util/errors.ts';
 
 /** The exit codes of the command line; most are the same as Ansible's. The README and `--help` list them too. */
@@ -22,7 +23,9 @@ const CODES: Readonly<Record<Kind, number>> = {
   aborted: EXIT.aborted,
 };
 
-/** The exit code of a program that ends with this error. An error of kind `failed` with a cause was unexpected. */
+/** The exit code of a program that ends with this error. An error of kind `failed` that wraps another error was unexpected. */
 export function exitCodeOf({ kind, cause }: Pick<PlayError, 'kind' | 'cause'>): number {
-  return kind === 'failed' && cause !== undefined ? EXIT.unexpected : CODES[kind];
+  return kind === 'failed' && cause !== undefined && !(cause instanceof Cause)
+    ? EXIT.unexpected
+    : CODES[kind];
 }

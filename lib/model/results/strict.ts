@@ -1,4 +1,5 @@
-import { Cause, inputError, PlayError } from '../../util/errors.ts';
+import { Cause } from '../../util/cause.ts';
+import { inputError, PlayError } from '../../util/errors.ts';
 import { MISTAKE, refuseNearMiss } from '../mistakes/unknown-keys.ts';
 import type { CodedWarn } from './warning.ts';
 import {

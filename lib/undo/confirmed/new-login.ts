@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cause, PlayError } from '../../util/errors.ts';
+import { Cause } from '../../util/cause.ts';
+import { PlayError } from '../../util/errors.ts';
 import type { HostLogin } from '../engine.ts';
 
 /** The time limit of one login. */

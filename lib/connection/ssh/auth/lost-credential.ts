@@ -1,5 +1,6 @@
 // Tells a login that the host has closed from one for which the controller no longer has the credential.
-import { Cause, PlayError } from '../../../util/errors.ts';
+import { Cause } from '../../../util/cause.ts';
+import { PlayError } from '../../../util/errors.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
 import type { SshTarget } from '../target.ts';
 import { firstLogin, keysOf } from './agent-list.ts';

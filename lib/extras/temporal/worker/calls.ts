@@ -1,7 +1,8 @@
 // How a worker has the process of a run do an activity, and what it tells Temporal afterwards.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Cause, inputError } from '../../../util/errors.ts';
+import { Cause } from '../../../util/cause.ts';
+import { inputError } from '../../../util/errors.ts';
 import { refuseOther } from '../fingerprint.ts';
 import { FAILURE, type Fingerprint, OTHER_CODE, VERSION } from '../protocol.ts';
 import { sdk } from '../sdk.ts';

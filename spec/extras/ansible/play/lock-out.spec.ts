@@ -10,7 +10,8 @@ import {
   type RunOptions,
   run,
 } from '../../../../lib/index.ts';
-import { Cause, PlayError } from '../../../../lib/util/errors.ts';
+import { Cause } from '../../../../lib/util/cause.ts';
+import { PlayError } from '../../../../lib/util/errors.ts';
 import { newKey } from '../../../connection/keys.ts';
 import { type Sshd, startSshd, whyNoSshd } from '../../../connection/sshd.ts';
 import { missingAnsible } from '../../../oracle/ansible.ts';

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import type { Progress } from '../../../../lib/extras/ansible/play/progress.ts';
 import { Transport } from '../../../../lib/extras/ansible/play/transport.ts';
 import type { ExternalJob } from '../../../../lib/model/external.ts';
-import { Cause, PlayError } from '../../../../lib/util/errors.ts';
+import { Cause } from '../../../../lib/util/cause.ts';
+import { PlayError } from '../../../../lib/util/errors.ts';
 
 describe("an error in the transport of Ansible's commands @ci", () => {
   function failWith(what: string, cause?: Cause) {

@@ -3,7 +3,8 @@
 import { rmSync } from 'node:fs';
 import { orAborted } from '../../../../connection/abort.ts';
 import { stopOf } from '../../../../run/stop.ts';
-import { Cause, inputError, type PlayError } from '../../../../util/errors.ts';
+import { Cause } from '../../../../util/cause.ts';
+import { inputError, type PlayError } from '../../../../util/errors.ts';
 import { interruptible } from '../../../../util/interrupt.ts';
 import { useVaultPasswords } from '../../../../vault/current.ts';
 import { OtherCode, programPrint } from '../../fingerprint.ts';
