@@ -11,6 +11,8 @@ import { changesOf, HERE, HOST, ids, inProject, names, page, play, project, put,
 
 const healthcheck = { test: 'wget -qO- 127.0.0.1:8000', interval: '1s', retries: 5 };
 
+const RECIPE = /```nginx\n(.*?)```/s.exec(manual('guide/compose.md'))?.[1] ?? '';
+
 interface Shape {
   readonly app?: object;
   readonly proxy?: object;
@@ -37,8 +39,7 @@ function shop(tag: string, { app, proxy, job = 'exit 0', more, nginx, want }: Sh
     },
     ...more,
   };
-  const recipe = /```nginx\n(.*?)```/s.exec(manual('guide/compose.md'))?.[1] ?? '';
-  return project(services, { rolling: ['app'], ...want }).toSpliced(1, 0, put('nginx.conf', nginx ?? recipe));
+  return project(services, { rolling: ['app'], ...want }).toSpliced(1, 0, put('nginx.conf', nginx ?? RECIPE));
 }
 
 async function underLoad(work: () => Promise<unknown>): Promise<{ sent: number; failed: number }> {
@@ -178,6 +179,16 @@ export function rollingTests(tag: string): void {
           assert.deepEqual([await page(8081), await changesOf(shop(release))], [release, []]);
           assert.match(await names(), /^myapp-app-\d myapp-migrate-1 /);
         });
+
+    it('gives no starting container the address of a removed one that the proxy has cached', async () => {
+      const shape = { nginx: RECIPE.replace('valid=1s', 'valid=4s') };
+      await changesOf(shop('1', shape));
+      const { failed } = await underLoad(async () => {
+        assert.equal((await play(shop('2', shape), false, 'finish their requests')).exitCode, 130);
+        await rollBack();
+      });
+      assert.deepEqual([failed, await page(8081)], [0, '1']);
+    });
 
     it('keeps a connection that the new container has opened at its start', async () => {
       const more = {

@@ -9,7 +9,7 @@ import type { Project } from '../state.ts';
 import { RAW } from '../undo/blueprint.ts';
 import type { ComposeWant } from '../want.ts';
 import { hasHealthCheck, NO_HEALTH_CHECK } from './obstacles.ts';
-import { defineNames, defineSwitchOver } from './switch-over.ts';
+import { awaitFreedAddresses, defineNames, defineSwitchOver } from './switch-over.ts';
 
 const ENDPOINTS = `${RAW}{{range $k, $v := .NetworkSettings.Networks}}{{$k}} {{println (json $v)}}{{end}}`;
 
@@ -72,7 +72,7 @@ early= late= touched= cost=none is_serving= existing=$(names_of "$services") usu
 for each in $services; do
   if has "$rolled" "$each"; then :; elif has ${first.join(' ')} "$each"; then early="$early $each"; else late="$late $each"; fi
 done
-forget retiring`,
+${awaitFreedAddresses}`,
     sh`restore_tags() { :`,
     ...rolling.map(({ image, imageId }) => imageId !== undefined && sh`docker tag ${imageId} ${image}`),
     sh`}`,

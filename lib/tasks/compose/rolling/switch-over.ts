@@ -6,6 +6,10 @@ import { readRow } from '../docker.ts';
 /** For how many seconds both serve, so that clients with a DNS cache learn the new addresses. */
 const OVERLAP = 5;
 
+/** After an interruption: a starting container would get a freed address, which clients may still have in their DNS cache. */
+export const awaitFreedAddresses = sh`[ ! -f "$home/retiring" ] || sleep ${OVERLAP}
+forget retiring`;
+
 export const ADDRESSES = '{{range .NetworkSettings.Networks}}{{.IPAddress}} {{end}}';
 
 /** Defines `names_of SERVICES [STATUS]`, which prints the names of their containers, and `among LIST WORDS`. */
@@ -42,7 +46,7 @@ const defineFindStale = sh`attempts() {
 find_stale_client() {
   stale= clients=$(among "$(names_of "$services" running)" "$others")
   pattern=$(printf '%s\n' $1 | awk -F . 'NF == 4 { printf "%s%02X%02X%02X%02X", bar, $4, $3, $2, $1; bar = "|" }')
-  [ -n "$clients" ] && [ -n "$pattern" ] || return 0
+  [ -n "$clients" ] && [ -n "$pattern" ] || { sleep ${OVERLAP}; return 0; }
   clients=$(docker container inspect --format '{{.Name}}={{.State.Pid}}' $clients)
   sleep 2
   for _ in 1 2 3 4 5; do
@@ -86,8 +90,8 @@ retire() {
     [ "$(docker container inspect --format '{{.State.ExitCode}}' "$container")" != 137 ] ||
       warn "Docker has killed $container, so its last requests may have failed: let it finish them and exit at its stop_signal, within its stop_grace_period"
   done
-  docker rm $old >/dev/null; forget retiring
-  find_stale_client "$addresses"
+  docker rm $old >/dev/null
+  find_stale_client "$addresses"; forget retiring
   [ -n "$stale" ] || return 0
   docker restart $stale >/dev/null
   give_up outage "$stale kept connecting to the old containers of$rolled, so requests failed until it was restarted: let it resolve names for each request"

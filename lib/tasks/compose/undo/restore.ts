@@ -3,7 +3,7 @@ import { lines, type Script, sh } from '../../../util/sh.ts';
 import { definePost } from '../api.ts';
 import { makeTemporary, readRow } from '../docker.ts';
 import { defineHealth } from '../health.ts';
-import { defineNames, defineSwitchOver } from '../rolling/switch-over.ts';
+import { awaitFreedAddresses, defineNames, defineSwitchOver } from '../rolling/switch-over.ts';
 
 const readSaved = sh`read -r id name service image reference role dependencies`;
 
@@ -96,7 +96,7 @@ services=$running`;
 const finishRetiring = sh`[ ! -f "$home/retiring" ] || while read -r id; do
   ! exists container "$id" || { docker stop "$id" && docker rm "$id"; } >/dev/null
 done <"$home/retiring"
-forget retiring`;
+${awaitFreedAddresses}`;
 
 const switchBack = sh`if [ -n "$rolled" ]; then
 warn() { echo "warning: $1" >&2; }
