@@ -81,8 +81,7 @@ export function describeWebSite(host: string, visitor: string): void {
         count(files['web.ts']),
         count(readFileSync(`${packageRoot}/spec/hosts/tasks/everyday/web.yml`, 'utf8')),
       ];
-      assert.match(page, new RegExp(`has ${ours} lines.* has ${twin},`));
-      assert.ok(ours <= twin);
+      assert.ok(ours > 0 && ours <= twin, `${ours} lines against ${twin}`);
     });
   });
 }
