@@ -18,11 +18,11 @@ import { backAfterFaults, backAfterLoss, RETURNING } from './support/way-back.ts
 import {
   assertNothingLost,
   createVhosts,
+  figure,
   inBroker,
   queuesOfType,
   RUNS,
   SCALE,
-  summary,
   underWorkload,
   withOldClient,
 } from './support/workload.ts';
@@ -87,17 +87,12 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x @full', function () {
     await succeeds('site');
   }
 
-  let title = '';
-  beforeEach(function () {
-    title = this.currentTest?.title.replace(/ @\w+$/, '') ?? '';
-  });
-
-  async function migrates(scale: Scale, work: () => Promise<Played>): Promise<Ledger> {
+  async function migrates(label: string, scale: Scale, work: () => Promise<Played>): Promise<Ledger> {
     let figures: readonly string[] = [];
     const ledger = await underWorkload({ ...FRONT, ...scale }, async () => {
       figures = reports(await work()).match(/^(estimated|moved:|pause:).*/gm) ?? [];
     });
-    reportFigure(`It ${title}, with a backlog of ${scale.backlog}: ${summary(ledger)}.`);
+    reportFigure(figure(label, ledger));
     console.log(`      ${figures.join('\n      ')}`);
     assertNothingLost(ledger, scale);
     await assertProxiesUse(GREEN);
@@ -159,7 +154,7 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x @full', function () {
 
   it('goes back after a failure before the switch, and then continues killed runs @ci', async () => {
     await buildEstate(OLD, 'estate');
-    await migrates(SCALE, async () => {
+    await migrates('A proxy fails to switch, then killed and run again', SCALE, async () => {
       // The messages have moved when one proxy refuses its new configuration.
       await on(PROXIES[1], 'mount -o bind,ro /etc/haproxy /etc/haproxy');
       const failed = await run('blue-green', ...args);
@@ -222,7 +217,7 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x @full', function () {
     // Its expiring queue would block the migration. The fault test has already removed it.
     if (!(FAULTS > 0)) await removeEstate(OLD, 'estate');
     await beginAgain(SCALE);
-    await migrates(SCALE, async () => {
+    await migrates('`--back`, then a power failure of the new cluster', SCALE, async () => {
       assert.ok(await killedRun({ ...kill, at: /"move the messages"/ }));
       assert.match(reports(await succeeds('blue-green', '--back')), /The old cluster has all clients/);
       assert.doesNotMatch(reports(await run('status')), /unfinished/);
@@ -242,18 +237,18 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x @full', function () {
   for (const [title, backlog, ...more] of [
     ['without a backlog', 0],
     ['with a backlog', SCALE.backlog],
-    ['with --shortest-pause', SCALE.backlog, '--shortest-pause'],
+    ['with `--shortest-pause`', SCALE.backlog, '--shortest-pause'],
   ] as const) {
     it(`measures the pause ${title}`, async () => {
       await beginAgain(SCALE);
-      await migrates({ ...SCALE, backlog }, () => succeeds('blue-green', ...more));
+      await migrates(`One run ${title}`, { ...SCALE, backlog }, () => succeeds('blue-green', ...more));
     });
   }
 
   for (let round = 1; round <= RUNS; round += 1) {
     it(`continues after runs that were killed at random moments (${round} of ${RUNS})`, async () => {
       await beginAgain(SCALE);
-      const { reordered } = await migrates(SCALE, async () => {
+      const { reordered } = await migrates('Killed at random moments and run again', SCALE, async () => {
         await killedRun({ ...kill, at: /"type"/, within: 20_000 });
         await killedRun({ ...kill, at: /"the pause begins"/, within: 40_000 });
         return succeeds('blue-green');

@@ -22,6 +22,7 @@ import { wayOutInPlace } from './support/way-out.ts';
 import {
   assertNothingLost,
   createVhosts,
+  figure,
   inBroker,
   queuesOfType,
   RUNS,
@@ -145,7 +146,7 @@ describe('migrate-queues.ts on real brokers @full', function () {
         await killedRun({ ...kill, at: /"type"/, within: 3000 + SCALE.backlog / 2 });
         result = reports(await succeeds('migrate-queues', ...args));
       });
-      reportFigure(`Killed and continued, with a backlog of ${SCALE.backlog}: ${summary(ledger)}.`);
+      reportFigure(figure('Killed at random moments and run again', ledger));
       console.log(
         `${result
           .split('\n')

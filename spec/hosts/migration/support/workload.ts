@@ -125,6 +125,13 @@ export function assertNothingLost(ledger: Ledger, { backlog }: Scale): void {
   assert.ok(confirmed > backlog && confirmedToPika > 0, summary(ledger));
 }
 
+/** The figures for the manual, with the longest pause of a virtual host. */
+export function figure(label: string, { confirmed, lost, duplicates, traffic }: Ledger): string {
+  const seconds = Math.max(...traffic.map(({ pause }) => pause.to - pause.from)) / 1000;
+  const messages = `${confirmed.toLocaleString('en-US')} messages confirmed, ${lost} lost, ${duplicates} delivered twice`;
+  return `${label}: a pause of ${seconds.toFixed(1)} s; ${messages}.`;
+}
+
 /** The figures in one line. */
 export function summary({ confirmed, lost, duplicates, reordered, traffic }: Ledger): string {
   const pauses = traffic.map(
