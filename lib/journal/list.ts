@@ -6,8 +6,8 @@ import { runFile } from './folder.ts';
 import { readEventLine } from './format.ts';
 import { readStart, runIds } from './read.ts';
 
-/** The bytes that are read at both ends of a journal. A recap of some hundred hosts fits. */
-const BLOCK = 64 * 1024;
+/** The bytes that are read first at both ends of a journal. It is small, because a run with `serial` lists all journals. */
+const BLOCK = 4 * 1024;
 
 /** What a list shows of a run: only the first and the last line of its journal. */
 export interface RunSummary {
@@ -50,7 +50,7 @@ async function lastLine(handle: FileHandle, size: number, length: number): Promi
   const text = await textAt(handle, Math.max(0, size - length), length);
   const end = text.lastIndexOf('\n');
   const begin = text.lastIndexOf('\n', end - 1);
-  if (begin >= 0) return text.slice(begin + 1, end);
+  if (begin >= 0 && begin < end) return text.slice(begin + 1, end);
   return length >= size ? undefined : lastLine(handle, size, length * 16);
 }
 
