@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import type { RunStart } from '../model/results/recorded-run.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { absolutePath } from '../util/working-directory.ts';
 import { defaultRunsFolder } from './folder.ts';
@@ -15,12 +16,13 @@ export async function failedHosts({
     .map((path) => absolutePath(path))
     .join();
   const failed = new Set<string>();
+  const isOwn = (start: RunStart) =>
+    !start.check &&
+    [start.playbook, ...start.inventory].map((path) => resolve(start.folder, path)).join() === own;
   // A run does not depend on its journals.
-  for (const { start, last } of journal === false
-    ? []
-    : (await listRuns(journal).catch(() => [])).toReversed()) {
-    const paths = [start.playbook, ...start.inventory].map((path) => resolve(start.folder, path));
-    if (start.check || last?.event.type !== 'recap' || paths.join() !== own) continue;
+  const runs = journal === false ? [] : await listRuns(journal, isOwn).catch(() => []);
+  for (const { start, last } of runs.toReversed()) {
+    if (last?.event.type !== 'recap') continue;
     // A partial run may have skipped the task that failed.
     const { tags, roles, startAtTask } = start.request ?? {};
     const isWhole = !tags?.length && !roles?.length && !startAtTask;

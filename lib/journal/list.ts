@@ -1,4 +1,4 @@
-import { type FileHandle, open } from 'node:fs/promises';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import type { RecordedEvent, RunStart } from '../model/results/recorded-run.ts';
 import { LIMITS } from '../util/limits.ts';
 import { processPath } from '../util/working-directory.ts';
@@ -17,44 +17,54 @@ export interface RunSummary {
   readonly last: RecordedEvent | undefined;
 }
 
-/** All runs, the newest first. Files that are not readable journals are left out. @throws PlayError `input` */
-export async function listRuns(folder: string): Promise<readonly RunSummary[]> {
-  const ids = await runIds(folder);
-  const found = await Promise.all(
-    ids.map((id) => summaryOf(id, runFile(processPath(folder), id)).catch(() => undefined)),
-  );
-  return found.filter((run) => run !== undefined).reverse();
+/**
+ * The runs, the newest first. Files that are not readable journals are left out. The reads are synchronous, because
+ * hundreds of small asynchronous reads take several times as long.
+ * @throws PlayError `input`
+ */
+export async function listRuns(
+  folder: string,
+  isWanted: (start: RunStart) => boolean = () => true,
+): Promise<readonly RunSummary[]> {
+  return (await runIds(folder)).toReversed().flatMap((id) => {
+    try {
+      return summaryOf(id, runFile(processPath(folder), id), isWanted) ?? [];
+    } catch {
+      return [];
+    }
+  });
 }
 
-async function summaryOf(id: number, file: string): Promise<RunSummary> {
-  const handle = await open(file);
+function summaryOf(id: number, file: string, isWanted: (start: RunStart) => boolean): RunSummary | undefined {
+  const fd = openSync(file, 'r');
   try {
-    const { size } = await handle.stat();
-    const start = readStart(await firstLine(handle, size), file);
-    const line = await lastLine(handle, size, BLOCK);
+    const { size } = fstatSync(fd);
+    const start = readStart(firstLine(fd, size), file);
+    if (!isWanted(start)) return undefined;
+    const line = lastLine(fd, size, BLOCK);
     return { id, start, last: line === undefined ? undefined : readEventLine(line) };
   } finally {
-    await handle.close();
+    closeSync(fd);
   }
 }
 
-async function firstLine(handle: FileHandle, size: number, length = BLOCK): Promise<string> {
-  const text = await textAt(handle, 0, length);
+function firstLine(fd: number, size: number, length = BLOCK): string {
+  const text = textAt(fd, 0, length);
   if (!text.includes('\n') && length < Math.min(size, LIMITS.wholeJournal))
-    return firstLine(handle, size, length * 16);
+    return firstLine(fd, size, length * 16);
   return text.slice(0, text.indexOf('\n'));
 }
 
 /** The last complete line after the first one, if there is one. */
-async function lastLine(handle: FileHandle, size: number, length: number): Promise<string | undefined> {
-  const text = await textAt(handle, Math.max(0, size - length), length);
+function lastLine(fd: number, size: number, length: number): string | undefined {
+  const text = textAt(fd, Math.max(0, size - length), length);
   const end = text.lastIndexOf('\n');
   const begin = text.lastIndexOf('\n', end - 1);
   if (begin >= 0 && begin < end) return text.slice(begin + 1, end);
-  return length >= size ? undefined : lastLine(handle, size, length * 16);
+  return length >= size ? undefined : lastLine(fd, size, length * 16);
 }
 
-async function textAt(handle: FileHandle, position: number, length: number): Promise<string> {
-  const { buffer, bytesRead } = await handle.read(Buffer.alloc(length), 0, length, position);
-  return buffer.toString('utf8', 0, bytesRead);
+function textAt(fd: number, position: number, length: number): string {
+  const buffer = Buffer.allocUnsafe(length);
+  return buffer.toString('utf8', 0, readSync(fd, buffer, 0, length, position));
 }
