@@ -38,6 +38,8 @@ function firstRun(this: Mocha.Suite, image: string): void {
   it('fails over when the host with the virtual IP loses power, and is healthy after its return', async () => {
     const holder = await vipHolder();
     await underApplication(async (confirms) => {
+      // RabbitMQ saves the names of the application's new Raft groups with a delay, and never restarts an unsaved member.
+      await on(holder, "rabbitmqctl eval '[ok = dets:sync(Table) || Table <- dets:all()].'");
       await lab('kill', holder);
       await confirms();
     });
