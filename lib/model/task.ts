@@ -225,11 +225,13 @@ export interface TaskType<Want, State> {
    * none. Without it, undo lists any other change as one that it can't take back.
    */
   undo?(want: Want, state: State): Undo;
-  /**
-   * Lets `pruned` remove the task's first resource. The host stores `script`, which must be safe to repeat. `exists` gets the
-   * state before a change, and so tells whether the task creates the resource.
-   */
-  removal?(want: Want): { readonly script: Script; exists(state: State): boolean };
+  /** Lets `pruned` remove the task's first resource. */
+  removal?(want: Want): {
+    /** The host stores it. It must be safe to repeat. */
+    readonly script: Script;
+    /** Gets the state before a change, and so tells whether the task creates the resource. */
+    exists(state: State): boolean;
+  };
   /**
    * Lets changes of unrelated resources share a round trip. The returned function gets the state before the change, and returns
    * a pattern of the shell's `case` that the fact's output matches only in the wanted state.
