@@ -7,7 +7,7 @@ import { FIXTURES } from './site.ts';
 /** The first release that rejected a misspelled key. */
 const FIRST = 'b3a84e82';
 /** The level of `strict` that `init` wrote, from the first release that has it. Earlier releases count as level 1. */
-const LEVELS: Readonly<Record<string, number>> = { '76c2a492': 2, af848bc3: 3 };
+const LEVELS: Readonly<Record<string, number>> = { '76c2a492': 2, af848bc3: 3, '77a4931f': 4 };
 /** The level that `init` writes today. */
 const NEXT_LEVEL = 4;
 

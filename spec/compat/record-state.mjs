@@ -1,6 +1,6 @@
 // @ts-check
-// `node spec/compat/record-state.mjs COMMIT` archives a release's records of `pruned`, former users, shared results and stored
-// handlers.
+// `node spec/compat/record-state.mjs COMMIT` archives a release's records of `pruned`, former users and groups, shared results
+// and stored handlers.
 import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,12 +14,16 @@ await prepareClone({ specs: true });
 const { FIXTURES, Site, succeeded } = await import(
   `${new URL('../../dist/spec/compat/', import.meta.url)}site.js`
 );
+/** @type {typeof import('./releases.ts')} */
+const { releasesSince } = await import(`${new URL('../../dist/spec/compat/', import.meta.url)}releases.js`);
 
+const ACCOUNTS = 'system/etc/passwd system/etc/shadow system/etc/group system/etc/login.defs';
 const release = buildRelease(commit);
 const site = new Site();
 try {
   recordTeam();
   recordJoin();
+  if (releasesSince('77a4931f').includes(commit)) recordCrew();
 } finally {
   site.dispose();
 }
@@ -30,7 +34,16 @@ function recordTeam() {
   site.write({ 'system/etc/login.defs': 'USERGROUPS_ENAB yes\n', 'host/keys': '', 'host/jobs': '' });
   const runs = 'for PEOPLE in bob,eve bob; do export PEOPLE; ts_play team.mjs -i hosts.yml; done';
   succeeded(site.shell(`. ./team.sh; ${runs}; rm host/log`, release));
-  archive('team', 'system/etc/passwd system/etc/shadow system/etc/group system/etc/login.defs');
+  archive('team', ACCOUNTS);
+}
+
+/** The block records its origin and a user's group, and then removes another group. */
+function recordCrew() {
+  site.resetSystem();
+  site.write({ 'system/etc/login.defs': 'USERGROUPS_ENAB no\n' });
+  const runs = 'for TEAMS in dev,qa dev; do export TEAMS; ts_play crew.mjs -i hosts.yml; done';
+  succeeded(site.shell(`. ./team.sh; export MEMBER_OF=dev TS_PLAY_STRICT=4; ${runs}`, release));
+  archive('crew', ACCOUNTS);
 }
 
 /** One run fails after a task with a shared result, and another run fails in its handler. */

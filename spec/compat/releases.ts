@@ -9,6 +9,7 @@ export const RELEASES: readonly string[] = [
   '0a0234e4',
   '76c2a492',
   'af848bc3',
+  '77a4931f',
 ];
 
 /** This release and all later releases. */

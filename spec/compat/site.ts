@@ -53,6 +53,7 @@ export type Snapshot =
   | 'built-undo-failed'
   | 'rollout'
   | 'team'
+  | 'crew'
   | 'join';
 
 /** The output of a command that must have succeeded. */

@@ -67,3 +67,32 @@ for (const release of releasesSince('af848bc3')) {
     });
   });
 }
+
+for (const release of releasesSince('77a4931f'))
+  describe(`a pruned block with groups of the release ${release} @ci`, function () {
+    this.timeout(300_000);
+    const site = new Site();
+    const crew = (variables: string) =>
+      succeeded(site.shell(`. ./team.sh; export ${variables}; ts_play crew.mjs -i hosts.yml`));
+
+    beforeEach(() => site.restore(release, 'crew'));
+    after(() => site.dispose());
+
+    it('changes nothing with the same list', () => {
+      const output = crew('TEAMS=dev MEMBER_OF=dev');
+      assert.match(output, /nothing changed/);
+      assert.doesNotMatch(output, /warning/i);
+    });
+
+    it('is reported when its playbook has lost it', () =>
+      assert.match(crew('IS_RETIRED=1'), /orphaned-block/));
+
+    it('reports a group that has left the task of a user', () =>
+      assert.match(crew('TEAMS=dev'), /ann.*\bdev\b/));
+
+    it('keeps the gid of a former group from a new group, and returns it to that group', () => {
+      const gid = site.read('var/former-users.1/qa:group').trim();
+      crew('TEAMS=dev,ops,qa MEMBER_OF=dev');
+      assert.deepEqual(site.read('system/etc/group').match(new RegExp(`^\\w+(?=:x:${gid}:)`, 'gm')), ['qa']);
+    });
+  });

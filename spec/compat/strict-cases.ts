@@ -14,6 +14,7 @@ const TWO_ARCHIVES = `for VERSION in 1 2; do
   play
 done`;
 const RESUMED = 'play || touch ../out/ready; ts_play resume >events';
+const emptied = (flags = '') => `(cd ..; . ./team.sh); play; VERSION=2; play ${flags}`;
 
 /** The shell code of each case. `play` runs the playbook of that name in fixtures/strict/cases.mjs, and the last run is compared. */
 export const CASES: Readonly<Record<string, string>> = {
@@ -41,7 +42,14 @@ play; echo edited >>../out/conf; VERSION=2; play`,
   'unshared-result': 'play',
   'repeated-once': RESUMED,
 
+  // `strict: 4` stops these runs.
+  'failed-guard-part': 'play',
+  'unconfirmed-removal': emptied(),
+
   // These runs declare what they intend.
+  'allowed-guard-part': 'play',
+  'confirmed-removal': emptied('--confirm-removal files'),
+  'allowed-removal': emptied(),
   'allowed-query': 'play',
   'allowed-play': 'play',
   'expected-exit-code': 'play',

@@ -9,6 +9,7 @@ const CI_CASES: Readonly<Record<string, readonly string[]>> = {
   '0a0234e4': ['failed-play', 'partial-map', 'guessed-mode', 'unknown-group'],
   '76c2a492': ['failed-play', 'partial-map', 'own-playbook', 'failed-once'],
   af848bc3: ['failed-guard', 'allowed-turn'],
+  '77a4931f': ['failed-guard-part', 'unconfirmed-removal'],
 };
 
 for (const release of releasesSince('0a0234e4'))
