@@ -11,13 +11,14 @@ export async function defaultsTable(root) {
   /** @param {unknown} value */
   const cell = (value) =>
     value === undefined ? 'not set' : `\`${Array.isArray(value) ? `[${value.join(', ')}]` : value}\``;
-  const rows = RELEASE_DEFAULTS.map(({ of, variable, value, purpose, effect }) => [
+  const rows = RELEASE_DEFAULTS.map(({ of, variable, value, since, purpose, effect }) => [
     `\`${variable}\``,
     cell(Reflect.get(of.vars.properties[variable] ?? {}, 'default')),
     cell(value),
+    since,
     purpose,
     EFFECTS[effect],
   ]);
-  const heading = ['variable', '0.3', '0.4', 'purpose', 'effect of the change'];
+  const heading = ['variable', 'before', 'value', 'from', 'purpose', 'effect of the change'];
   return [heading, heading.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
 }

@@ -80,6 +80,13 @@ export const keepalivedVars = {
       description:
         "The network interface. Default: the one with the host's cluster address, or else the interface of the default route",
     },
+    keepalived_network: {
+      type: 'string',
+      enum: ['cluster', 'vip'],
+      default: 'cluster',
+      description:
+        "Where VRRP gets its interface, source address and peers. `cluster` uses the cluster address. `vip` uses the host's address in the subnet of the virtual IP, and the cluster address only if the host has none",
+    },
     keepalived_priority: {
       type: 'integer',
       minimum: 1,

@@ -19,7 +19,7 @@ const PASSWORDS = {
   HAPROXY_STATS_PASSWORD: 'lab-stats-password',
   KEEPALIVED_AUTH_PASS: 'lab-vrrp',
 };
-const LINE = "rabbit_defaults: '0.4'";
+const LINE = "rabbit_defaults: '0.5'";
 
 for (const image of ['bookworm', 'forky'])
   describe(`raising the defaults of the example inventory of 0.3.0 on ${image} @full`, function () {

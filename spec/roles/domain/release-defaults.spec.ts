@@ -31,7 +31,7 @@ const NEEDED = {
   rabbit_admin_password: 'not-for-the-screen',
 };
 const NETWORK = { rabbit_cluster_network: '192.0.2.0/24' };
-const NEW = { rabbit_defaults: '0.4', ...NETWORK };
+const NEW = { rabbit_defaults: '0.5', ...NETWORK };
 /** The lines that the `init` of 0.3.0 wrote, and that the one line replaces. */
 const SWITCHES = {
   rabbit_hosts_entries: true,
@@ -62,6 +62,7 @@ const OF_0_4 = {
   rabbit_config_replicate_new_queues: true,
   ha_policy_unlimited_workaround: true,
 };
+const OF_0_5 = { ha_policy_inherit: true, keepalived_network: 'vip', rabbit_tls_new_root: 'reject' };
 
 interface Layout {
   readonly brokers?: object;
@@ -110,15 +111,21 @@ async function findings(vars: object, layout?: Layout) {
 
 describe('rabbit_defaults @quick', () => {
   it('has a fixed set for each release', () => {
-    const rows = RELEASE_DEFAULTS.filter(({ since }) => since === '0.4');
-    assert.deepEqual(Object.fromEntries(rows.map(({ variable, value }) => [variable, value])), OF_0_4);
+    for (const [release, values] of Object.entries({ '0.4': OF_0_4, '0.5': OF_0_5 })) {
+      const rows = RELEASE_DEFAULTS.filter(({ since }) => since === release);
+      assert.deepEqual(Object.fromEntries(rows.map(({ variable, value }) => [variable, value])), values);
+    }
     assert.equal(NEWEST, RELEASES.at(-1));
   });
 
   it('gives every role the values that the variables would give', () => {
     const { rabbit_defaults: release, ...values } = effective(NEW);
-    assert.equal(release, '0.4');
-    assert.deepEqual(values, effective({ ...NETWORK, ...OF_0_4 }));
+    assert.equal(release, '0.5');
+    assert.deepEqual(values, effective({ ...NETWORK, ...OF_0_4, ...OF_0_5 }));
+    assert.deepEqual(effective({ ...NETWORK, rabbit_defaults: '0.4' }), {
+      ...effective({ ...NETWORK, ...OF_0_4 }),
+      rabbit_defaults: '0.4',
+    });
     assert.equal(values['haproxy_check_timeout'], '1s');
     assert.equal(values['keepalived_reset_connections'], true);
   });
@@ -159,7 +166,7 @@ describe('rabbit_defaults @quick', () => {
     const vars = Object.entries(NEEDED).map(([name, value]) => `${name}=${JSON.stringify(value)}`);
     const ini = `[brokers]\na\nb\nc\n[proxies]\na\n[all:vars]\nrabbit_defaults=0.4\n${vars.join('\n')}\n`;
     assert.equal(valuesOf(firstBroker(ini, {}, noExtraVars, 'hosts.ini'))['rabbit_failover'], 'fast');
-    assert.throws(() => effective({ rabbit_defaults: '0.5' }), /rabbit_defaults/);
+    assert.throws(() => effective({ rabbit_defaults: '0.6' }), /rabbit_defaults/);
   });
 
   const onlyOnBrokers = Object.fromEntries([...'abc'].map((name) => [name, { rabbit_defaults: '0.4' }]));
@@ -255,7 +262,10 @@ describe('the list of defaults in lint @quick', () => {
   it('names each change with its effect, in place of the separate hints', async () => {
     const found = await findings({ ...NETWORK, ha_policy_delivery_limit: -1 });
     const lines = found.get('defaults-old') ?? [];
-    assert.deepEqual(lines.map((line) => line.split(':')[0]).sort(), Object.keys(OF_0_4).sort());
+    assert.deepEqual(
+      lines.map((line) => line.split(':')[0]).sort(),
+      Object.keys({ ...OF_0_4, ...OF_0_5 }).sort(),
+    );
     assert.ok(lines.includes('rabbit_config_private_ports: false → true (restarts the brokers in turn)'));
     assert.ok(lines.includes('haproxy_check: amqp → member (reloads the proxies)'));
     assert.ok(!found.has('port-open') && !found.has('patch-release-old') && !found.has('defaults-off'));
@@ -289,7 +299,7 @@ describe('the list of defaults in lint @quick', () => {
   });
 
   it('is missing with the newest defaults, or with all their variables', async () => {
-    for (const vars of [NEW, { ...NETWORK, ...OF_0_4 }])
+    for (const vars of [NEW, { ...NETWORK, ...OF_0_4, ...OF_0_5 }])
       assert.deepEqual(
         [...(await findings(vars)).keys()].filter((rule) => rule.startsWith('defaults')),
         [],

@@ -24,7 +24,7 @@ describe('the warning about old defaults', () => {
   it('appears once if no broker has been used', () => {
     for (const second of [node(false), running()])
       assert.deepEqual(
-        warningsFor(second).map((text) => text.includes("set rabbit_defaults: '0.4'")),
+        warningsFor(second).map((text) => text.includes("set rabbit_defaults: '0.5'")),
         [true],
       );
   });

@@ -13,9 +13,16 @@ export const vars = {
     rabbit_defaults: {
       type: 'string',
       coerce: true,
-      enum: ['0.3', '0.4'],
+      enum: ['0.3', '0.4', '0.5'],
       description:
         'The release whose defaults the brokers and proxies get. A variable that you set takes precedence. Set it in the group `all`. Without it, `0.3` applies.',
+    },
+    rabbit_tls_new_root: {
+      type: 'string',
+      enum: ['warn', 'reject', 'allow'],
+      default: 'warn',
+      description:
+        'What to do if the certificate of a broker or proxy is replaced by one from a root that neither the deployed CA file nor the system trusts. Pass `allow` for one run, once all clients trust the new root.',
     },
     rabbit_install: {
       type: 'boolean',

@@ -74,6 +74,12 @@ export const vars = {
       description:
         'On RabbitMQ 4.0.4 to 4.1.4, writes a `ha_policy_delivery_limit` of -1 as 1000000000, because -1 keeps quorum queues from expiring there. Requeued messages then return to the front of their queue.',
     },
+    ha_policy_inherit: {
+      type: 'boolean',
+      default: false,
+      description:
+        "Each policy of the inventory gives its quorum queues the inventory's delivery limit, dead-letter strategy and group size, unless it sets them.",
+    },
     ha_policy_dead_letter_strategy: {
       type: 'string',
       enum: ['at-most-once', 'at-least-once'],
