@@ -1,6 +1,9 @@
+import type { StepContext } from '../../lib/index.ts';
 import { haproxyWord } from '../domain/formats.ts';
+import { askDeployedHaproxy } from '../domain/haproxy/facts/deployed.ts';
 import { BACKEND } from '../domain/haproxy/names.ts';
 import { hasFeature } from '../domain/haproxy/versions.ts';
+import { isAllAddresses, openingWarning } from '../domain/opened-ports.ts';
 import { HEALTH_URI, WITHOUT_BROKER } from '../domain/settings/haproxy/monitor.ts';
 import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 
@@ -18,6 +21,22 @@ export function withPrivatePorts(vars: HaproxyVars, proxy: { readonly address: s
     haproxy_stats_bind: bound(vars.haproxy_stats_bind),
     haproxy_metrics_bind: bound(vars.haproxy_metrics_bind),
   };
+}
+
+/** Warns if a proxy's variables bind a port to all addresses that its deployed configuration restricts. */
+export async function warnOfOpenedPorts(context: StepContext<HaproxyVars>): Promise<void> {
+  const deployed = await context.query(context.hosts, askDeployedHaproxy);
+  for (const { name, vars } of context.hosts) {
+    const opened = (['stats', 'metrics'] as const).flatMap((page) => {
+      const before = deployed.get(name)?.monitor[page] ?? [];
+      const bind = withPrivatePorts(vars, { address: name })[`haproxy_${page}_bind`];
+      const isOpened = before.length > 0 && !before.some(isAllAddresses) && isAllAddresses(bind);
+      return isOpened ? (vars[`haproxy_${page}_port`] ?? []) : [];
+    });
+    const variables =
+      'the bind address, or haproxy_private_ports, or the rabbit_defaults and rabbit_cluster_network that select it';
+    if (opened.length > 0) context.warn(openingWarning(name, opened, variables));
+  }
 }
 
 /** With `transparent`, HAProxy starts even if the private network is not up yet. */

@@ -16,7 +16,7 @@ import { together } from '../domain/together.ts';
 import { backendsOf } from './backends.ts';
 import { positionOf } from './hard-stop.ts';
 import { foreseeInterruptions, rememberInterruptions, warnAboutInterruptions } from './interruptions.ts';
-import { withPrivatePorts } from './monitor.ts';
+import { warnOfOpenedPorts, withPrivatePorts } from './monitor.ts';
 import { oldWorkerTasks } from './old-worker.ts';
 import { haproxyOrigin } from './recipe.ts';
 import { accountTasks, handlers, serviceTasks, unitTasks } from './tasks.ts';
@@ -38,6 +38,7 @@ const configureAndStart: Step<HaproxyVars> = async (context) => {
     backendsOf(context),
     versionedVars(context),
     rememberInterruptions(context),
+    warnOfOpenedPorts(context),
   ]);
   return (host) => {
     const { name, vars } = host;

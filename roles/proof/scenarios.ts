@@ -276,8 +276,7 @@ done`;
 }
 
 function linkDown(address: string): Script {
-  return sh`a=$(getent ahostsv4 ${address} | sed -n '1s/ .*//p')
-dev=$(ip -o -4 addr show to "$a" | sed -n '1s/^[0-9]*: *\([^ ]*\).*/\1/p')
+  return sh`dev=$(for a in $(getent ahostsv4 ${address} | sed '/^127[.]/d; s/ .*//'); do ip -o -4 addr show to "$a"; done | sed -n '1s/^[0-9]*: *\([^ ]*\).*/\1/p')
 ip route save table main >routes
 echo "$dev" >link
 ip link set "$dev" down`;

@@ -3,11 +3,15 @@ import { clusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { epmdSocket, isElsewhere } from '../domain/host-names/epmd.ts';
 import { movesOf } from '../domain/host-names/moves.ts';
 import { resolveHostNames } from '../domain/host-names/names.ts';
-import { askPrivatePorts } from '../domain/rabbitmq/facts/private-ports.ts';
+import { isAllAddresses, openingWarning } from '../domain/opened-ports.ts';
+import { askPrivatePorts, type PrivatePorts } from '../domain/rabbitmq/facts/private-ports.ts';
 import { brokerStopped } from '../domain/rabbitmq/tasks/broker-stopped.ts';
 import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { hasPrivatePorts, privateKeys } from '../domain/settings/rabbitmq/listeners.ts';
 import { CONF, ENV } from './paths.ts';
+
+const PRIVATE_PORTS =
+  'rabbit_config_private_ports, or the rabbit_defaults and rabbit_cluster_network that select it';
 
 /** For `rabbit_config_private_ports`: each host's variables with the bind addresses, and the tasks that precede rabbitmq.conf. */
 export async function privatePorts(context: StepContext<Vars>) {
@@ -25,11 +29,13 @@ export async function privatePorts(context: StepContext<Vars>) {
     const stop = move?.isUnreachable
       ? [brokerStopped({ node: `the broker on ${move.from}` }, { timeLimit: 900 })]
       : [];
-    if (!names || !hasPrivatePorts(host))
-      return {
-        vars,
-        tasks: ports && !vars.rabbit_config_keep.includes(CONF) ? [...stop, ...epmdTasks()] : [],
-      };
+    const isChanging = ports !== undefined && !vars.rabbit_config_keep.includes(CONF);
+    const opened = isChanging ? openedPorts(host, ports) : [];
+    if (opened.length > 0)
+      context.warn(
+        openingWarning(name, opened, hasPrivatePorts(host) ? 'rabbit_config_settings' : PRIVATE_PORTS),
+      );
+    if (!names || !hasPrivatePorts(host)) return { vars, tasks: isChanging ? [...stop, ...epmdTasks()] : [] };
     const { address } = addressed(host);
     if (ports?.recorded === address && !ports.hasEpmdUnit && isElsewhere(ports, address))
       context.warn(
@@ -44,6 +50,16 @@ export async function privatePorts(context: StepContext<Vars>) {
       tasks: [...stop, ...names(host), env, ...(isPending ? [] : [socket])],
     };
   };
+}
+
+/** The private ports that the host's variables bind to all addresses. */
+function openedPorts(host: RoleHost<Vars>, { recorded, restricted }: PrivatePorts): readonly string[] {
+  const isPrivate = hasPrivatePorts(host);
+  const opened = privateKeys(host).filter((key) => {
+    const given = host.vars.rabbit_config_settings[key];
+    return given === undefined ? !isPrivate : isAllAddresses(String(given));
+  });
+  return [...(recorded && !isPrivate ? ['4369'] : []), ...opened.flatMap((key) => restricted[key] ?? [])];
 }
 
 /**

@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import type { Task } from '../../lib/index.ts';
 import { reachesPrivatePorts } from '../../roles/domain/host-names/private-ports.ts';
+import { askPrivatePorts } from '../../roles/domain/rabbitmq/facts/private-ports.ts';
 import { restarted } from '../../roles/domain/rabbitmq/tasks/restarted.ts';
 import { movingOf } from '../../roles/domain/rolling/brokers/moving.ts';
 import { type HaproxyVars, haproxySettings } from '../../roles/domain/settings/haproxy.ts';
 import { configSettings, type Vars } from '../../roles/domain/settings/rabbitmq/config.ts';
 import { haproxyConfig } from '../../roles/haproxy-build/config.ts';
-import { withPrivatePorts } from '../../roles/haproxy-build/monitor.ts';
+import { warnOfOpenedPorts, withPrivatePorts } from '../../roles/haproxy-build/monitor.ts';
 import { haproxyLines } from '../../roles/rabbit-adopt/proxies/haproxy.ts';
 import { privatePorts } from '../../roles/rabbit-config/private-ports.ts';
 import { validate } from '../../roles/rabbit-config/validate.ts';
@@ -54,6 +55,47 @@ describe('private ports', () => {
       (await planOf({ ...off, rabbit_config_keep: ['/etc/rabbitmq/rabbitmq.conf'] }, BOUND)).tasks,
       [],
     );
+  });
+
+  it('are reachable if the name also has the loopback address of an installer', () => {
+    const isUnreachable = (...resolved: string[]) =>
+      askPrivatePorts.parse(
+        reply(['recorded=', 'own 10.0.0.1', 'broker 10.0.0.1:25672', ...resolved].join('\n')),
+      )?.isUnreachable;
+    assert.equal(isUnreachable('resolved=127.0.1.1', 'resolved=10.0.0.1', 'resolved=192.0.2.11'), false);
+    assert.equal(isUnreachable('resolved=127.0.1.1', 'resolved=10.0.0.10'), true);
+  });
+
+  it('cause a warning before they are opened to all addresses', async () => {
+    const warned = async (vars: object) => {
+      const { context, warnings } = broker(vars, sockets('10.0.0.1', ...CONFIGURED));
+      (await privatePorts(context))(first(context.hosts));
+      return warnings.join();
+    };
+    const off = { rabbit_config_private_ports: false };
+    assert.match(await warned(off), /of a to all addresses \(4369, 25672, 15672\).*rabbit_defaults/);
+    assert.match(
+      await warned({ ...off, rabbit_config_settings: { 'management.tcp.ip': '10.0.0.1' } }),
+      /\(4369, 25672\)/,
+    );
+    assert.match(await warned({ rabbit_config_settings: { 'management.tcp.ip': '0.0.0.0' } }), /\(15672\)/);
+    assert.equal(await warned({}), '');
+    assert.equal(await warned({ ...off, rabbit_config_keep: ['/etc/rabbitmq/rabbitmq.conf'] }), '');
+  });
+
+  it('of HAProxy cause the same warning', async () => {
+    const warned = async (bind: string, vars: object) => {
+      const config = `# Written by ts-play\nlisten monitor\n    bind ${bind}:8100`;
+      const hosts = hostsWith<HaproxyVars>(haproxySettings, [
+        { haproxy_stats_password: 'long-enough', ...vars },
+      ]);
+      const { context, warnings } = scene(hosts, { 'deployed configuration of HAProxy': config });
+      await warnOfOpenedPorts(context);
+      return warnings.join();
+    };
+    assert.match(await warned('10.0.0.1', {}), /of a to all addresses \(8100\)/);
+    assert.equal(await warned('10.0.0.1', { haproxy_private_ports: true }), '');
+    assert.equal(await warned('*', {}), '');
   });
 
   it('of epmd are predicted once in check mode', async () => {
@@ -114,7 +156,10 @@ describe('private ports', () => {
   });
 
   it('stop a broker at once that nothing reaches by its name', async () => {
-    for (const facts of [sockets('10.0.0.7'), sockets('10.0.0.9', 'resolved=10.0.0.1')])
+    const renamed = {
+      'private ports': BOUND['private ports'].replace('resolved=10.0.0.9', 'resolved=10.0.0.1'),
+    };
+    for (const facts of [sockets('10.0.0.7'), renamed])
       assert.deepEqual(addressesIn((await planOf({}, facts)).tasks), ['stop', '10.0.0.1 a', '10.0.0.1']);
   });
 

@@ -7,6 +7,11 @@ const SHARED =
 /** The unicast peer of a proxy that has no other. Every host has this address, and it is no virtual IP. */
 export const NO_PEER = '127.0.0.1';
 
+/** The line of `track_interface`, whose comment has the cluster address for adopt.ts. */
+export const trackedLine = (device: string, address: string): string =>
+  `${device} # cluster address ${address}`;
+export const TRACKED_ADDRESS = /# cluster address (\S+)$/m;
+
 export function vrrpLines(config: string): readonly string[] {
   return config
     .split('\n')
@@ -19,6 +24,20 @@ export const askVrrpLines = defineFact<readonly string[]>({
   script: sh`grep -sE ${SHARED.source} /etc/keepalived/keepalived.conf || :`,
   parse: ({ stdout }) => vrrpLines(stdout),
 });
+
+/** The interface of each virtual IP in these lines. */
+export function vipDevices(lines: readonly string[]): ReadonlyMap<string, string> {
+  const found = [...lines.join('\n').matchAll(/^([\d.]+)\S* dev (\S+)/gm)];
+  return new Map(found.map(([, vip = '', device = '']) => [vip, device]));
+}
+
+/** The value of a keyword in the first instance. */
+export function vrrpValue(
+  lines: readonly string[],
+  keyword: 'interface' | 'unicast_src_ip',
+): string | undefined {
+  return lines.find((line) => line.startsWith(`${keyword} `))?.split(/ +/)[1];
+}
 
 /** The virtual router id of each address in these lines. */
 export function routerIds(lines: readonly string[]): ReadonlyMap<string, string> {
@@ -33,8 +52,8 @@ export function routerIds(lines: readonly string[]): ReadonlyMap<string, string>
 }
 
 /**
- * Whether a reload releases this virtual IP until the next election. Keepalived treats an instance with another router id, or
- * one that switches between multicast and unicast, as a new instance.
+ * Whether a reload releases this virtual IP until the next election. Keepalived treats an instance with another router id,
+ * another unicast source, or with multicast another interface, as a new instance.
  */
 export function needsElection(vip: string, before: readonly string[], after: readonly string[]): boolean {
   const [from, to] = [identityOf(vip, before), identityOf(vip, after)];
@@ -43,8 +62,9 @@ export function needsElection(vip: string, before: readonly string[], after: rea
 
 function identityOf(vip: string, lines: readonly string[]): string | undefined {
   for (const instance of lines.join('\n').split(/^vrrp_instance /m)) {
-    const id = routerIds(instance.split('\n')).get(vip);
-    if (id !== undefined) return `${id} ${/^unicast_src_ip /m.test(instance) ? 'unicast' : 'multicast'}`;
+    const own = instance.split('\n');
+    const id = routerIds(own).get(vip);
+    if (id !== undefined) return `${id} ${vrrpValue(own, 'unicast_src_ip') ?? vrrpValue(own, 'interface')}`;
   }
   return undefined;
 }

@@ -1,3 +1,4 @@
+import { TRACKED_ADDRESS } from '../../domain/keepalived/vrrp-lines.ts';
 import type { Line } from '../render.ts';
 import type { Seen } from '../seen.ts';
 import type { Front } from './facts.ts';
@@ -6,14 +7,12 @@ import { expressHaproxy } from './unmanaged-haproxy.ts';
 
 /** The broker that has an address or a name, as a proxy resolves it. */
 export function brokerAt(address: string, proxy: string, seen: Seen): string | undefined {
-  const resolved = seen.fronts.get(proxy)?.resolved.get(address);
+  const resolved = seen.fronts.get(proxy)?.resolved.get(address) ?? [];
   const has = (host: string) => {
     const name = seen.brokers.get(host)?.node.replace(/^.*@/, '');
     const given = seen.hosts.find((each) => each.name === host)?.inventoryVars['ansible_host'];
     const own = seen.installations.get(host)?.addresses ?? [];
-    return [host, name, given, ...own].some(
-      (each) => each === address || (each !== undefined && each === resolved),
-    );
+    return [address, ...resolved].some((each) => [host, name, given, ...own].includes(each));
   };
   return [...seen.brokers.keys()].find(has);
 }
@@ -35,10 +34,10 @@ export function backendAddresses(seen: Seen): (host: string) => readonly Line[] 
   };
 }
 
-/** The address from which a proxy sends unicast VRRP, if it is not the address in the inventory. */
+/** The cluster address in a proxy's keepalived.conf, if it is not the address in the inventory. */
 export function clusterAddress(host: string, { text, config }: Front, seen: Seen): readonly Line[] {
-  const [, value] =
-    /^ *unicast_src_ip (\S+)/m.exec(text.split('\n# From keepalived_extra_config.')[0] ?? '') ?? [];
+  const [own = ''] = text.split('\n# From keepalived_extra_config.');
+  const [, value] = TRACKED_ADDRESS.exec(own) ?? /^ *unicast_src_ip (\S+)/m.exec(own) ?? [];
   return value === undefined || value === sshAddress(host, seen)
     ? []
     : [{ name: 'rabbit_cluster_address', value, from: config }];

@@ -27,7 +27,7 @@ export interface Fronts {
   /** Whether the host has the files of `haproxy_reload_failover`. */
   readonly followsOldWorker?: boolean;
   /** The addresses of names in haproxy.cfg, as the host resolves them. */
-  readonly resolved: ReadonlyMap<string, string>;
+  readonly resolved: ReadonlyMap<string, readonly string[]>;
 }
 
 export const askFronts = defineFact<Fronts>({
@@ -53,7 +53,7 @@ front haproxy /etc/haproxy/haproxy.cfg
 if [ -n "$p" ]; then
   sed -n 's/^[[:space:]]*server[[:space:]]*[^[:space:]]*[[:space:]]*\([A-Za-z][^:[:space:]]*\).*/\1/p' $f 2>/dev/null |
     sort -u | head -n 50 | while read -r name; do
-      ip=$(getent ahostsv4 "$name") && echo "name $name \${ip%% *}"
+      echo name "$name" $(getent ahostsv4 "$name" | sed '/ STREAM/!d; s/ .*//')
     done
 fi
 ss -Hltnp 2>/dev/null | while read -r _ _ _ address _ users; do
@@ -88,9 +88,9 @@ function parse({ stdout }: Reply): Fronts {
       addresses: [...new Set(valuesOf('address', part))],
     };
   };
-  const names = valuesOf('name').map((row): [string, string] => {
-    const [name = '', address = ''] = row.split(' ');
-    return [name, address];
+  const names = valuesOf('name').map((row): [string, string[]] => {
+    const [name = '', ...addresses] = row.split(' ');
+    return [name, addresses];
   });
   return {
     haproxy: front('haproxy'),

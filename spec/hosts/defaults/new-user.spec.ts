@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { until } from '../../support/polling.ts';
 import { BROKERS, untilBackendsUp, vipHolder } from '../support/cluster.ts';
-import { build, play, remove, succeeds } from '../support/init-cluster.ts';
+import { describeHosts, play, remove, succeeds } from '../support/init-cluster.ts';
 import { lab, on } from '../support/lab.ts';
 import { underApplication } from '../support/load/load.ts';
 import { assertUnchanged, endedWith } from '../support/outcomes.ts';
@@ -20,7 +20,16 @@ function firstRun(this: Mocha.Suite, image: string): void {
   this.timeout('15m');
   this.bail(true);
 
-  before(() => build(image));
+  before(async () => {
+    await describeHosts(image, BROKERS);
+    // The installer of Debian writes this line, with a domain if it was given one.
+    for (const [at, host] of BROKERS.entries())
+      await on(
+        host,
+        `sed -i '/ ${host}$/d; 1a 127.0.1.1 ${at === 1 ? '' : `${host}.example.com `}${host}' /etc/hosts`,
+      );
+    await succeeds('site.ts');
+  });
   after(remove);
 
   it('starts each broker once, with the newest defaults', async () => {

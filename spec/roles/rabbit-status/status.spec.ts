@@ -985,6 +985,7 @@ describe('the status after an interrupted run', () => {
       epmd: ['10.0.0.2'],
       bound: '10.0.0.2',
       isUnreachable: false,
+      restricted: {},
       misplaced: [],
     };
     const nextWith = (changed: object, over = {}) =>

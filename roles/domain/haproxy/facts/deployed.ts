@@ -18,6 +18,8 @@ export interface DeployedHaproxy {
   readonly fronts: readonly Front[];
   /** The bind addresses for clients. */
   readonly addresses: readonly string[];
+  /** The bind addresses of the statistics page and of the metrics. */
+  readonly monitor: Readonly<Record<'stats' | 'metrics', readonly string[]>>;
   /** The health port, then the ports of `haproxy_extra_config`. */
   readonly healthPorts: readonly number[];
   readonly destinations: readonly Destination[];
@@ -47,6 +49,7 @@ grep -sE '^(# (Written by ts-play|From haproxy_extra_config)|listen |frontend |[
 function parse(output: string): DeployedHaproxy {
   const [own = '', extra = ''] = output.split('\n# From haproxy_extra_config.');
   const section = (name: string) => sectionLines(own, `listen ${name}`);
+  const addressesOf = (title: string) => bindsIn(sectionLines(own, title)).map(({ address }) => address);
   const fields = fieldsOf(own);
   const [user, digest] = [fields.get('user'), fields.get('login')];
   const [, checkPort] = section(BACKEND).flatMap(
@@ -59,7 +62,8 @@ function parse(output: string): DeployedHaproxy {
       const port = binds.find(({ isTls }) => isTls === front.tls)?.port;
       return port === undefined ? [] : { ...front, port };
     }),
-    addresses: [...new Set(bindsIn(section(BACKEND)).map(({ address }) => address))],
+    addresses: [...new Set(addressesOf(`listen ${BACKEND}`))],
+    monitor: { stats: addressesOf('listen monitor'), metrics: addressesOf('frontend metrics') },
     healthPorts: boundPorts([...sectionLines(own, 'frontend health'), ...extra.split('\n')]),
     destinations: serversIn(own.split('\n')).flatMap(({ name, port: used }) =>
       [used, checkPort].flatMap((port) => (port ? { server: name, port } : [])),

@@ -24,8 +24,10 @@ export interface PrivatePorts {
   readonly epmd: readonly string[];
   /** The one address on which the running broker accepts other nodes and RabbitMQ's tools. */
   readonly bound: string | undefined;
-  /** The host has lost that address, or the host name in the node name resolves to another one. */
+  /** The host has lost that address, or the host name in the node name does not resolve to it. */
   readonly isUnreachable: boolean;
+  /** The ports that the configuration files bind to one address, by the key with that address. */
+  readonly restricted: Readonly<Record<string, string>>;
   /** The broker's sockets on other addresses than those in its configuration files, as in `0.0.0.0:15672`. */
   readonly misplaced: readonly string[];
 }
@@ -39,7 +41,7 @@ echo "recorded=$(sed -n 's/^ListenStream=\(.*\):.*/\1/p' ${EPMD_DROP_IN} | head 
 if systemctl is-active -q epmd.socket; then echo epmd-unit=yes; fi
 ss -Hltne | awk -v uid="uid:$(id -u "$broker_user")" '{ print ($6 == uid ? "broker" : "other"), $4 }'
 echo "distribution=$(timeout 5 epmd -names 2>/dev/null | sed -n "s/^name \${node%@*} at port //p")"
-echo "resolved=$(timeout 5 getent ahostsv4 "\${node#*@}" | sed 's/ .*//; q')"
+timeout 5 getent ahostsv4 "\${node#*@}" | sed 's/ .*//; s/^/resolved=/'
 ip -o -4 addr show | sed 's/^.* inet \([0-9.]*\).*/own \1/'
 ( ${printSettings(DISTRIBUTION_KEY, ...Object.keys(LISTENERS).flatMap((each) => [`${each}.ip`, `${each}.port`]))} )
 fi`,
@@ -50,21 +52,25 @@ fi`,
       stdout.match(new RegExp(`(?<=^(${owner}) ).+(?=:${Number(port)}$)`, 'gm')) ?? [];
     const distribution = fields.get('distribution') || '25672';
     const configured = [
-      { address: fields.get(DISTRIBUTION_KEY), port: distribution },
+      { key: DISTRIBUTION_KEY, address: fields.get(DISTRIBUTION_KEY), port: distribution },
       ...Object.entries(LISTENERS).map(([prefix, port]) => ({
+        key: `${prefix}.ip`,
         address: fields.get(`${prefix}.ip`),
         port: fields.get(`${prefix}.port`) ?? port,
       })),
     ];
     const bound = addresses('broker', distribution).find(isOneAddress);
-    const resolved = fields.get('resolved');
+    const rows = stdout.split('\n');
     return {
       recorded: fields.get('recorded') || undefined,
       hasEpmdUnit: fields.has('epmd-unit'),
       epmd: addresses('broker|other', '4369'),
       bound,
       isUnreachable:
-        bound !== undefined && (!stdout.split('\n').includes(`own ${bound}`) || resolved !== bound),
+        bound !== undefined && !(rows.includes(`own ${bound}`) && rows.includes(`resolved=${bound}`)),
+      restricted: Object.fromEntries(
+        configured.flatMap(({ key, address, port }) => (isOneAddress(address) ? [[key, port]] : [])),
+      ),
       misplaced: configured
         .filter(({ address }) => isOneAddress(address))
         .flatMap(({ port }) =>

@@ -57,9 +57,17 @@ export const isFrozen: Script = sh`{ is_frozen() {
 /** It exists on each host whose ports ts-play has made private, also without that unit. */
 export const EPMD_DROP_IN = '/etc/systemd/system/epmd.socket.d/50-ts-play.conf';
 
-/** A condition: the ports are private, and the host name in `$node` resolves to an address that this host does not have. */
-export const hasLostAddress: Script = sh`{ [ -e ${EPMD_DROP_IN} ] && own_address=$(getent ahostsv4 "\${node#*@}" | sed 's/ .*//; q') &&
-  own_route=$(ip route show table local type local match "$own_address") && [ -z "$own_route" ]; } 2>/dev/null`;
+/**
+ * A condition: the ports are private, and this host has none of the addresses of the host name in `$node`. It sets `$own_address` to
+ * one of them. Installers add a loopback address for that name, on which no private port listens.
+ */
+export const hasLostAddress: Script = sh`{ has_lost_address() {
+  own_address=
+  for own_address in $(getent ahostsv4 "\${node#*@}" | sed '/^127[.]/d; / STREAM/!d; s/ .*//'); do
+    own_route=$(ip route show table local type local match "$own_address") && [ -z "$own_route" ] || return
+  done
+  [ -n "$own_address" ]
+}; [ -e ${EPMD_DROP_IN} ] && has_lost_address; } 2>/dev/null`;
 
 /** Belongs before each stop: the unit would start another broker, without the data of this one. */
 export const refuseUnpackaged: Script = sh`${findBroker}
