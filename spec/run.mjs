@@ -5,8 +5,9 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { whyNoLab } from '../lib/launch/lab-probe.mjs';
 import { prepareClone } from '../lib/launch/setup.mjs';
+import { checkAnswers, declaredQueries, hasData, loggedAnswers } from './runner/answers.mjs';
 import { root } from './runner/files.mjs';
-import { recordLastRun } from './runner/last-runs.mjs';
+import { recordAnswered, recordLastRun, unanswered } from './runner/last-runs.mjs';
 import { phasesOf } from './runner/phases.mjs';
 import { forgetPass, Progress } from './runner/progress.mjs';
 import { makeResult, mergeByName, minutes, recordSkip, summary } from './runner/results.mjs';
@@ -38,6 +39,7 @@ console.log(notes[0]);
 
 verifyPrerequisites();
 if (hasPassed()) await runPhases();
+await judgeAnswers();
 finish();
 
 function selectOrExit() {
@@ -80,6 +82,21 @@ async function runPhases() {
     notes.push(`${minutes(process.uptime() - started)} min: ${name}`);
     console.log(`\n==== ${notes.at(-1)}`);
   }
+}
+
+/** Checks the answers of the brokers in this run. The records remember which queries have had data. */
+async function judgeAnswers() {
+  const answers = loggedAnswers();
+  if (answers.length > 0) {
+    const result = await checkAnswers(answers);
+    results.push(result);
+    if (parts.includes('record') && result.failures.length === 0)
+      recordAnswered(answers.filter(hasData).map(({ id }) => id));
+  }
+  if (!parts.includes('full')) return;
+  const missing = unanswered((await declaredQueries()).map(({ id }) => id));
+  if (missing.length > 0)
+    notes.push(`NO DATA: no broker has answered these queries with data: ${missing.join(', ')}`);
 }
 
 /** @param {Result} result */

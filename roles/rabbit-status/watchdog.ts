@@ -11,7 +11,7 @@ type Name = 'watchdog' | 'rejoin' | 'clients';
 export interface Watchdog {
   readonly scripts: readonly Name[];
   readonly processes: readonly Name[];
-  readonly options: WatchdogOptions | null;
+  readonly options: (WatchdogOptions & { readonly version?: string }) | null;
   /** The reason for each broken job. */
   readonly broken: readonly string[];
   /** Its actions and errors, newest first. The time is in seconds since 1970. */

@@ -1,7 +1,9 @@
 // @ts-check
 // Runs the specs on real hosts in two labs, each spec in a new process.
+
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { ANSWER_LOG } from './answers.mjs';
 import { root, specName, temporaryDirectory } from './files.mjs';
 import { HOST_ROWS } from './host-rows.mjs';
 import { runMocha } from './mocha.mjs';
@@ -67,7 +69,7 @@ export async function runHostSpec(file, tiers, env, log) {
   rmSync(hostLogs, { recursive: true, force: true });
   const result = total(
     file,
-    await runMocha([file], tiers, { ...env, TS_PLAY_TEST_HOST_LOGS: hostLogs }, log),
+    await runMocha([file], tiers, { ...env, ...ANSWER_LOG, TS_PLAY_TEST_HOST_LOGS: hostLogs }, log),
   );
   if (result.failures.length === 0) rmSync(hostLogs, { recursive: true, force: true });
   else if (existsSync(hostLogs)) {

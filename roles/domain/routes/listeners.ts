@@ -1,6 +1,6 @@
 import { defineFact, type HostView, sh } from '../../../lib/index.ts';
 import type { Link } from '../haproxy/facts/reach.ts';
-import { answerIn, brokerReader } from '../rabbitmq/erlang/reader.ts';
+import { brokerReader } from '../rabbitmq/erlang/reader.ts';
 import { configSettings } from '../settings/rabbitmq/config.ts';
 
 export const CONF = '/etc/rabbitmq/rabbitmq.conf';
@@ -35,7 +35,7 @@ export const askListeners = defineFact<Running | undefined>({
   script: sh`grep -sE '^ *(proxy_protocol|listeners\.)' ${CONF} || :
 ${askRunning.script()}`,
   parse(reply) {
-    const running = answerIn<Listeners>(reply).value;
+    const running = askRunning.answerIn(reply).value;
     const file = {
       ports: portsOf(reply.stdout.match(/(?<=^ *listeners\.\S+ *= *)\S+/gm) ?? []),
       arePortsSet: /^ *listeners\.tcp/m.test(reply.stdout),

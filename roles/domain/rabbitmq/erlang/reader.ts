@@ -1,3 +1,4 @@
+import { channel } from 'node:diagnostics_channel';
 import { gunzipSync } from 'node:zlib';
 import {
   type Fact,
@@ -25,8 +26,9 @@ export interface Reader<Args extends readonly unknown[], T> {
   /** The same, but it throws if the broker is silent or the function fails: for guards that pass without a result. */
   certain(...args: Args): Fact<T | undefined>;
   answer(...args: Args): Fact<Answer<T>>;
-  /** For a fact that reads more than this: {@link answerIn} finds the answer in its output. */
+  /** For a fact that reads more than this: `answerIn` finds the answer in its output. */
   script(...args: Args): Script;
+  answerIn(reply: Reply): Answer<T>;
 }
 
 /**
@@ -50,7 +52,7 @@ export function brokerReader<Args extends readonly unknown[], T>(
         return script;
       },
       joint: about.timeLimit === undefined ? { probe: together, item } : undefined,
-      parse: (reply) => parse(answerIn<T>(reply, parseJson)),
+      parse: (reply) => parse(answerIn<T>(reply, id, parseJson)),
     };
   };
   const certain = (answer: Answer<T>) => {
@@ -62,6 +64,7 @@ export function brokerReader<Args extends readonly unknown[], T>(
     certain: (...args: Args) => fact(args, certain),
     answer: (...args: Args) => fact(args, (answer) => answer),
     script: (...args: Args) => together.script([[id, argumentsOf(args).list]]),
+    answerIn: (reply: Reply) => answerIn<T>(reply, id, parseJson),
   });
 }
 
@@ -97,10 +100,17 @@ export function printedJson({ script }: Fact<unknown>): Script {
 /** Many gates, steps and tasks parse the same reply. */
 const unpacked = new WeakMap<Reply, Answer<unknown>>();
 
-/** The answer in the output of a script that has one {@link Reader.script}. @throws Error if its Erlang is not valid */
-export function answerIn<T>(reply: Reply, parse: ParseJson = JSON.parse): Answer<T> {
+/**
+ * The answer in the output of a script that asks one function. Nothing else compares the Erlang code with `T`, so the specs
+ * subscribe to the answers and check them against it.
+ * @throws Error if its Erlang is not valid
+ */
+export function answerIn<T>(reply: Reply, id?: ErlangFunction, parse: ParseJson = JSON.parse): Answer<T> {
   if (!unpacked.has(reply)) unpacked.set(reply, unpack(reply.stdout, parse));
-  return unpacked.get(reply) as Answer<T>;
+  const answer = unpacked.get(reply) as Answer<T>;
+  if (id && answer.state === 'answered')
+    channel('ts-play:broker-answer').publish({ id, value: answer.value });
+  return answer;
 }
 
 function unpack(stdout: string, parse: ParseJson): Answer<unknown> {

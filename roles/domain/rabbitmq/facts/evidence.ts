@@ -1,7 +1,7 @@
 import { defineFact, type Reply, sh } from '../../../../lib/index.ts';
 import { failedError } from '../../errors.ts';
 import { fieldsOf } from '../../fields.ts';
-import { answerIn, brokerReader, saidRunning } from '../erlang/reader.ts';
+import { brokerReader, saidRunning } from '../erlang/reader.ts';
 import { BROKER_SERVICE, setNode } from '../scripts/commands.ts';
 import { defineDiskMembers, setFolders } from '../scripts/data-folder.ts';
 import { nodeNames } from './node-names.ts';
@@ -90,7 +90,7 @@ export function parseEvidence(reply: Reply): Evidence {
   const khepri = fields.get('store') === 'khepri';
   const forgotten = [...stdout.matchAll(/^forgotten=(.*)$/gm)].map(([, name]) => name);
   const withoutForgotten = (names: readonly string[]) => names.filter((name) => !forgotten.includes(name));
-  const live = answerIn<Connections | null>(reply).value;
+  const live = askConnections.answerIn(reply).value;
   const members = khepri && live ? live.members : withoutForgotten(nodeNames(listed));
   const [, term, index] = /\{(\d+),(\d+)\}\}$/.exec(listed ?? '') ?? [];
   const unit = fields.get('unit') || 'unknown';

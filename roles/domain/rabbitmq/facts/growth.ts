@@ -1,5 +1,5 @@
 import type { Reply, Script } from '../../../../lib/index.ts';
-import { answerIn, brokerReader } from '../erlang/reader.ts';
+import { brokerReader } from '../erlang/reader.ts';
 import { queueTitle } from './health.ts';
 
 /** A replicated queue, and the node's replica of it. */
@@ -28,7 +28,7 @@ export const growthScript: (node: string) => Script = askShares.script;
 
 /** @throws Error when the broker did not answer */
 export function parseGrowth(reply: Reply): Growth {
-  const growth = answerIn<Growth>(reply).value;
+  const growth = askShares.answerIn(reply).value;
   if (growth === undefined) throw new Error('the broker did not report its queues');
   return growth;
 }

@@ -2,7 +2,7 @@ import { defineFact, type Reply, type Script, sh } from '../../../../lib/index.t
 import { fieldsOf } from '../../fields.ts';
 import { isDrained } from '../../markers/drained.ts';
 import { memoize } from '../../memoize.ts';
-import { answerIn, brokerReader, saidRunning } from '../erlang/reader.ts';
+import { brokerReader, saidRunning } from '../erlang/reader.ts';
 import { BOOT_SECONDS, bootOver, defineBootChecks, defineLone } from '../scripts/boot.ts';
 import { BROKER_SERVICE, setNode } from '../scripts/commands.ts';
 import { DROP_IN } from '../scripts/data-folder.ts';
@@ -177,7 +177,7 @@ function snapshotIn(reply: Reply): Snapshot {
     ...(fields.has('failing')
       ? { failing: [...stdout.matchAll(/^said: (.*)$/gm)].map(([, line]) => line).join('\n') }
       : {}),
-    live: answerIn<Live>(reply).value,
+    live: askLive.answerIn(reply).value,
     ...silenceIn(reply, unit),
     disk: {
       present: fields.has('present'),
@@ -197,7 +197,7 @@ function snapshotIn(reply: Reply): Snapshot {
 
 /** @param unit systemd's ActiveState */
 export function silenceIn(reply: Reply, unit: string): Pick<Snapshot, 'silent'> {
-  const answer = answerIn(reply);
+  const answer = askLive.answerIn(reply);
   if (!('why' in answer) || unit.endsWith('activating')) return {};
   return {
     silent:

@@ -25,9 +25,9 @@ dependents(Leaving, Wanted) ->
              #{what => parameter, vhost => Vhost, component => Component, name => Name}}
             || Pairs <- rabbit_runtime_parameters:list(),
                #{vhost := Vhost, component := Component, name := Name} <- [maps:from_list(Pairs)]],
-    [#{plugin => Plugin, thing => Thing}
+    [#{plugin => Plugin, item => Item}
      || Plugin <- Atoms(Leaving), Stopping <- [with_dependencies([Plugin], []) -- Kept],
-        {Class, Type, Thing} <- Users, {ok, Module} <- [rabbit_registry:lookup_module(Class, Type)],
+        {Class, Type, Item} <- Users, {ok, Module} <- [rabbit_registry:lookup_module(Class, Type)],
         {ok, Application} <- [application:get_application(Module)], lists:member(Application, Stopping)].
 
 with_dependencies([], Seen) -> Seen;

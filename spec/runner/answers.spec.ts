@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { packageRoot } from '../../lib/util/package.ts';
+
+/** Parses replies in one process, as a host spec does, and checks the logged answers in its parent. */
+const PROGRAM = `import { execFileSync } from 'node:child_process';
+import { ANSWER_LOG, checkAnswers, hasData, loggedAnswers } from './spec/runner/answers.mjs';
+const child = \`import { gzipSync } from 'node:zlib';
+import { answerIn } from './dist/roles/domain/rabbitmq/erlang/reader.js';
+for (const [id, value] of JSON.parse(process.argv[1]))
+  answerIn({ stdout: 'TSPLAY:' + gzipSync(JSON.stringify(value)).toString('base64') + ':END' }, id);\`;
+execFileSync(process.execPath, ['--input-type=module', '-e', child, process.argv[1]], { env: ANSWER_LOG });
+const answers = loggedAnswers();
+const { failures } = await checkAnswers(answers);
+console.log(JSON.stringify({ failures, withData: answers.filter(hasData).map(({ id }) => id) }));`;
+
+describe('the check of the answers of broker queries @full', function () {
+  this.timeout('5m');
+
+  it('finds a renamed key, a wrong type and an undeclared query, and accepts the rest', () => {
+    const item = { what: 'exchange', vhost: '/', name: 'x' };
+    const answers = [
+      ['plugins:dependents', [{ plugin: 'p', item }]],
+      ['plugins:dependents', [{ plugin: 'p', thing: item }]],
+      ['made:bindings', [...Array(20).fill(1), 'one']],
+      ['clients:count_by_user', []],
+      ['plugins:state', null],
+      ['plugins:other', 1],
+    ];
+    const args = ['--input-type=module', '-e', PROGRAM, JSON.stringify(answers)];
+    const { failures, withData } = JSON.parse(
+      execFileSync(process.execPath, args, { cwd: packageRoot, encoding: 'utf8' }),
+    );
+    assert.match(
+      failures.sort().join('\n'),
+      /^made:bindings: .*'string'.*\nplugins:dependents: .*thing.*\nplugins:other has no declared type$/,
+    );
+    assert.deepEqual([...new Set(withData)], ['plugins:dependents', 'made:bindings', 'plugins:other']);
+  });
+});
