@@ -5,12 +5,14 @@ all:
     ansible_connection: lab
     lab_name: lab
     ansible_user: root
-    # The lab's hosts share one machine, where a busy moment could count as a failure. Real servers use the newest defaults.
-    rabbit_defaults: '0.3'
-    # RabbitMQ's production checklist, for three brokers on one machine.
-    rabbit_automatic_updates: exclude
-    rabbit_plugins: [rabbitmq_management, rabbitmq_prometheus]
+    # The values that `ts-play init --template rabbitmq` writes.
+    rabbit_defaults: '0.5'
+    rabbit_cluster_network: 192.0.2.0/24
     rabbit_entities_feature_flags: [all]
+    ha_policy_default_queue_type: quorum
+    ha_policy_delivery_limit: -1
+    ha_policy_dead_letter_strategy: at-least-once
+    # The three brokers share the memory and the disk of one machine.
     rabbit_config_settings:
       vm_memory_high_watermark.absolute: 1GB
       disk_free_limit.absolute: 2GB
@@ -20,17 +22,16 @@ all:
         rabbit_cluster_name: lab
         rabbit_admin_user: admin
         rabbit_admin_password: lab-admin-password
-        ha_policy_mode: all
       hosts:
         hadoop001:
           ansible_host: 192.0.2.11
         hadoop002:
           ansible_host: 192.0.2.12
-          rabbit_node_type: ram
         hadoop003:
           ansible_host: 192.0.2.13
     proxies:
       vars:
+        # The lab has no Internet access, so it compiles the source archives of its Debian release.
         haproxy_version: 2.6.12
         haproxy_source: /var/cache/ts-play/sources/haproxy-2.6.12.tar.gz
         haproxy_sha256: 58f9edb26bf3288f4b502658399281cc5d6478468bd178eafe579c8f41895854
@@ -47,8 +48,6 @@ all:
           - WARN_CFLAGS=
           - DEBUG=
         keepalived_configure_flags: [CFLAGS=-O0 -g0 -pipe -ftrack-macro-expansion=0, --disable-hardening]
-        haproxy_check: member
-        haproxy_reload_failover: true
         haproxy_stats_user: admin
         haproxy_stats_password: lab-stats-password
         keepalived_version: 2.2.7

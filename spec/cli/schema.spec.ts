@@ -92,7 +92,7 @@ all: { host: {} }`;
     const used = await usedBy([join(packageRoot, 'playbooks/site.ts')]);
     const text = readFileSync(join(packageRoot, 'inventory/lab.yml'), 'utf8');
     assert.deepEqual(errorsIn(schemaOfInventory(used), text), []);
-    const wrong = text.replace('ha_policy_mode: all', 'ha_policy_mode: al');
+    const wrong = text.replace('rabbit_cluster_name: lab', 'ha_policy_mode: al');
     assert.deepEqual(errorsIn(schemaOfInventory(used), wrong), ['/all/children/brokers/vars/ha_policy_mode']);
   });
 

@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
+import { brokerSettings } from './defaults/support.ts';
 import { BROKERS, type ClusterStatus, PROXIES, rabbit, vipHolder } from './support/cluster.ts';
 import { command, LAB, lab, on, play, SITE, site, troubles, tsPlay } from './support/lab.ts';
 import { assertUnchanged, succeeded } from './support/outcomes.ts';
-import { saveCluster } from './support/snapshot.ts';
 
 async function assertHealthy(): Promise<void> {
   for (const proxy of PROXIES) await on(proxy, 'systemctl is-active keepalived');
@@ -14,17 +14,14 @@ async function assertHealthy(): Promise<void> {
   assert.deepEqual(await rabbit('hadoop003', 'list_queues'), []);
 }
 
-// Later specs start from a copy of this cluster, so these tests must leave it as the specs' inventory describes it.
 describe('npm run demo @full', function () {
   this.timeout('20m');
   this.bail(true);
 
   const directory = mkdtempSync(join(tmpdir(), 'ts-play-demo-'));
-  let isBuilt = false;
   before(() => lab('down'));
   after(async () => {
     rmSync(directory, { recursive: true });
-    if (isBuilt) await saveCluster();
     await lab('down');
   });
 
@@ -39,14 +36,13 @@ describe('npm run demo @full', function () {
     assert.match(stdout, /^Longest pause: [\d.]+ s\. Lost messages: 0 of [1-9]\d+ confirmed\.$/m);
     const lines = stdout.split('\n').filter((line) => !/^(still running|waiting for|$)/.test(line));
     assert.ok(lines.length < 100, stdout);
-    // Besides the notes about the machine, only the lists for the lab's older defaults may remain.
+    assert.doesNotMatch(stdout + stderr, /^warning/m);
+    assert.deepEqual(await brokerSettings(), Array(3).fill('{3,true}'));
+    // Only the notes about the machine may remain.
     const notes = stdout.match(/^note .*/gm) ?? [];
     assert.deepEqual(
       notes.filter((text) => !/can open only|single CPU core|has only .* of memory/.test(text)),
-      [
-        'note     the defaults of 0.4 would change these values:',
-        'note     these defaults of 0.4 do not fit the inventory:',
-      ],
+      [],
     );
   });
 
@@ -70,16 +66,10 @@ describe('npm run demo @full', function () {
   });
 
   it("returns to the specs' inventory", async () => {
-    // site.ts would empty the file and restart the brokers, which saveCluster stops anyway.
-    await Promise.all(BROKERS.map((host) => on(host, 'rm /etc/rabbitmq/rabbitmq.conf')));
     const exclusions = 'ls /etc/needrestart/conf.d | wc -l';
     assert.equal(await on('hadoop001', exclusions), '3');
     succeeded(await site());
     assert.equal(await on('hadoop001', exclusions), '0');
-    // The demo's builds have other flags, and later specs expect one build of each program.
-    const removeUnused = 'for each in /usr/app/*/2.*; do [ $each -ef $each/../current ] || rm -r $each; done';
-    await Promise.all(PROXIES.map((host) => on(host, removeUnused)));
-    isBuilt = true;
   });
 
   it('leaves a cluster whose inventory from adopt.ts would change nothing', async () => {

@@ -119,21 +119,27 @@ describe('the linter', () => {
     assert.deepEqual(await lintPlays(plays, INVENTORY), []);
   });
 
-  it("finds only the ram node, mirrors, an old HAProxy and old defaults in the lab's inventory", async () => {
-    const file = join(packageRoot, 'playbooks/site.ts');
-    const { playbook } = await loadPlaybook(file, defaultCacheDir(), shipped);
-    const inventory = await loadInventory(join(packageRoot, 'inventory/lab.yml'));
-    const findings = await lintPlaybook(playbook, { inventory });
+  const lintSite = async (inventory: Awaited<ReturnType<typeof loadInventory>>) => {
+    const { playbook } = await loadPlaybook(
+      join(packageRoot, 'playbooks/site.ts'),
+      defaultCacheDir(),
+      shipped,
+    );
+    return lintPlaybook(playbook, { inventory });
+  };
+
+  it("finds only mirrors and an old HAProxy in the lab's inventory", async () => {
+    const findings = await lintSite(await loadInventory(join(packageRoot, 'inventory/lab.yml')));
+    const rules = findings.map(({ rule }) => rule).filter((rule) => rule !== 'end-of-life');
+    assert.deepEqual(rules.sort(), ['mirrored-queues', 'patch-release-old']);
+  });
+
+  it("finds the ram node and the defaults that do not fit in the specs' inventory", async () => {
+    const inventory = await loadInventory(join(packageRoot, 'spec/hosts/support/inventory.yml'));
+    const findings = await lintSite(inventory);
     const ram = inventory.hosts.get('hadoop002')?.place('rabbit_node_type').line;
     assert.equal(brief(findings)[0], `warning ram-node ${ram}`);
-    assert.deepEqual(
-      findings
-        .slice(1)
-        .map(({ rule }) => rule)
-        .filter((rule) => rule !== 'end-of-life')
-        .sort(),
-      ['defaults-off', 'defaults-old', 'mirrored-queues', 'patch-release-old'],
-    );
+    assert.ok(findings.some(({ rule }) => rule === 'defaults-old'));
     const off = findings.find(({ rule }) => rule === 'defaults-off');
     assert.match(off?.why ?? '', /rabbit_config_private_ports: .*haproxy_private_ports: /s);
     assert.deepEqual(findings[0]?.hosts, ['hadoop002']);

@@ -314,11 +314,13 @@ describe('the inventories for real servers @quick', () => {
   const varsIn = (text: string) => first([...parseInventory(text, 'inventory.yml').hosts.values()]).vars;
 
   it('select the newest defaults, and have the same choices', () => {
-    const example = varsIn(readFileSync(join(packageRoot, 'inventory/example.yml'), 'utf8'));
     const init = varsIn(ofInit(withVip));
     assert.equal(init['rabbit_defaults'], NEWEST);
-    for (const name of Object.keys(init).filter((each) => /^ha_policy|_defaults$|_flags$/.test(each)))
-      assert.deepEqual(example[name], init[name], name);
+    for (const file of ['example.yml', 'lab.yml']) {
+      const vars = varsIn(readFileSync(join(packageRoot, 'inventory', file), 'utf8'));
+      for (const name of Object.keys(init).filter((each) => /^ha_policy|_defaults$|_flags$/.test(each)))
+        assert.deepEqual(vars[name], init[name], `${name} in ${file}`);
+    }
   });
 
   it('begin with the hosts, and fit on a screen', () => {
