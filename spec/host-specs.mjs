@@ -1,6 +1,6 @@
 // @ts-check
-// The specs on real hosts, in the order in which they start. `site` compiles the proxies for later specs, and in `full`,
-// `demo` saves its cluster for them. The short specs of `ci` come last, so that both labs end at about the same time.
+// The specs on real hosts, in the order in which they start. `site` compiles the proxies for later specs.
+// The short specs of `ci` come last, so that both labs end at about the same time.
 
 /**
  * @typedef {object} Row
@@ -66,6 +66,7 @@ export const HOST_SPECS = {
   'spec/hosts/first-boot.spec.ts': {},
   'spec/hosts/new-project.spec.ts': {},
   'spec/hosts/defaults/raising.spec.ts': {},
+  'spec/hosts/defaults/client-network.spec.ts': {},
   'spec/hosts/fronts.spec.ts': {},
   'spec/hosts/proxy-health.spec.ts': {},
   'spec/hosts/https.spec.ts': {},

@@ -95,7 +95,7 @@ export async function keepalivedChange(
 }
 
 function electionWarning(host: HostView, vips: readonly string[]): string {
-  return `this change makes ${vips.join(', ')} unreachable for about ${electionSeconds([host])} s: when keepalived_unicast or a virtual router id changes, Keepalived releases the virtual IP until it has elected a new master`;
+  return `this change makes ${vips.join(', ')} unreachable for about ${electionSeconds([host])} s: when keepalived_unicast, a virtual router id or the network of VRRP changes, Keepalived releases the virtual IP until it has elected a new master`;
 }
 
 /** The standbys are stopped while a virtual router is added, so an active proxy takes its addresses. */

@@ -1,10 +1,11 @@
 import { type Secret, secret } from '../../lib/index.ts';
 import { keepalivedWord } from '../domain/formats.ts';
+import type { Address } from '../domain/keepalived/addresses.ts';
 import { CHECK } from '../domain/keepalived/check-script.ts';
 import { RESET } from '../domain/keepalived/connections.ts';
 import { withoutPrefix } from '../domain/keepalived/deployed.ts';
 import type { Instance } from '../domain/keepalived/instances.ts';
-import { NO_PEER } from '../domain/keepalived/vrrp-lines.ts';
+import { NO_PEER, trackedLine } from '../domain/keepalived/vrrp-lines.ts';
 import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 import { AUTH } from './paths.ts';
 
@@ -12,6 +13,10 @@ import { AUTH } from './paths.ts';
 export interface Site {
   readonly routerId: string;
   readonly interface: string;
+  /** The interface of each virtual IP. Default: the one of VRRP. */
+  readonly devices?: ReadonlyMap<string, string>;
+  /** The cluster address, if VRRP uses another interface. Without that link, the host has no brokers and releases the virtual IPs. */
+  readonly tracked?: Address | undefined;
   /** The groups of virtual addresses, each address with its prefix. */
   readonly instances: readonly Instance[];
   /** The host's own address and those of the other hosts, for announcements without multicast. */
@@ -72,19 +77,23 @@ vrrp_script brokers {
 }
 
 function instanceSection(vars: KeepalivedVars, site: Site, instance: Instance): string {
-  const device = keepalivedWord(site.interface, 'the name of the interface');
+  const word = (name = site.interface) => keepalivedWord(name, 'the name of the interface');
+  const { tracked, devices } = site;
+  const trackLines = tracked
+    ? `    track_interface {\n        ${trackedLine(word(tracked.interface), tracked.address)}\n    }\n`
+    : '';
   return `vrrp_instance ${instance.name} {
     state ${vars.keepalived_state}
-${vars.keepalived_preempt ? '' : '    nopreempt\n'}    interface ${device}
+${vars.keepalived_preempt ? '' : '    nopreempt\n'}    interface ${word()}
     virtual_router_id ${instance.virtualRouterId}
     priority ${instance.priority}
     advert_int ${vars.keepalived_advert_int}
 ${unicastLines(site)}    include ${AUTH}
-    track_script {
+${trackLines}    track_script {
         haproxy
 ${vars.keepalived_preempt ? '        brokers\n' : ''}    }
     virtual_ipaddress {
-${instance.vips.map((vip) => `        ${keepalivedWord(vip, 'keepalived_vips')} dev ${device}`).join('\n')}
+${instance.vips.map((vip) => `        ${keepalivedWord(vip, 'keepalived_vips')} dev ${word(devices?.get(vip))}`).join('\n')}
     }
 ${vars.keepalived_reset_connections ? resetLines(instance) : ''}}
 `;

@@ -10,7 +10,8 @@ import { together } from '../domain/together.ts';
 import { formerProxiesCanStop, stopFormerProxies } from './former-proxies.ts';
 import { freeAddresses } from './free-addresses.ts';
 import { lintKeepalived } from './lint.ts';
-import { warnOfOtherInterface, warnOfOtherNetwork } from './other-network.ts';
+import { sameVrrpNetwork, warnOfMisplacedVip } from './misplaced-vip.ts';
+import { warnOfOtherNetwork } from './other-network.ts';
 import { ownConfig, ownFiles } from './own-files.ts';
 import { keepalivedOrigin } from './recipe.ts';
 import { build, checkAddresses, repairAddresses, rolling } from './steps.ts';
@@ -29,6 +30,7 @@ export const keepalivedBuild = defineRole({
     ownFiles,
     ownConfig,
     ownClusterAddress,
+    sameVrrpNetwork,
     freeAddresses,
     formerProxiesCanStop,
     openFirewalls('VRRP', keepalivedNeeds, managesKeepalived),
@@ -38,7 +40,7 @@ export const keepalivedBuild = defineRole({
     step('download and compile', build.make),
     step(
       'stop former proxies',
-      together(warnOfOtherNetwork, warnOfOtherInterface, stopFormerProxies('before')),
+      together(warnOfOtherNetwork, warnOfMisplacedVip, stopFormerProxies('before')),
     ),
     step('install, configure and start', rolling.changeStandby),
     step('change the active proxies', rolling.changeActive),

@@ -7,6 +7,7 @@ import { instancesOf, instancesOn, MAIN } from '../domain/keepalived/instances.t
 import { readSite, type Site } from '../domain/keepalived/model.ts';
 import { parseKeepalived, type Statement } from '../domain/keepalived/parse.ts';
 import { priorities, rankOf } from '../domain/keepalived/priority.ts';
+import { followsVip } from '../domain/keepalived/vrrp-network.ts';
 import { HAPROXY, statusOf } from '../domain/role-parts.ts';
 import { haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
 import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
@@ -125,19 +126,23 @@ function vipOutsideSubnet(use: Use, host: RoleHost<KeepalivedVars>): readonly Fi
   const { name, vars } = host;
   const network = networkOf(host);
   const address = network ?? givenAddress(host) ?? host.address;
-  const own = vars.keepalived_interface;
+  const device = vars.keepalived_interface ?? (followsVip(host) && 'another interface');
+  const known = followsVip(host) ? [address, host.address] : [address];
   return instancesOf(vars).flatMap(({ name: instance, vips }) => {
     const stray = vips.find(
-      (vip) => vip.includes('/') && !sharesNetwork(vip, address) && !(network && sharesNetwork(network, vip)),
+      (vip) =>
+        vip.includes('/') &&
+        !known.some((each) => sharesNetwork(vip, each)) &&
+        !(network && sharesNetwork(network, vip)),
     );
     if (stray === undefined || !(network || isIPv4(address)) || stray.endsWith('/32')) return [];
     return {
       ...use.at(name, instance === MAIN ? 'keepalived_vips' : 'keepalived_instances'),
-      severity: own === undefined ? 'warning' : 'hint',
+      severity: device ? 'hint' : 'warning',
       rule: 'vip-outside-subnet',
       what: `the virtual IP ${stray} is in no network of the proxies`,
-      why: `${name} has the ${network ? 'cluster network' : 'address'} ${address}: other machines and the router look for ${stray.replace(/\/.*/, '')} in another network${own === undefined ? '' : `, unless ${own} has an address in it`}`,
-      next: 'use an address in the network of the proxies, or set keepalived_interface to an interface in that network',
+      why: `${name} has the ${network ? 'cluster network' : 'address'} ${address}: other machines and the router look for ${stray.replace(/\/.*/, '')} in another network${device ? `, unless ${device} has an address in it` : ''}`,
+      next: `use an address in a network of the proxies${followsVip(host) ? '' : ', or set keepalived_network: vip if they have an interface in its subnet'}`,
     };
   });
 }

@@ -1,41 +1,70 @@
-import type { RoleHost, StepContext } from '../../lib/index.ts';
-import { addressesIn } from '../domain/cluster-address/choose.ts';
-import { clusterAddresses } from '../domain/cluster-address/resolve.ts';
+import type { Gate, Step } from '../../lib/index.ts';
+import { withClusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { sharesNetwork } from '../domain/keepalived/addresses.ts';
-import { addressFact } from '../domain/keepalived/vip.ts';
-import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
+import { networkFaults } from '../domain/keepalived/network-faults.ts';
+import { vrrpLines } from '../domain/keepalived/vrrp-lines.ts';
+import {
+  addressesNear,
+  addressForVip,
+  askProxyNetworks,
+  firstVip,
+  followsVip,
+  vrrpAddresses,
+} from '../domain/keepalived/vrrp-network.ts';
+import { type KeepalivedVars, keepalivedSettings, managesKeepalived } from '../domain/settings/keepalived.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
+import { keepalivedConfig } from './config.ts';
+import { askKnownSites } from './site.ts';
 
-/** Warns for each of these hosts whose first virtual IP does not belong on the interface of its cluster address. */
-export async function warnOfMisplacedVip(
-  context: StepContext<KeepalivedVars>,
-  hosts: readonly RoleHost<KeepalivedVars>[],
-): Promise<void> {
-  const [seen, addressed] = await Promise.all([
-    context.query(hosts, addressFact),
-    clusterAddresses(context, hosts, 'ssh'),
+/** Warns if the configuration that a host is about to get has an interface that does not fit its addresses. */
+export const warnOfMisplacedVip: Step<KeepalivedVars> = async (context) => {
+  const [networks, siteOf] = await Promise.all([
+    askProxyNetworks(context, context.hosts),
+    askKnownSites(context),
   ]);
-  for (const host of hosts.map(addressed)) {
-    const [vip = ''] = host.vars.keepalived_vips;
-    const all = seen.get(host.name) ?? [];
-    const used = all.find(({ address }) => address === host.address)?.interface;
-    const fitting = addressesIn(vip, host, all).map((each) => each.interface);
-    if (used && fitting.length > 0 && !fitting.includes(used))
-      context.warn(
-        `${host.name} puts the virtual IP ${vip} on ${used}, which has its cluster address, but that subnet is on ${fitting[0]}: correct the cluster address, or set keepalived_interface`,
-      );
-    const network = host.setting(joinSettings, 'rabbit_cluster_network');
+  for (const host of context.hosts) {
+    const [{ permanent = [] } = {}, site] = [networks.get(host.name), siteOf(host)];
+    if (site === undefined) continue;
+    const lines = vrrpLines(keepalivedConfig(host.vars, site));
+    for (const text of networkFaults(host, { permanent, lines })) context.warn(text);
+    const [vip, network] = [firstVip(host), host.setting(joinSettings, 'rabbit_cluster_network')];
     // An address with the prefix 32 is routed to the host, so it needs no subnet.
-    if (
-      used &&
-      network &&
-      vip &&
-      fitting.length === 0 &&
-      !vip.endsWith('/32') &&
-      !sharesNetwork(network, vip)
-    )
+    const isDeclared = host.vars.keepalived_interface !== undefined || vip.endsWith('/32');
+    if (network && !isDeclared && addressesNear(vip, permanent).length === 0 && !sharesNetwork(network, vip))
       context.warn(
-        `${host.name} puts the virtual IP ${vip} on ${used}, but it is outside the cluster network ${network}, so clients may not reach it: correct keepalived_vips, or set keepalived_interface`,
+        `${host.name} puts the virtual IP ${vip} on ${site.interface}, but it is outside the cluster network ${network}, so clients may not reach it: correct keepalived_vips, or set keepalived_interface`,
       );
   }
-}
+  return () => [];
+};
+
+/** Proxies in different networks would not hear each other, and each would take the virtual IP. */
+export const sameVrrpNetwork: Gate = {
+  name: 'each proxy is in the subnet of the virtual IP',
+  at: ['preflight'],
+  async check(context) {
+    const hosts = context.next.filter((host) => managesKeepalived(host) && followsVip(host));
+    // A task of the user may still set up the network.
+    if (hosts.length === 0 || context.followsOwnTasks?.()) return [];
+    const [proxies, networks] = await Promise.all([
+      withClusterAddresses(context, context.playHosts, 'ssh'),
+      askProxyNetworks(context, context.playHosts),
+    ]);
+    const inVipSubnet = vrrpAddresses(proxies, networks);
+    if (inVipSubnet === undefined) return [];
+    const reasons = hosts.flatMap((host) => {
+      const network = networks.get(host.name);
+      const isUnicast = host.setting(keepalivedSettings, 'keepalived_unicast');
+      const isDeclared = !isUnicast && host.setting(keepalivedSettings, 'keepalived_interface') !== undefined;
+      if (network === undefined || isDeclared || addressForVip(firstVip(host), host, network)) return [];
+      return `${host.name} has no address in the subnet of the virtual IP ${firstVip(host)}, unlike another proxy: connect it to that network, or exclude it with --limit`;
+    });
+    // It throws for a peer whose address is unknown.
+    if (
+      reasons.length === 0 &&
+      hosts.some(({ setting }) => setting(keepalivedSettings, 'keepalived_unicast'))
+    )
+      proxies.forEach(inVipSubnet);
+    return reasons;
+  },
+};

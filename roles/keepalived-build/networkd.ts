@@ -17,10 +17,14 @@ export const keepAddresses: Step<KeepalivedVars> = async (context) => {
   if (wanting.length === 0) return () => [];
   const [siteOf, links] = await Promise.all([askSites(context), context.query(wanting, askLinks)]);
   return (host) => {
-    const path = links.get(host.name)?.get(siteOf(host).interface)?.dropIn;
-    if (path === undefined) return [];
+    const { interface: main, devices } = siteOf(host);
+    const used = [main, ...(devices?.values() ?? [])];
     const options = { tags: ['config'] };
-    const dropIn = file({ path, content: CONTENT, owner: 'root', group: 'root', mode: '0644' }, options);
-    return [directory({ path: posix.dirname(path) }, options), ...createdOnHost(host, [dropIn], /^/)];
+    return [...new Set(used.flatMap((device) => links.get(host.name)?.get(device)?.dropIn ?? []))].flatMap(
+      (path) => {
+        const dropIn = file({ path, content: CONTENT, owner: 'root', group: 'root', mode: '0644' }, options);
+        return [directory({ path: posix.dirname(path) }, options), ...createdOnHost(host, [dropIn], /^/)];
+      },
+    );
   };
 };

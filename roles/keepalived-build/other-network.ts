@@ -38,10 +38,3 @@ export const warnOfOtherNetwork: Step<KeepalivedVars> = async (context) => {
     );
   return () => [];
 };
-
-/** Warns if the virtual IP follows a cluster address to an interface that lacks its subnet. */
-export const warnOfOtherInterface: Step<KeepalivedVars> = async (context) => {
-  const hosts = context.hosts.filter((host) => !host.vars.keepalived_interface && hasClusterAddress(host));
-  if (hosts.length > 0) await (await import('./misplaced-vip.ts')).warnOfMisplacedVip(context, hosts);
-  return () => [];
-};

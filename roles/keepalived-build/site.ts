@@ -4,6 +4,14 @@ import { clusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { withPrefix } from '../domain/keepalived/addresses.ts';
 import { instancesOn } from '../domain/keepalived/instances.ts';
 import { priorities, rankOf } from '../domain/keepalived/priority.ts';
+import {
+  addressForVip,
+  askProxyNetworks,
+  firstVip,
+  followsVip,
+  type ProxyNetwork,
+  vrrpAddresses,
+} from '../domain/keepalived/vrrp-network.ts';
 import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 import type { Site } from './config.ts';
 import { addressOf, interfaceOf, type Network, networkFact } from './network.ts';
@@ -25,14 +33,19 @@ export async function askKnownSites(
   context: Context,
 ): Promise<(host: RoleHost<KeepalivedVars>) => Site | undefined> {
   const names = context.playHosts.flatMap((host) => (hasClusterAddress(host) ? [] : host.address));
-  const [networks, addressed] = await Promise.all([
+  const following = context.hosts.filter(followsVip);
+  const hasPeers = following.some(({ vars }) => vars.keepalived_unicast);
+  const [networks, addressed, proxyNetworks] = await Promise.all([
     context.query(context.hosts, networkFact(names)),
     clusterAddresses(context, context.playHosts),
+    askProxyNetworks(context, hasPeers ? context.playHosts : following),
   ]);
   const order = priorities(context.playHosts);
   return (host) => {
     const network = networks.get(host.name);
-    return network && siteOf(addressed(host), network, context.playHosts.map(addressed), order);
+    return (
+      network && siteOf(addressed(host), network, context.playHosts.map(addressed), order, proxyNetworks)
+    );
   };
 }
 
@@ -40,8 +53,11 @@ function unicastOf(
   host: RoleHost<KeepalivedVars>,
   network: Network,
   proxies: readonly HostView[],
+  inVipSubnet: ReturnType<typeof vrrpAddresses>,
 ): Site['unicast'] {
-  const peers = proxies.filter(({ name }) => name !== host.name).map((peer) => addressOf(peer, network));
+  const others = proxies.filter(({ name }) => name !== host.name);
+  if (inVipSubnet) return { own: inVipSubnet(host)[0] ?? '', peers: others.flatMap(inVipSubnet) };
+  const peers = others.map((peer) => addressOf(peer, network));
   // If the host's own name resolves only to 127.0.1.1, its peers know it by its address in their subnet.
   const [near] = [...peers, ...host.vars.keepalived_vips].flatMap((other) =>
     candidatesIn(other, host, network.addresses),
@@ -49,30 +65,37 @@ function unicastOf(
   return { own: addressOf(host, network, near), peers };
 }
 
-/** The site of one host, from its variables and network facts. */
+/** The site of one host, from its variables and network facts. @param proxyNetworks for `keepalived_network: vip` */
 export function siteOf(
   host: RoleHost<KeepalivedVars>,
   network: Network,
   playHosts: readonly HostView[],
   order: ReadonlyMap<string, number>,
+  proxyNetworks: ReadonlyMap<string, ProxyNetwork> = new Map(),
 ): Site {
   const { vars } = host;
-  const unicast = vars.keepalived_unicast ? unicastOf(host, network, playHosts) : undefined;
-  const device = vars.keepalived_interface ?? interfaceOf(host, network, unicast?.own);
-  const assigned = network.addresses.filter((each) => each.interface === device);
+  const own = followsVip(host) ? proxyNetworks.get(host.name) : undefined;
+  const interfaceFor = (vip: string) => own && addressForVip(vip, host, own)?.interface;
+  const unicast = vars.keepalived_unicast
+    ? unicastOf(host, network, playHosts, vrrpAddresses(playHosts, proxyNetworks))
+    : undefined;
+  const device =
+    vars.keepalived_interface ?? interfaceFor(firstVip(host)) ?? interfaceOf(host, network, unicast?.own);
+  const deviceOf = (vip: string) => interfaceFor(vip) ?? device;
   // A virtual address that the host already has must not supply its own prefix.
   const complete = (vip: string) =>
     withPrefix(
       vip,
-      assigned.filter(({ address }) => address !== vip),
+      network.addresses.filter((each) => each.interface === deviceOf(vip) && each.address !== vip),
     );
+  const instances = instancesOn(host.name, vars, order);
+  const cluster = hasClusterAddress(host) && own?.permanent.find(({ address }) => address === host.address);
   return {
     routerId: vars.keepalived_router_id ?? host.name,
     interface: device,
-    instances: instancesOn(host.name, vars, order).map((instance) => ({
-      ...instance,
-      vips: instance.vips.map(complete),
-    })),
+    devices: new Map(instances.flatMap(({ vips }) => vips.map((vip) => [complete(vip), deviceOf(vip)]))),
+    tracked: cluster && cluster.interface !== device ? cluster : undefined,
+    instances: instances.map((instance) => ({ ...instance, vips: instance.vips.map(complete) })),
     unicast,
     rank: rankOf(host.name, order),
   };

@@ -28,7 +28,7 @@ import { askUnready } from './boot.ts';
 import { clientsOf } from './clients.ts';
 import { connectionFaults } from './connections.ts';
 import { askDetails } from './details.ts';
-import { networkdNotes } from './networkd.ts';
+import { networkdNotes, vrrpOf } from './keepalived.ts';
 import { askOutOfService, drainedHosts, withUnreachable } from './out-of-service.ts';
 import { pathsOf } from './paths.ts';
 import { proxyCheckNotes } from './proxy-checks.ts';
@@ -62,7 +62,7 @@ export const rabbitStatus = defineRole({
           ? [...playHosts, ...proxies]
           : context.group(own.rabbit_status_clients);
       const defaults = reviewDefaults(playHosts, context);
-      const [unready, updates, outOfService, addressed, networkd, privatePorts] = await Promise.all([
+      const [unready, updates, outOfService, addressed, networkd, privatePorts, vrrp] = await Promise.all([
         query(playHosts, askUnready),
         query([...playHosts, ...proxies], askUpdates),
         query([...playHosts, ...proxies], askOutOfService),
@@ -72,6 +72,7 @@ export const rabbitStatus = defineRole({
           defaults.variables.includes('keepalived_networkd_keep_addresses') ? [] : proxies,
         ),
         query(playHosts, askPrivatePorts),
+        vrrpOf(context, proxies),
       ]);
       const isInService = ({ name }: HostView) => !drainedHosts(outOfService).includes(name);
       const ready = playHosts.filter(({ name }) => !unready.get(name));
@@ -134,6 +135,7 @@ export const rabbitStatus = defineRole({
         defaults,
         updates,
         networkd,
+        vrrp,
         privatePorts,
         disks: stoppedDisks,
         queryErrors: new Map(

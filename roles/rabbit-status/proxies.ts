@@ -1,5 +1,6 @@
 import { BACKEND, serverName } from '../domain/haproxy/names.ts';
 import { SOCKET } from '../domain/haproxy/paths.ts';
+import { splitBrainAdvice } from '../domain/keepalived/vip.ts';
 import { reachAgain } from '../domain/rabbitmq/states/explain.ts';
 import type { Problem } from './causes.ts';
 import { isUp } from './losses.ts';
@@ -48,7 +49,7 @@ function serverRepair(host: string, server: string, state: string): string {
 }
 
 /** A virtual IP that does not have exactly one holder. */
-export function vipProblem(address: string, holders: readonly string[]): Problem {
+export function vipProblem(address: string, holders: readonly string[], { vrrp }: Seen): Problem {
   return holders.length === 0
     ? {
         text: `${address} is on no host`,
@@ -58,7 +59,7 @@ export function vipProblem(address: string, holders: readonly string[]): Problem
       }
     : {
         text: `${address} is on ${holders.join(' and ')}`,
-        next: 'allow VRRP (IP protocol 112) between the proxies; if the network drops multicast, set keepalived_unicast: true and run ts-play site.ts',
+        next: vrrp?.faults[0] ?? splitBrainAdvice(vrrp?.proxies ?? []),
       };
 }
 

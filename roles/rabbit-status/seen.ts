@@ -1,3 +1,4 @@
+import type { HostView } from '../../lib/index.ts';
 import type { ConnectionInfo } from '../domain/client-test/connection-info.ts';
 import type { Clients } from '../domain/client-test/try-clients.ts';
 import type { ProxyHost } from '../domain/haproxy/facts/stats.ts';
@@ -76,6 +77,8 @@ export interface Seen {
   readonly proxyChecks?: readonly string[];
   /** Notes about proxies on which systemd-networkd can remove the virtual IPs. */
   readonly networkd?: readonly string[];
+  /** The proxies whose Keepalived ts-play manages, and the interfaces that do not fit their addresses. */
+  readonly vrrp?: { readonly proxies: readonly HostView[]; readonly faults: readonly string[] };
   readonly clients?: Clients;
   readonly deadLetters?: DeadLetters | undefined;
   readonly details?: Details | undefined;

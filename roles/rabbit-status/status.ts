@@ -159,7 +159,7 @@ export function statusOf(seen: Seen): Status {
     ...proxyProblems(seen),
     ...vips
       .filter(({ holders }) => holders.length !== 1)
-      .map(({ address, holders }) => vipProblem(address, holders)),
+      .map(({ address, holders }) => vipProblem(address, holders, seen)),
     ...pathProblems(seen),
     ...clients.wrong,
     ...lossProblems(losses, seen),
@@ -199,6 +199,7 @@ export function statusOf(seen: Seen): Status {
       ...versions(nodes.flatMap(({ rabbitmq }) => rabbitmq ?? [])),
       ...unknownSeriesWarnings(nodes.flatMap(({ rabbitmq }) => rabbitmq ?? [])),
       ...updateNotes(seen.updates, listed),
+      ...(seen.vrrp?.faults ?? []),
       ...(seen.networkd ?? []),
       ...(seen.unlisted ?? []),
       ...unlike.notes,

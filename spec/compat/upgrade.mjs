@@ -1,6 +1,7 @@
 // @ts-check
-// `node spec/compat/upgrade.mjs COMMIT [playbooks]`: a release builds the cluster on a lab, and this clone takes it over with no flag.
-// With `playbooks`, this clone then runs the ten playbooks of 4ea9c33. It needs root, Debian and the git history.
+// `node spec/compat/upgrade.mjs COMMIT [playbooks|init]`: a release builds the cluster on a lab, and this clone takes it over with no flag.
+// With `playbooks`, this clone then runs the ten playbooks of 4ea9c33. With `init`, the release's `init` writes the inventory, and
+// this clone must change nothing. It needs root, Debian and the git history.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -11,8 +12,8 @@ import { buildRelease } from './release.mjs';
 
 const [commit, part] = process.argv.slice(2);
 assert.ok(
-  commit && (part ?? 'playbooks') === 'playbooks',
-  'usage: node spec/compat/upgrade.mjs COMMIT [playbooks]',
+  commit && [undefined, 'playbooks', 'init'].includes(part),
+  'usage: node spec/compat/upgrade.mjs COMMIT [playbooks|init]',
 );
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const release = buildRelease(commit);
@@ -29,17 +30,44 @@ const inventory = readFileSync(join(release, 'inventory/lab.yml'), 'utf8');
 writeFileSync(join(cwd, 'lab.yml'), inventory.replace('lab_name: lab', `lab_name: ${lab}`));
 console.log(`After a failure, ${cwd} and the lab stay. To end it: ts-play lab down --name ${lab}`);
 
-cli(root, `lab up --name ${lab} --profile`, join(root, 'inventory/lab.profile.yml'));
-cli(release, '-i lab.yml', join(release, 'playbooks/site.ts'));
-if (commit !== '4ea9c33') applyPlans();
-const site = () => cli(root, '-v -i lab.yml', join(root, 'playbooks/site.ts'));
-site();
-assert.doesNotMatch(site(), /^changed:/m);
-assert.equal(members(), 3);
-if (part !== undefined) runPlaybooks();
+if (part === 'init') takeOverProject();
+else takeOverDemo();
 cli(root, `lab down --name ${lab}`);
 rmSync(cwd, { recursive: true });
 console.log('passed');
+
+function takeOverDemo() {
+  cli(root, `lab up --name ${lab} --profile`, join(root, 'inventory/lab.profile.yml'));
+  cli(release, '-i lab.yml', join(release, 'playbooks/site.ts'));
+  if (commit !== '4ea9c33') applyPlans();
+  const site = () => cli(root, '-v -i lab.yml', join(root, 'playbooks/site.ts'));
+  site();
+  assert.doesNotMatch(site(), /^changed:/m);
+  assert.equal(members(), 3);
+  if (part !== undefined) runPlaybooks();
+}
+
+/** The inventory has a policy, because the defaults decide which keys it gets. */
+function takeOverProject() {
+  cli(root, `lab up --name ${lab} --image trixie --profile`, join(root, 'spec/hosts/redundancy/profile.yml'));
+  const brokers = [1, 2, 3].map((n) => `hadoop00${n}=192.0.2.1${n}`);
+  const hosts = `--brokers ${brokers} --proxies hadoop001,hadoop002 --vip 192.0.2.200/24`;
+  cli(release, `init p --template rabbitmq --install package --no-host-keys --user root ${hosts}`);
+  const vars = {
+    ansible_connection: 'lab',
+    lab_name: lab,
+    rabbit_admin_password: 'lab-admin-password',
+    haproxy_stats_password: 'lab-stats-password',
+    keepalived_auth_pass: 'lab-vrrp',
+    rabbit_entities_policies: [
+      { name: 'limit', pattern: '^o', priority: 5, definition: { 'max-length': 9 } },
+    ],
+  };
+  writeFileSync(join(cwd, 'p/group_vars/all/vault.yml'), JSON.stringify(vars));
+  cli(release, '-i p/inventory.yml', join(release, 'playbooks/site.ts'));
+  assert.match(cli(root, '-i p/inventory.yml', join(root, 'playbooks/site.ts')), /nothing changed/);
+  cli(root, '-i p/inventory.yml', join(root, 'playbooks/status.ts'));
+}
 
 function applyPlans() {
   // Later releases than 53eb2831 would change this mark, which the plan then lacks.

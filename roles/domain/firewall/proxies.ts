@@ -1,4 +1,5 @@
 import { frontsIn } from '../haproxy/fronts.ts';
+import { askProxyNetworks, followsVip, vrrpAddresses } from '../keepalived/vrrp-network.ts';
 import { type HaproxyVars, haproxySettings } from '../settings/haproxy.ts';
 import { isLocal } from '../settings/rabbitmq/listeners.ts';
 import { varsOf } from '../vars-of.ts';
@@ -28,9 +29,17 @@ export const haproxyNeeds: NeedsOf = (host, { playHosts, group }) => {
   };
 };
 
-export const keepalivedNeeds: NeedsOf = (host, { playHosts }) => ({
-  // Not exclusive: keepalived_extra_config may have instances with other peers.
-  openings: [{ protocol: 'vrrp', senders: othersOf(host, playHosts), neededBy: 'the other proxies' }],
-  // The check script connects to the health port.
-  selinux: { booleans: ['keepalived_connect_any'] },
-});
+export const keepalivedNeeds: NeedsOf = async (host, context) => {
+  const { playHosts } = context;
+  const inVipSubnet = vrrpAddresses(playHosts, await askProxyNetworks(context, playHosts.filter(followsVip)));
+  const peers = playHosts.filter(({ name }) => name !== host.name);
+  const senders = inVipSubnet
+    ? peers.map((peer) => ({ host: peer.name, names: inVipSubnet(peer) }))
+    : othersOf(host, playHosts);
+  return {
+    // Not exclusive: keepalived_extra_config may have instances with other peers.
+    openings: [{ protocol: 'vrrp', senders, neededBy: 'the other proxies' }],
+    // The check script connects to the health port.
+    selinux: { booleans: ['keepalived_connect_any'] },
+  };
+};

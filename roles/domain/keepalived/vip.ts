@@ -149,8 +149,14 @@ async function vipError(context: Context, wrong: readonly Misplaced[], seconds: 
     next:
       holders.length === 0
         ? 'check that HAProxy is healthy: a host in state FAULT releases its virtual IPs. See journalctl -u keepalived'
-        : 'allow VRRP (IP protocol 112, multicast) between these hosts, or set keepalived_unicast',
+        : splitBrainAdvice(context.playHosts),
   });
+}
+
+/** The remedy for proxies that do not hear each other. */
+export function splitBrainAdvice(proxies: readonly HostView[]): string {
+  const isUnicast = proxies.every(({ setting }) => setting(keepalivedSettings, 'keepalived_unicast'));
+  return `allow VRRP (IP protocol 112) between the proxies${isUnicast ? '' : '; if the network drops multicast, set keepalived_unicast: true and run ts-play site.ts'}`;
 }
 
 function list(hosts: readonly HostView[]): string {

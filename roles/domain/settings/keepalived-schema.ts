@@ -78,7 +78,7 @@ export const keepalivedVars = {
       type: 'string',
       pattern: '^[A-Za-z0-9._@-]{1,15}$',
       description:
-        "The network interface. Default: the one with the host's cluster address, or else the interface of the default route",
+        'The network interface. Default: the one that `keepalived_network` selects, or else the interface of the default route',
     },
     keepalived_network: {
       type: 'string',

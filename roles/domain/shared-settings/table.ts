@@ -32,6 +32,7 @@ import {
   unicastPeers,
   unicastSource,
   usesUnicast,
+  usesVipInterface,
   virtualIps,
   virtualRouters,
   vrrpPassword,
@@ -194,6 +195,7 @@ export const SHARED_SETTINGS: readonly SharedSetting[] = [
     hasUnfinishedChange,
     'several hosts might take the same virtual IP',
   ),
+  equal('the interface of VRRP (keepalived_network)', partnerProxies, usesVipInterface, SPLIT_BRAIN),
   equal('unicast (keepalived_unicast)', partnerProxies, usesUnicast, SPLIT_BRAIN),
   row({
     name: 'the unicast peers (keepalived_unicast)',

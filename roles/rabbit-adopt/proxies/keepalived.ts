@@ -2,6 +2,7 @@ import { isVip } from '../../domain/keepalived/addresses.ts';
 import { RESET } from '../../domain/keepalived/connections.ts';
 import { type Instance, readSite } from '../../domain/keepalived/model.ts';
 import { parseKeepalived, type Statement } from '../../domain/keepalived/parse.ts';
+import { TRACKED_ADDRESS, vipDevices, vrrpLines } from '../../domain/keepalived/vrrp-lines.ts';
 import type { Expressed } from './unmanaged-haproxy.ts';
 
 /** The keywords of each block that variables express, or that ts-play writes too. */
@@ -17,6 +18,11 @@ const KNOWN: Readonly<Record<string, readonly string[]>> = {
 const RESETS = [RESET, 'ss -Kt'];
 
 /** What ts-play writes before the text of keepalived_extra_config. */
+/** Only `keepalived_network: vip` tracks the cluster address, or writes virtual IPs on several interfaces. */
+const followsVip = (text: string) =>
+  text.startsWith('# Written by ts-play') &&
+  (TRACKED_ADDRESS.test(text) || new Set(vipDevices(vrrpLines(text)).values()).size > 1);
+
 const EXTRA = '\n# From keepalived_extra_config.\n';
 
 /**
@@ -38,7 +44,7 @@ export function expressKeepalived(host: string, all: ReadonlyMap<string, string>
   return {
     vars: {
       keepalived_router_id: router === host ? undefined : router,
-      keepalived_interface: main.interface,
+      ...(followsVip(text) ? { keepalived_network: 'vip' } : { keepalived_interface: main.interface }),
       keepalived_state: main.state,
       keepalived_preempt: !main.nopreempt,
       keepalived_priority: main.priority,

@@ -4,10 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { BROKERS, untilBackendsUp, waitForBoot } from '../support/cluster.ts';
+import { describeHosts, remove, setInventory, succeeds } from '../support/init-cluster.ts';
 import { lab, play } from '../support/lab.ts';
 import { underApplication } from '../support/load/load.ts';
 import { assertUnchanged, succeeded } from '../support/outcomes.ts';
-import { brokerSettings, publicPorts, starts, warningsOf } from './support.ts';
+import { brokerSettings, onBrokers, publicPorts, starts, warningsOf } from './support.ts';
 
 /** The example inventory of 0.3.0 with the lab's names. The lab cannot download the proxies' sources. */
 const EXAMPLE = readFileSync(join(packageRoot, 'spec/hosts/defaults/example-0.3.0.yml'), 'utf8')
@@ -89,6 +90,14 @@ for (const image of ['bookworm', 'forky'])
       for (const host of BROKERS) assert.equal(await publicPorts(host), '', host);
     });
 
+    it('would warn about these ports without the line', async () => {
+      write('rabbit_cluster_network: 192.0.2.0/24');
+      const warnings = warningsOf(await run('site.ts', '--check')).join('\n');
+      for (const ports of ['4369, 25672, 15672, 15692', '8100'])
+        assert.ok(warnings.includes(`private ports of hadoop001 to all addresses (${ports})`), warnings);
+      write(LINE, 'rabbit_cluster_network: 192.0.2.0/24');
+    });
+
     it('gives two brokers the standard failover, and three the fast one again', async () => {
       const [, , last] = BROKERS;
       await underApplication(() => run('scale-in.ts', '--node', last));
@@ -99,3 +108,25 @@ for (const image of ['bookworm', 'forky'])
       assertUnchanged(await run('site.ts'));
     });
   });
+
+describe("raising the defaults of init's inventory from 0.4 @full", function () {
+  this.timeout('15m');
+  const POLICY = `rabbit_entities_policies:
+  - { name: orders-limit, pattern: '^orders', apply_to: queues, priority: 5, definition: { max-length: 1000 } }\n`;
+
+  before(async () => {
+    await describeHosts('trixie', BROKERS);
+    await setInventory(`${POLICY}rabbit_defaults: '0.4'`);
+    await succeeds('site.ts');
+  });
+  after(remove);
+
+  it('restarts and reloads nothing, and loses no message', async () => {
+    const files = () => onBrokers('cat /etc/keepalived/keepalived.conf /etc/haproxy/haproxy.cfg || :');
+    const before = await files();
+    await setInventory(POLICY);
+    const { reconnects } = await underApplication(() => succeeds('site.ts'));
+    assert.deepEqual([await starts(), reconnects, await files()], [[1, 1, 1], 0, before]);
+    assertUnchanged(await succeeds('site.ts'));
+  });
+});

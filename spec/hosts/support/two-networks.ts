@@ -48,3 +48,19 @@ printf %s '${hostsFile(host)}' >/etc/hosts`,
     );
   }
 }
+
+/** Connects the hosts to a network on eth1 that the controller and the clients cannot reach, and makes them filter by reverse path. */
+export async function addClusterNetwork(hosts: readonly string[]): Promise<string> {
+  const { bridgeNamespace: bridge } = labPaths(LAB);
+  await onMachine(`ip -n ${bridge} link add br1 up type bridge`);
+  for (const host of hosts) {
+    await onMachine(
+      `ip -n ${bridge} link add p-${host} up master br1 type veth peer name eth1 netns ${await initOf(labPaths(LAB), host)}`,
+    );
+    await on(
+      host,
+      `ip address add ${publicAddress(host)}/24 dev eth1 && ip link set eth1 up && sysctl -q net.ipv4.conf.all.rp_filter=1`,
+    );
+  }
+  return '198.51.100.0/24';
+}

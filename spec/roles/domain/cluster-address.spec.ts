@@ -10,7 +10,8 @@ import { routesOf } from '../../../roles/domain/routes/links.ts';
 import { keepalivedSettings } from '../../../roles/domain/settings/keepalived.ts';
 import { joinSettings } from '../../../roles/domain/settings/rabbitmq/join.ts';
 import { keepalivedConfig } from '../../../roles/keepalived-build/config.ts';
-import { warnOfOtherInterface, warnOfOtherNetwork } from '../../../roles/keepalived-build/other-network.ts';
+import { warnOfMisplacedVip } from '../../../roles/keepalived-build/misplaced-vip.ts';
+import { warnOfOtherNetwork } from '../../../roles/keepalived-build/other-network.ts';
 import { askSites } from '../../../roles/keepalived-build/site.ts';
 import { clusterTemplate } from '../../../roles/program/cluster-template.ts';
 import { recordAddresses } from '../../../roles/rabbit-join/addresses.ts';
@@ -147,7 +148,7 @@ describe('the cluster address of a host', () => {
 
   it('causes a warning if it takes the virtual IP out of its subnet', async () => {
     const { context, warnings } = cluster(NETWORK, undefined, {}, { rabbit_cluster_address: '192.0.2.12' });
-    await warnOfOtherInterface(context);
+    await warnOfMisplacedVip(context);
     assertMatches(warnings, /^b puts the virtual IP .* on eth0, .* is on eth1/);
   });
 
@@ -184,7 +185,7 @@ describe('the cluster address of a host', () => {
   it('causes a warning if the virtual IP is outside its network, unless that is intended', async () => {
     const warned = async (vip: string, vars = {}) => {
       const { context, warnings } = cluster({ ...NETWORK, keepalived_vips: [vip], ...vars });
-      await warnOfOtherInterface(context);
+      await warnOfMisplacedVip(context);
       return warnings;
     };
     for (const vip of ['10.9.0.200/24', '10.9.0.200'])

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { networkdNotes } from '../../../roles/rabbit-status/networkd.ts';
+import { networkdNotes } from '../../../roles/rabbit-status/keepalived.ts';
 import { keepalivedScene } from '../proxy-scene.ts';
 import { assertMatches } from '../scene.ts';
 

@@ -3,10 +3,12 @@ import type { HostView } from '../../../../lib/index.ts';
 import { clusterAddresses } from '../../cluster-address/resolve.ts';
 import { askDeployedKeepalived, type DeployedKeepalived, withoutPrefix } from '../../keepalived/deployed.ts';
 import { virtualAddresses } from '../../keepalived/instances.ts';
+import { vrrpValue } from '../../keepalived/vrrp-lines.ts';
+import { addressForVip, askProxyNetworks, firstVip, followsVip } from '../../keepalived/vrrp-network.ts';
 import { KEEPALIVED } from '../../role-parts.ts';
 import { haproxySettings } from '../../settings/haproxy.ts';
 import { keepalivedSettings, managesKeepalived } from '../../settings/keepalived.ts';
-import { type Context, digestOf, factOf, type Side, writtenSide } from '../model.ts';
+import { type Context, digestOf, factOf, NOTHING, type Side, writtenSide } from '../model.ts';
 
 export function deployedKeepalived(
   host: HostView,
@@ -83,10 +85,32 @@ const sourceByAddress = side(
 export const unicastSource: Side<string> = {
   ...sourceByAddress,
   async read(host, context, peer) {
-    const addressed = await clusterAddresses(context, [host], 'ssh');
-    return sourceByAddress.read(addressed(host), context, peer);
+    const { proxy, source } = await sourceOf(host, context);
+    return sourceByAddress.read(source ? { ...host, address: source.address } : proxy, context, peer);
   },
 };
+
+/** Whether VRRP uses the interface with the subnet of the virtual IP. Only for `keepalived_network: vip`. */
+export const usesVipInterface: Side<boolean> = {
+  program: 'Keepalived',
+  parts: [KEEPALIVED],
+  async read(host, context) {
+    const { source, network } = await sourceOf(host, context);
+    const device = network && vrrpValue(network.lines, 'interface');
+    if (source === undefined) return NOTHING;
+    const deployed = device === undefined ? undefined : device === source.interface;
+    return { deployed, after: (isSelected) => isSelected(KEEPALIVED) || deployed };
+  },
+};
+
+async function sourceOf(host: HostView, context: Context) {
+  const [addressed, networks] = await Promise.all([
+    clusterAddresses(context, [host], 'ssh'),
+    askProxyNetworks(context, [host].filter(managesKeepalived).filter(followsVip)),
+  ]);
+  const [proxy, network] = [addressed(host), networks.get(host.name)];
+  return { proxy, network, source: network && addressForVip(firstVip(host), proxy, network) };
+}
 
 export const virtualIps = side(
   ({ vips }) => vips,

@@ -1,5 +1,7 @@
 import type { HostView, StepContext } from '../../lib/index.ts';
+import { networkFaults } from '../domain/keepalived/network-faults.ts';
 import { keepalivedLinks } from '../domain/keepalived/networkd.ts';
+import { askProxyNetworks } from '../domain/keepalived/vrrp-network.ts';
 import { managesKeepalived } from '../domain/settings/keepalived.ts';
 
 /** A note about the proxies that lose their virtual IPs when systemd-networkd restarts. */
@@ -13,4 +15,15 @@ export async function networkdNotes(
   return [
     `${hosts.join(', ')}: a restart of systemd-networkd, as after an update, can remove the virtual IP and disconnect its clients; set keepalived_networkd_keep_addresses: true and run ts-play site.ts, which closes no connection`,
   ];
+}
+
+/** Compares the deployed VRRP settings with the addresses of the proxies. */
+export async function vrrpOf(context: Pick<StepContext<unknown>, 'query'>, all: readonly HostView[]) {
+  const proxies = all.filter(managesKeepalived);
+  const networks = await askProxyNetworks(context, proxies);
+  const faults = proxies.flatMap((host) => {
+    const network = networks.get(host.name);
+    return network ? networkFaults(host, network) : [];
+  });
+  return { proxies, faults };
 }
