@@ -16,7 +16,7 @@ export async function warningTables(root) {
     const cause =
       'reportedAs' in row ? `${row.cause} Its event has the code \`${row.reportedAs}\`.` : row.cause;
     if ('level' in row) rules.push([`\`${code}\``, String(row.level), cause, row.declaration]);
-    else others.push([`\`${code}\``, cause]);
+    else others.push([`\`${code}\``, 'declaration' in row ? `${cause} \`allow\` silences it.` : cause]);
   }
   return [
     '## Warnings that stop a strict run',

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import { rmSync } from 'node:fs';
+import { cpSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import type { RunEvent } from '../../lib/index.ts';
 import { releasesSince } from './releases.ts';
-import { Site, succeeded } from './site.ts';
+import { FIXTURES, Site, succeeded } from './site.ts';
 
 interface Container {
   readonly Id: string;
@@ -46,6 +47,18 @@ for (const release of releasesSince('0a0234e4'))
       assert.deepEqual([planned?.task, planned?.status], ['compose /srv/host/shop', 'would change']);
       assertDeploys('apply plan.json -e release=3', '3');
     });
+
+    // The release has made this plan with the same two edits.
+    if (release === '77a4931f')
+      it('is updated by its stored plan of a rolling release', () => {
+        site.edit('deploy.mjs', 'compose({ path })', "compose({ path, rolling: ['web'] })");
+        site.edit('deploy.mjs', 'web: { ', "web: { healthcheck: { test: ['CMD', 'true'] }, ");
+        cpSync(join(FIXTURES, release, 'compose-rolling-plan.json'), site.path('plan.json'));
+        assert.match(site.read('plan.json'), /replaced without an outage/);
+        succeeded(site.inside('apply plan.json -e release=3'));
+        const { web, 'web-2': second } = containers();
+        assert.deepEqual([web, second?.Config.Image, second?.State.Status], [undefined, 'shop:3', 'running']);
+      });
 
     it('rejects its stored plan after a container has stopped', () => {
       site.edit('host/docker.json', 'running', 'exited');

@@ -8,7 +8,7 @@ export const ADDED_KEYS: Readonly<Record<string, Readonly<Record<string, number>
   archive: { decrypt: 1, headers: 1, merge: 1, password: 1, restore: 1, series: 1, user: 1 },
   block: { become: 1, env: 1, tags: 1 },
   command: { secret: 1, unlessExitCodes: 3 },
-  compose: { rolling: 4, staleMounts: 2 },
+  compose: { preStop: 4, rolling: 4, staleMounts: 2 },
   download: { decrypt: 1, headers: 1, password: 1, user: 1 },
   file: { backupDirectory: 1, decrypt: 1, follow: 1 },
   gates: { allow: 1 },

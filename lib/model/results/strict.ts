@@ -3,6 +3,8 @@ import { inputError, PlayError } from '../../util/errors.ts';
 import { MISTAKE, refuseNearMiss } from '../mistakes/unknown-keys.ts';
 import type { CodedWarn } from './warning.ts';
 import {
+  type AllowedCode,
+  isAllowedCode,
   isFatal,
   isStrictCode,
   reportedCode,
@@ -13,8 +15,8 @@ import {
 
 /** What a play, a role, an operation, a gate or a query declares about the warnings that it causes. */
 export interface AllowOption {
-  /** The rules of strict mode that do not apply to it or to its parts. They cause neither a warning nor an error. */
-  readonly allow?: readonly StrictCode[] | undefined;
+  /** The rules of strict mode, and the warnings with a declaration, that do not apply to it or to its parts. They cause neither a warning nor an error. */
+  readonly allow?: readonly AllowedCode[] | undefined;
 }
 
 /** The error that replaces a warning. */
@@ -41,19 +43,19 @@ export function strictly(
 ): CodedWarn {
   return (text, code) => {
     refuseNearMiss(text, strict);
+    if (isAllowedCode(code) && allow?.includes(code)) return;
     if (!isStrictCode(code)) return warn(text, code);
-    if (allow?.includes(code)) return;
     if (isFatal(code, strict)) throw strictError(text, code);
     warn(text, reportedCode(code));
   };
 }
 
 /** @throws PlayError `input` if `allow` is not a list of codes */
-export function checkAllow({ allow = [] }: AllowOption, subject: string): readonly StrictCode[] {
-  if (Array.isArray(allow) && allow.every(isStrictCode)) return allow;
+export function checkAllow({ allow = [] }: AllowOption, subject: string): readonly AllowedCode[] {
+  if (Array.isArray(allow) && allow.every(isAllowedCode)) return allow;
   throw inputError(`allow of ${subject} must be a list of rules of strict mode`, {
     why: `it is ${JSON.stringify(allow)}`,
-    next: `the codes are: ${Object.keys(WARNING_CODES).filter(isStrictCode).join(', ')}`,
+    next: `the codes are: ${Object.keys(WARNING_CODES).filter(isAllowedCode).join(', ')}`,
   });
 }
 

@@ -223,9 +223,24 @@ const RULES = {
   },
 } satisfies Readonly<Record<string, Rule>>;
 
+/** Warnings that stop no run, but that `allow` silences. */
+const ADVICE = {
+  'traefik-changed-route': {
+    cause: 'A rolling release changes the labels of a router, service or middleware of Traefik.',
+    declaration:
+      "if the route may be down during the release, give the play or role allow: ['traefik-changed-route']",
+  },
+  'traefik-no-retry': {
+    cause: 'A rolling service behind Traefik has neither a retry nor a drain.',
+    declaration:
+      "if Traefik retries through other settings, give the play or role allow: ['traefik-no-retry']",
+  },
+} satisfies Readonly<Record<string, Omit<Rule, 'level'>>>;
+
 /** Programs select warnings by their code, so a released code never changes. */
 export const WARNING_CODES = {
   ...RULES,
+  ...ADVICE,
   ansible: { cause: 'Ansible or one of its modules reports a warning.' },
   arguments: { cause: 'A task, role or play has an unknown key or a doubtful argument.' },
   'check-before-handler': { cause: 'A check has passed before a pending handler ran.' },
@@ -305,11 +320,18 @@ export function isStrictCode(code: unknown): code is StrictCode {
   return typeof code === 'string' && Object.hasOwn(RULES, code);
 }
 
+/** A code that `allow` accepts. */
+export type AllowedCode = StrictCode | keyof typeof ADVICE;
+
+export function isAllowedCode(code: unknown): code is AllowedCode {
+  return isStrictCode(code) || (typeof code === 'string' && Object.hasOwn(ADVICE, code));
+}
+
 /** Whether a rule stops a run with this setting. @param owner the step, play or gate that causes the warning */
 export function isFatal(
   code: StrictCode,
   strict: Strictness | undefined,
-  owner?: { readonly allow?: readonly StrictCode[] | undefined },
+  owner?: { readonly allow?: readonly AllowedCode[] | undefined },
 ): boolean {
   return Number(strict ?? false) >= RULES[code].level && !owner?.allow?.includes(code);
 }
@@ -327,5 +349,5 @@ export function reportedCode(code: StrictCode): WarningCode {
 
 /** The text of a warning, followed by the declaration that removes it. */
 export function withDeclaration(text: string, code: WarningCode): string {
-  return isStrictCode(code) ? `${text}; ${RULES[code].declaration}` : text;
+  return isAllowedCode(code) ? `${text}; ${WARNING_CODES[code].declaration}` : text;
 }

@@ -15,7 +15,7 @@ import { describeChange, NOT_CONFIRMED, OK, type Outcome, skipped } from './outc
 import { notifyHandlers } from './pending-handlers.ts';
 import type { HostStep } from './step.ts';
 import type { Entry } from './task-list.ts';
-import { startTemporaryState } from './temporary-states.ts';
+import { endChange, startTemporaryState } from './temporary-states.ts';
 
 /** What a kind does after its script has succeeded. */
 type Finish = (entry: Entry, step: HostStep) => Promise<unknown>;
@@ -129,5 +129,6 @@ async function runScript(
     throw interruptedApply(thrown, task);
   });
   if (reply === 'timeout' || reply === 'died') throw cutShort(reply, task, 'change');
+  endChange(step.host, task);
   return { reply, apply };
 }

@@ -219,7 +219,9 @@ function asNamedToday(was: Change, is: Change | undefined): Change {
   // Before 0.2.3, `replace` did not name its new lines, and all lines of a template with a secret were masked everywhere.
   const isUnnamed =
     was.what === 'content' ? was.to === undefined : was.what === 'line' && was.to === 'removed';
-  const hasSameGoal = isUnnamed || isMaskOf(is?.to ?? '', was.to ?? '');
+  // In 0.4.0, a rolling release of `compose` had other words.
+  const goal = was.to?.replace(/^replaced without an outage:/, 'replaced beside the old containers:');
+  const hasSameGoal = isUnnamed || isMaskOf(is?.to ?? '', goal ?? '');
   return isVague && is?.what === was.what && hasSameGoal ? is : was;
 }
 

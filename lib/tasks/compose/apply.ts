@@ -1,5 +1,6 @@
 import type { Reply } from '../../model/fact.ts';
-import type { Apply, ApplyReport } from '../../model/task.ts';
+import type { ApplyReport } from '../../model/task.ts';
+import type { WatchedApply } from '../../model/watched-apply.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { appendRecord, defineCompose, defineContainers, defineShow, down, recordHashes } from './docker.ts';
 import { defineHealth, quoteLog } from './health.ts';
@@ -7,7 +8,7 @@ import { fetchImages } from './images.ts';
 import { withDependencies } from './order.ts';
 import { changeOf, containersToStop, isOnlyStarting, planOf, servingServices } from './plan.ts';
 import { rollServices } from './rolling/release.ts';
-import { ADDRESSES, defineNames } from './rolling/switch-over.ts';
+import { ADDRESSES, defineNames, TRAFFIC } from './rolling/switch-over.ts';
 import type { Project } from './state.ts';
 import { keepDeployment } from './undo/keep.ts';
 import { defineStore } from './undo/store.ts';
@@ -32,7 +33,7 @@ jobs=${namesOf(services.filter(({ isJob }) => isJob)).join(' ')}`,
 }
 
 /** @param timeLimit the task's timeout in seconds */
-export function apply(want: ComposeWant, project: Project, timeLimit: number): Apply {
+export function apply(want: ComposeWant, project: Project, timeLimit: number): WatchedApply {
   const script = lines(
     sh`end=$(($(date +%s) + ${Math.floor(timeLimit)}))
 warn() { printf '%s %s\n' ${WARNING} "$1"; }`,
@@ -43,7 +44,11 @@ warn() { printf '%s %s\n' ${WARNING} "$1"; }`,
     want.state === 'absent' ? remove(want, project) : deploy(want, project),
     sh`forget fallback`,
   );
-  return { script, report: (stdout) => reportOf(stdout, want, project) };
+  const stateAfter = (line: string) =>
+    line.startsWith(TRAFFIC)
+      ? `the release of ${project.name} is unfinished, so repeat the run or use undo. The ${line}`
+      : undefined;
+  return { script, report: (stdout) => reportOf(stdout, want, project), stateAfter };
 }
 
 function remove({ removeVolumes }: ComposeWant, { containers, details }: Project): Script {
@@ -77,16 +82,7 @@ before=$(containers)`,
     removeContainers([...new Set([...(isRolling ? [] : obsolete), ...details.leftovers])]),
     ...withAddressWarnings(
       project,
-      isRolling
-        ? lines(
-            sh`replace() {`,
-            replace,
-            sh`}`,
-            rollServices(want, project, sh`replace`),
-            removeContainers(obsolete),
-            sh`replace`,
-          )
-        : replace,
+      isRolling ? lines(sh`replace() {`, replace, sh`}`, rollServices(want, project)) : replace,
     ),
   );
 }
@@ -156,14 +152,18 @@ add_to_plan() { selected=$selected\${1:+ $1} replaced=$replaced\${2:+ $2} stoppe
 /**
  * With `--no-deps`, older versions of Compose omit the skipped dependencies from a container's label, so a later `up` would recreate
  * the container. These versions therefore create one service at a time with its dependencies, provided that they would keep them.
+ * They would not keep the surplus containers of a rolling release.
  */
-function createContainers({ details: { traits } }: Project): Script {
+function createContainers(project: Project): Script {
+  const { traits } = project.details;
   const closure = (names: readonly string[]) =>
     withDependencies(names, (name) => traits[name]?.dependsOn ?? []);
   const names = Object.keys(traits);
   const oneByOne = closure(names).map((name) => {
     const diverged = closure([name]).filter((other) => !traits[other]?.hasFullLabel);
-    return sh`! has "$replaced" ${name} || if are_replaced ${diverged}; then create ${name}; else create --no-deps ${name}; fi`;
+    const rolling = closure([name]).filter((other) => servingServices(project).includes(other));
+    const isSingle = rolling.length > 0 ? sh` && [ -z "$(among "$rolled" ${rolling.join(' ')})" ]` : sh``;
+    return sh`! has "$replaced" ${name} || if are_replaced ${diverged}${isSingle}; then create ${name}; else create --no-deps ${name}; fi`;
   });
   const together = sh`# shellcheck disable=SC2086
 create --no-deps $replaced`;

@@ -13,7 +13,8 @@ docker container inspect --format '{{with index .State "Health"}}{{range .Log}}{
 
 /**
  * Defines `await`, which waits for `$services` for `$within` seconds. The services in `$jobs` must exit with code 0. `$only` may
- * limit it to some containers or services, for which a restart is a failure.
+ * limit it to some containers or services, for which a restart is a failure. In a rolling release, that always holds for the containers
+ * `$released`, and the containers `$retired` are skipped.
  * `examine ROWS` fails for a container that will not recover, unless it has not run since these rows. For the other containers, it
  * sets `$waiting` to the likeliest cause of a delay, and `$young` if a container only has to stay up.
  * @param explain prints more about the failed container `$name`
@@ -33,7 +34,9 @@ examine() {
   now=$(containers)
   while ${readRow}; do
     [ -n "$name" ] && has "$services" "$service" || continue
-    [ -z "\${only-}" ] || has "$only" "$name" || has "$only" "$service" || continue
+    if has "\${released-}" "$name"; then [ "$restarts" = 0 ] && [ "$status" != restarting ] || fail 'keeps restarting'
+    elif has "\${retired-}" "$name"; then continue
+    else [ -z "\${only-}" ] || has "$only" "$name" || has "$only" "$service" || continue; fi
     case "$status $1" in exited*" exited $health $code $started "*) continue ;; esac
     kind=service; ! has "$jobs" "$service" || kind=job
     case "$kind $status $health $code" in

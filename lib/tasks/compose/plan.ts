@@ -46,6 +46,8 @@ function actionOf(service: Service, project: Project): readonly [Step['action'],
     (other) => service.attachedTo.includes(other.name) && isReplaced(other, project),
   );
   if (replaced) return ['recreated', `it is attached to ${replaced.name}`];
+  if (own.every((each) => project.details.leftovers.includes(each.name)))
+    return ['recreated', 'its release was interrupted'];
   // A replica that Compose starts would get traffic before it is healthy.
   const isRenewed =
     servingServices(project).includes(name) &&
@@ -130,12 +132,12 @@ export function servingServices({ containers, details }: Project): readonly stri
     .map(({ name }) => name);
 }
 
-function isRolled({ service, action }: Step, project: Project): boolean {
+export function isRolled({ service, action }: Step, project: Project): boolean {
   return action === 'recreated' && servingServices(project).includes(service);
 }
 
 export function changeOf(step: Step, project: Project): Change {
-  const action = isRolled(step, project) ? 'replaced without an outage' : step.action;
+  const action = isRolled(step, project) ? 'replaced beside the old containers' : step.action;
   return { what: `service ${step.service}`, to: `${action}: ${step.reason}` };
 }
 
@@ -168,16 +170,21 @@ function checkRolling(project: Project, want: ComposeWant): void {
   const unknown = want.state === 'absent' ? undefined : want.rolling?.find((name) => !defined.includes(name));
   if (unknown !== undefined)
     throw new Error(`${unknown} in rolling is none of the services: ${defined.join(', ')}`);
-  for (const { name, obstacle, anonymousVolume } of details.rolling ?? []) {
-    const isLost =
-      anonymousVolume &&
-      planOf(project, want).some((step) => step.service === name && isRolled(step, project));
-    const reason =
-      obstacle ??
-      (isLost &&
-        `its new containers would not get the anonymous volume at ${anonymousVolume}: release it once without rolling, with a named volume or a tmpfs there`);
+  const rolled = planOf(project, want).flatMap((step) => (isRolled(step, project) ? step.service : []));
+  for (const { name, obstacle } of details.rolling ?? []) {
+    const reason = obstacle ?? (rolled.includes(name) && obstacleOfRelease(name, project));
     if (reason) throw new Error(`service ${name} cannot run twice, because ${reason}`);
   }
+}
+
+/** What keeps a rolling service from starting beside its current containers, although its first start works. */
+export function obstacleOfRelease(name: string, { details }: Pick<Project, 'details'>): string | undefined {
+  const volume = details.rolling?.find((each) => each.name === name)?.anonymousVolume;
+  if (volume)
+    return `its new containers would not get the anonymous volume at ${volume}: release it once without rolling, with a named volume or a tmpfs there`;
+  return details.rollout?.withPreStart.includes(name)
+    ? 'Compose skips its pre_start hook while an old container runs: move the command to a job that the service depends on'
+    : undefined;
 }
 
 function checkProject(

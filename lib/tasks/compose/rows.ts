@@ -59,6 +59,7 @@ export interface Inspected {
   readonly HostConfig?: Partial<Record<Limit, number | null>> & {
     readonly RestartPolicy?: { readonly Name: string; readonly MaximumRetryCount: number };
     readonly CpusetCpus?: string;
+    readonly PortBindings?: ByName<readonly { readonly HostPort: string }[] | null> | null;
     readonly NetworkMode?: string;
     readonly UTSMode?: string;
     readonly ReadonlyRootfs?: boolean;

@@ -7,6 +7,7 @@ import { UPTIME } from './health.ts';
 import { changedDefinitions, emptyVolumes, providedFiles } from './outdated.ts';
 import { probe } from './probe.ts';
 import { type RollingService, rollingServices } from './rolling/obstacles.ts';
+import { type Rollout, rolloutOf } from './rolling/rollout.ts';
 import {
   type ByName,
   type Container,
@@ -61,6 +62,8 @@ interface Details {
   readonly notices?: readonly string[];
   /** Only with the option `rolling`. */
   readonly rolling?: readonly RollingService[];
+  /** Likewise. The plans of 0.4.0 have a hash without this field. */
+  readonly rollout?: Rollout;
 }
 
 /** @param isRewritten for check mode: whether an earlier task would replace this file, although the probe has seen the old file */
@@ -145,7 +148,7 @@ export function parse(reply: Reply, want: ComposeWant, isRewritten = (_path: str
       unsetVariables:
         want.state === 'absent' ? [] : unsetVariables(reply.stderr, rows('raw').join('\n'), want.path),
       ...(notices.length > 0 && { notices }),
-      ...(rolling && { rolling }),
+      ...(rolling && { rolling, rollout: rolloutOf(rows, rolling, [...inspected.values()]) }),
     },
   };
 }

@@ -32,8 +32,10 @@ export interface ComposeWant {
   readonly profiles?: readonly string[] | undefined;
   /** Services that exit when their work is done. The task waits for exit code 0. Dependencies with `service_completed_successfully` need not be listed. */
   readonly jobs?: readonly string[] | undefined;
-  /** Services to replace without an outage: their jobs run first, and new containers get traffic when they are healthy, before the old ones stop. Their clients must resolve names at least every 3 seconds. */
+  /** Services to [replace beside their old containers](../../../docs/guide/compose-rolling.md): their jobs run first, and new containers get traffic when they are healthy, before the old ones stop. Their clients must resolve names at least every 3 seconds. */
   readonly rolling?: readonly string[] | undefined;
+  /** For services in `rolling`: shell code that drains an old container before its stop signal, as in `{ app: 'touch /tmp/drain; sleep 10' }`. It runs in the container, like the `pre_stop` hook of Compose 2.30 and later. */
+  readonly preStop?: Readonly<Record<string, string>> | undefined;
   /** `always` pulls in every run, for tags that move. Default `'missing'`. */
   readonly pull?: 'missing' | 'always' | undefined;
   /** `always` builds in every run, so that a changed build context takes effect. Default `'missing'`. */
@@ -60,6 +62,9 @@ export function validate(want: ComposeWant): void {
   for (const { registry } of logins) validateName('registry', registry, /^[^-\s]\S*$/);
   if (files?.length === 0)
     throw new Error(`compose ${path} has an empty list of files: name one, or omit files`);
+  const undrained = Object.keys(want.preStop ?? {}).find((name) => !want.rolling?.includes(name));
+  if (undrained !== undefined)
+    throw new Error(`compose ${path} has a preStop for ${undrained}, which is not in rolling: add it there`);
   if (removeVolumes && state !== 'absent')
     throw new Error(`compose ${path} deletes volumes only with state: 'absent': omit removeVolumes`);
 }

@@ -1,6 +1,7 @@
 import { type MarkRule, unmarked } from '../../model/results/warning.ts';
+import { type AllowedCode, withDeclaration } from '../../model/results/warning-codes.ts';
 import { describeConflict } from './conflicts.ts';
-import { planOf } from './plan.ts';
+import { isRolled, planOf } from './plan.ts';
 import type { Project } from './state.ts';
 import type { ComposeWant } from './want.ts';
 
@@ -12,7 +13,41 @@ export function warnings(project: Project, want: ComposeWant, rule: MarkRule = u
     ...(project.details.notices ?? []),
     ...project.details.remarks,
     ...mountWarnings(project, want, rule),
+    ...rollingWarnings(project, want, rule),
     ...rule('unset-compose-variable', project.details.unsetVariables),
+  ];
+}
+
+function rollingWarnings(project: Project, want: ComposeWant, rule: MarkRule): readonly string[] {
+  const { withoutRetry = [], changedRoutes = [] } = project.details.rollout ?? {};
+  const advise = (code: AllowedCode, texts: readonly string[]) =>
+    rule(
+      code,
+      texts.map((text) => withDeclaration(text, code)),
+    );
+  const isReplaced = (name: string) =>
+    planOf(project, want).some(
+      (step) => step.service === name && (isRolled(step, project) || step.action === 'created'),
+    );
+  return [
+    ...advise(
+      'traefik-no-retry',
+      withoutRetry
+        .filter((name) => want.preStop?.[name] === undefined)
+        .map(
+          (name) =>
+            `Traefik sends requests to the old containers of ${name} while they stop, and these requests fail: give its routers a retry middleware, or drain it with pre_stop or preStop`,
+        ),
+    ),
+    ...advise(
+      'traefik-changed-route',
+      changedRoutes
+        .filter(([name, objects]) => objects.length > 0 && isReplaced(name))
+        .map(
+          ([name, objects]) =>
+            `Traefik drops ${objects.join(', ')} while the old and new containers of ${name} define it differently, so its requests fail: give it a new name in the labels, and also each router that uses it`,
+        ),
+    ),
   ];
 }
 

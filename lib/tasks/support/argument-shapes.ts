@@ -159,6 +159,7 @@ export const SHAPES: Readonly<Record<Name, ObjectShape>> = {
         profiles: [{ items: ['string'] }],
         jobs: [{ items: ['string'] }],
         rolling: [{ items: ['string'] }],
+        preStop: [{ fields: {}, rest: ['string'] }],
         pull: [{ literal: 'missing' }, { literal: 'always' }],
         build: [{ literal: 'missing' }, { literal: 'always' }],
         logins: [

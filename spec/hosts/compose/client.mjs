@@ -1,23 +1,36 @@
-// Sends 50 requests a second to a URL, every 25th for a slow response, until SIGTERM. Then it prints the numbers of requests and failures.
-import { get } from 'node:http';
+// Sends 20 requests a second to each URL, with keep-alive, until SIGTERM. Every third is a POST, and every tenth asks for a slow response.
+// Then it prints the numbers of requests and the failures of each URL.
+import { Agent, request } from 'node:http';
 
-const [url] = process.argv.slice(2);
-const requests = [];
-const send = (path) =>
+const agent = new Agent({ keepAlive: true });
+const targets = process.argv.slice(2).map((url) => ({ url, requests: [] }));
+/** Resolves to the reason of a failure, or to nothing. */
+const send = (url, number) =>
   new Promise((resolve) => {
-    const options = { agent: false, signal: AbortSignal.timeout(20_000) };
-    get(url + path, options, (response) =>
-      response.resume().on('close', () => resolve(response.statusCode === 200 && response.complete)),
-    ).on('error', () => resolve(false));
+    const method = number % 3 ? 'GET' : 'POST';
+    const fail = (reason) => resolve(`${method} after ${number / 20} s: ${reason}`);
+    request(
+      url + (number % 10 ? '/' : '/slow'),
+      { agent, method, signal: AbortSignal.timeout(20_000) },
+      (response) =>
+        response
+          .resume()
+          .on('close', () =>
+            response.statusCode === 200 && response.complete ? resolve() : fail(response.statusCode),
+          ),
+    )
+      .on('error', ({ code }) => fail(code))
+      .end(method === 'POST' ? 'order=1' : undefined);
   });
 const began = Date.now();
 const timer = setInterval(() => {
-  while (requests.length < (Date.now() - began) / 20)
-    requests.push(send(requests.length % 25 ? '/' : '/slow'));
-}, 20);
+  for (const { url, requests } of targets)
+    while (requests.length < (Date.now() - began) / 50) requests.push(send(url, requests.length));
+}, 50);
 process.on('SIGTERM', async () => {
   clearInterval(timer);
-  const results = await Promise.all(requests);
-  console.log(JSON.stringify({ sent: results.length, failed: results.filter((isOk) => !isOk).length }));
+  const results = await Promise.all(targets.map(({ requests }) => Promise.all(requests)));
+  console.log(JSON.stringify(results.map((all) => ({ sent: all.length, failures: all.filter(Boolean) }))));
+  agent.destroy();
 });
 console.log(`ready ${process.pid}`);

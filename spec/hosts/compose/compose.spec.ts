@@ -1,5 +1,13 @@
 import assert from 'node:assert/strict';
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { encryptVault } from '../../../lib/index.ts';
@@ -7,18 +15,15 @@ import { packageRoot } from '../../../lib/util/package.ts';
 import { quote } from '../../../lib/util/sh.ts';
 import { manual } from '../../support/manual.ts';
 import { command, type Ended, LAB, lab, on, tsPlay } from '../support/lab.ts';
-import { fetchPackage } from '../support/releases.ts';
 import { badReleaseTests } from './bad-releases.ts';
 import { fileTests } from './files.ts';
 import { HERE, HOST, ids, LOGIN, page, push, registry, removeProject, SECRETS, serve } from './host.ts';
 import { remarkTests } from './remarks.ts';
-import { rollingTests } from './rolling.ts';
+import { crashAndRelease } from './rolling.ts';
+import { boot, IS_NEWEST, installDocker, VARIANT } from './setup.ts';
 import { shapeTests } from './shapes.ts';
 import { taskTests } from './task.ts';
 
-/** Each variant takes up to 45 minutes, so it is a spec of its own, which sets this variable. */
-const VARIANT = process.env.TS_PLAY_COMPOSE_VARIANT ?? '';
-const IS_NEWEST = VARIANT.includes('newest');
 const STORE = VARIANT.includes('containerd') ? 'containerd' : 'classic';
 
 describe('Docker Compose on a new host @full', function () {
@@ -26,10 +31,7 @@ describe('Docker Compose on a new host @full', function () {
 
   const cwd = mkdtempSync(join(tmpdir(), 'ts-play-compose-'));
   before(async () => {
-    await lab('down');
-    const up = ['lab', 'up', '--name', LAB, '--hosts', '1', '--image', 'trixie'];
-    const { code, stderr } = await tsPlay([...up, '--profile', join(HERE, 'profile.yml')]);
-    assert.equal(code, 0, stderr);
+    await boot(1);
     const bad = 'echo "cannot parse the new settings"; exec sleep 900';
     await registry(
       ['add_login', push('1', serve('one')), push('2', serve('two')), push('bad', bad)].join('\n'),
@@ -136,34 +138,9 @@ describe('Docker Compose on a new host @full', function () {
     });
   });
 
-  /** Gives the host this Compose and this image store. */
-  async function install(isNewest: boolean, isContainerd: boolean): Promise<void> {
-    const settings = JSON.stringify({ features: { 'containerd-snapshotter': isContainerd } });
-    await on(
-      HOST,
-      `set -e
-! command -v docker || docker compose -p shop down
-mkdir -p /etc/docker /root/.docker/cli-plugins; rm -f /root/.docker/cli-plugins/*
-echo ${quote(settings)} >/etc/docker/daemon.json
-! command -v docker || systemctl stop docker containerd
-# The host's root is an overlay, on which containerd cannot mount another overlay.
-mountpoint -q /var/lib/containerd || mount --mkdir -t tmpfs tmpfs /var/lib/containerd
-DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends docker.io docker-cli docker-compose
-systemctl start containerd docker`,
-    );
-    if (!isNewest) return;
-    const prefix = join(cwd, `newest-${isContainerd}`);
-    await fetchPackage(prefix, '--no-deps', 'docker-compose');
-    // This Compose rejects Debian's buildx, and uses the classic builder without it.
-    await on(HOST, 'dpkg --remove docker-buildx');
-    const program = `${prefix}/bin/docker-compose`;
-    const ssh = `/var/lib/ts-play/labs/${LAB}/ssh_config`;
-    await lab('enter', '--', 'scp', '-q', '-F', ssh, program, `${HOST}:/root/.docker/cli-plugins/`);
-  }
-
   describe(`the task with ${IS_NEWEST ? 'the newest' : "Debian's"} Compose and the ${STORE} store`, () => {
     const tag = VARIANT === '' ? ' @ci' : '';
-    before(() => install(IS_NEWEST, STORE === 'containerd'));
+    before(() => installDocker([HOST], STORE === 'containerd'));
     afterEach(removeProject);
     taskTests();
     badReleaseTests(tag);
@@ -171,6 +148,9 @@ systemctl start containerd docker`,
     shapeTests();
     if (STORE !== 'classic') return;
     remarkTests();
-    rollingTests(tag);
+    it(`fails no request in a crashing rolling release, and in a good one${tag}`, async () => {
+      await on(HOST, readFileSync(join(HERE, 'nginx-image.sh'), 'utf8'));
+      await crashAndRelease();
+    });
   });
 });

@@ -1,5 +1,6 @@
 // A lab host with Docker, a registry, and a project in a directory whose name has a space.
 import assert from 'node:assert/strict';
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { undoPlaybook } from '../../../lib/adhoc/index.ts';
@@ -22,6 +23,9 @@ import { saidIn } from '../../undo/world.ts';
 import { LAB, on } from '../support/lab.ts';
 
 export const HOST = 'hadoop001';
+/** The host of a test that runs beside others. */
+export const currentHost = new AsyncLocalStorage<string>();
+export const host = () => currentHost.getStore() ?? HOST;
 export const HERE = join(packageRoot, 'spec/hosts/compose');
 export const SECRETS = { db_password: "it's-a-$ecret-41", registry_password: 'registry-secret-42' };
 export const LOGIN = { ansible_connection: 'lab', lab_name: LAB, ansible_user: 'root' };
@@ -29,13 +33,13 @@ export const LOGIN = { ansible_connection: 'lab', lab_name: LAB, ansible_user: '
 export const serve = (text: string) => `echo ${text} >/www/index.html; exec httpd -f -p 80 -h /www`;
 export const registry = (code: string) =>
   on(
-    HOST,
+    host(),
     `PASSWORD=${SECRETS.registry_password}\n${readFileSync(join(HERE, 'registry.sh'), 'utf8')}\n${code}`,
   );
 export const push = (tag: string, code: string) => `push ${tag} ${quote(code)}`;
 export const page = (port = 8080) =>
-  on(HOST, `curl --silent --fail --retry 3 --retry-all-errors 127.0.0.1:${port}`);
-export const ids = () => on(HOST, "docker ps --format '{{.Names}} {{.ID}}' | sort");
+  on(host(), `curl --silent --fail --retry 3 --retry-all-errors 127.0.0.1:${port}`);
+export const ids = () => on(host(), "docker ps --format '{{.Names}} {{.ID}}' | sort");
 
 export const path = '/srv/my app';
 export const image = 'localhost:5000/shop:1';
@@ -51,7 +55,7 @@ export const project = (services: object, want: Partial<ComposeWant> = {}): read
 async function perform(playbook: Playbook, check = false, stopAt?: string, strict?: 4) {
   const interrupt = new AbortController();
   const events: RunEvent[] = [];
-  const inventory = await loadInventory({ all: { hosts: { [HOST]: LOGIN } } });
+  const inventory = await loadInventory({ all: { hosts: { [host()]: LOGIN } } });
   const { exitCode, errors } = await run(playbook, {
     inventory,
     check,
@@ -83,13 +87,13 @@ export async function rollBack(): Promise<void> {
   assert.equal(exitCode, 0, said);
 }
 export const names = () =>
-  on(HOST, "docker ps --all --filter name=myapp --format '{{.Names}}' | sort | xargs");
+  on(host(), "docker ps --all --filter name=myapp --format '{{.Names}}' | sort | xargs");
 
-export const inProject = (code: string) => on(HOST, `set -e; cd ${quote(path)}; ${code}`);
+export const inProject = (code: string) => on(host(), `set -e; cd ${quote(path)}; ${code}`);
 export const removeProject = () =>
   on(
-    HOST,
-    `cd /; docker compose -p myapp down --volumes; docker rmi myapp-app localhost:5000/own; rm -rf ${quote(path)}`,
+    host(),
+    `cd /; docker compose -p myapp down --volumes --timeout 1; docker rmi myapp-app localhost:5000/own; rm -rf ${quote(path)}`,
   );
 export const put = (name: string, content: string | object) =>
   file({ path: `${path}/${name}`, content: typeof content === 'string' ? content : JSON.stringify(content) });

@@ -20,6 +20,7 @@ http {
   server {
     listen 8000; root /www;
     if (!-e /tmp/ready) { return 503; }
+    error_page 405 =200 $uri;
     location /slow { limit_rate 1k; }
   }
 }

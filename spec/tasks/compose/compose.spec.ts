@@ -208,9 +208,9 @@ describe('compose', () => {
     const second = (state: string) => row('web', { state }).replace('web-1', 'web-2');
     const plan = (scale: number, ...rows: readonly string[]) =>
       changes({ web: { scale } }, ['checked app:1', row('web'), ...rows], { rolling: ['web'] }).join();
-    assert.match(plan(2), /without an outage: it has 1 of 2/);
-    assert.match(plan(2, second('exited none 1')), /without an outage: it has exited/);
-    assert.match(plan(2, second('running unhealthy 0')), /without an outage: it is unhealthy/);
+    assert.match(plan(2), /beside the old containers: it has 1 of 2/);
+    assert.match(plan(2, second('exited none 1')), /beside the old containers: it has exited/);
+    assert.match(plan(2, second('running unhealthy 0')), /beside the old containers: it is unhealthy/);
     assert.match(plan(1, second('running healthy 0')), /scaled: it has 2 of 1/);
   });
 

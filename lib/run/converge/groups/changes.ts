@@ -8,6 +8,7 @@ import { lines, sh } from '../../../util/sh.ts';
 import { checkRules } from '../assess.ts';
 import type { HostStep } from '../step.ts';
 import type { Entry } from '../task-list.ts';
+import { watchChange } from '../temporary-states.ts';
 import { unitReload } from '../unit-reloads.ts';
 import { sendEdits } from './edits.ts';
 import { sequenceCandidates } from './members.ts';
@@ -91,7 +92,10 @@ function startGroup(entry: Entry, sent: TaskChange, step: HostStep): TaskGroup {
     receipt: step.around?.receiptOf?.(task),
     atExit: unitReload([entry, ...later.flatMap((each) => (each.sent ? each.entry : []))], step),
     onTransfer: (transfer) => progress.transfer?.(transfer),
-    onLine: progress.line,
+    onLine(stream, line) {
+      watchChange(step.host, task, sent.apply, line);
+      progress.line(stream, line);
+    },
   };
   const options = step.recorder?.around([sent, ...later.flatMap((each) => each.sent ?? [])], plain) ?? plain;
   const entries = [entry, ...later.map((each) => each.entry)];

@@ -67,7 +67,7 @@ export function rollingServices(
         anonymousVolume: own
           .flatMap(({ Mounts }) => Mounts ?? [])
           .find(({ Name = '' }) => /^[0-9a-f]{64}$/.test(Name))?.Destination,
-        hidden: hidden.length < own.length ? hidden.map(({ Name }) => Name.slice(1)) : [],
+        hidden: hidden.length < own.length + former.length ? hidden.map(({ Name }) => Name.slice(1)) : [],
       };
     });
 }

@@ -1,7 +1,9 @@
 // Moves the traffic from old to new containers, for a release and for its rollback. Docker's DNS ignores health, so a new container starts
-// without its aliases. Only a new endpoint can add them. It gets the lowest free address again, so the container's connections survive.
+// without its aliases. Only a new endpoint can add them. It gets the lowest free address again, so connections within the host survive.
+// Docker deletes the conntrack entries of the old endpoint, which may reset a connection to another machine.
 import { sh } from '../../../util/sh.ts';
 import { readRow } from '../docker.ts';
+import { RAW } from '../undo/blueprint.ts';
 
 /** For how many seconds both serve, so that clients with a DNS cache learn the new addresses. */
 const OVERLAP = 5;
@@ -12,11 +14,17 @@ forget retiring`;
 
 export const ADDRESSES = '{{range .NetworkSettings.Networks}}{{.IPAddress}} {{end}}';
 
-/** Defines `names_of SERVICES [STATUS]`, which prints the names of their containers, and `among LIST WORDS`. */
+/** Defines `names_of SERVICES [STATUS]`, which prints the names of their containers, `among LIST WORDS` and `except LIST WORDS`. */
 export const defineNames = sh`names_of() {
   labelled | while ${readRow}; do ! has "$1" "$service" || [ "$status" != "\${2:-$status}" ] || printf ' %s' "\${name#/}"; done
 }
-among() { for word in $2; do ! has "$1" "$word" || printf ' %s' "$word"; done; }`;
+among() { for word in $2; do ! has "$1" "$word" || printf ' %s' "$word"; done; }
+except() { for word in $2; do has "$1" "$word" || printf ' %s' "$word"; done; }`;
+
+/** Begins a line that says which containers have the traffic. The last such line is the warning of an interrupted run. */
+export const TRAFFIC = 'traffic goes to';
+
+const ENDPOINTS = `${RAW}{{range $k, $v := .NetworkSettings.Networks}}{{$k}} {{println (json $v)}}{{end}}`;
 
 /** `attach CONTAINER hide|show` needs the file `CONTAINER.endpoints` in the working directory, with `NETWORK SETTINGS` on each line. */
 const defineAttach = sh`attach() {
@@ -57,42 +65,53 @@ find_stale_client() {
 }`;
 
 /**
- * Defines `start_fresh`, which starts the containers `$fresh` and gives them traffic when they are healthy, and `retire`, which removes the
- * other containers of the services `$rolled`. A rollback must not mistake the containers in the note `retiring` for running ones.
+ * Defines the steps from the containers `$old` to the containers `$fresh`, which need `run_hooks`. `start_saved` starts containers that Compose
+ * cannot start, `give_traffic` waits until they are healthy, and `retire` drains and stops the old ones. A rollback must not mistake the
+ * containers in the note `retiring` for running ones. `report_stale` fails if a client had to be restarted.
  */
 export const defineSwitchOver = sh`${defineAttach}
 ${defineFindStale}
-start_fresh() {
-  for container in $fresh; do
-    ! has "$(names_of "$rolled" running)" "$container" || continue
-    attach "$container" hide
+restarted=
+save_endpoints() { for container in $fresh; do docker container inspect --format ${ENDPOINTS} "$container" >"$container.endpoints"; done; }
+hide_fresh() {
+  starting=$(labelled | while ${readRow}; do [ "$status" = running ] || among "$fresh" "\${name#/}"; done)
+  for container in $starting; do attach "$container" hide; done
+  echo ${TRAFFIC} "the old containers, but a proxy that reads Docker's API, such as Traefik, also uses these once they are healthy:$fresh"
+}
+start_saved() {
+  hide_fresh
+  for container in $(among "$starting" "$fresh"); do
     docker start "$container" >/dev/null || give_up outage "the container $container cannot be started"
   done
-  only=$fresh; await
-  is_serving=1
+  run_hooks post_start "$starting"
+}
+give_traffic() {
+  only=\${1:-$fresh}; await
+  serving_new="\${serving_new-}$fresh"
   for container in $fresh; do attach "$container" show; done
-  echo "the new containers get traffic:$fresh"
+  echo ${TRAFFIC} "both versions, because these containers get traffic too:$fresh"
   for _ in $(seq ${OVERLAP}); do sleep 1; examine ''; [ -z "$waiting" ] || blame ''; done
   only=
 }
 # shellcheck disable=SC2086
 retire() {
-  old= others= serving=$(names_of "$rolled" running)
-  for container in $(names_of "$services"); do
-    if has "$fresh" "$container"; then :; elif has "$(names_of "$rolled")" "$container"; then old="$old $container"; else others="$others $container"; fi
-  done
   [ -n "$old" ] || return 0
+  retired="\${retired-}$old" serving=$(labelled | while ${readRow}; do [ "$status" != running ] || among "$old" "\${name#/}"; done)
+  others=$(except "$retired $fresh" "$(names_of "$services")")
   addresses=$(docker container inspect --format ${ADDRESSES} $old)
-  note retiring "$(docker container inspect --format '{{.Id}}' $old)" || :
-  echo "the old containers finish their requests:$old"
+  note retiring "$(docker container inspect --format '{{.Id}}' $retired)" || :
+  echo ${TRAFFIC} "\${fresh# }, and the old containers finish their requests:$old"
+  run_hooks pre_stop "$old"; drained="\${drained-}$hooked"
   docker stop $old >/dev/null
-  for container in $(among "$serving" "$old"); do
+  for container in $serving; do
     [ "$(docker container inspect --format '{{.State.ExitCode}}' "$container")" != 137 ] ||
       warn "Docker has killed $container, so its last requests may have failed: let it finish them and exit at its stop_signal, within its stop_grace_period"
   done
-  docker rm $old >/dev/null
-  find_stale_client "$addresses"; forget retiring
-  [ -n "$stale" ] || return 0
-  docker restart $stale >/dev/null
-  give_up outage "$stale kept connecting to the old containers of$rolled, so requests failed until it was restarted: let it resolve names for each request"
+  echo ${TRAFFIC} "\${fresh# }, and the old containers are stopped:$old"
+  find_stale_client "$addresses"
+  [ -z "$stale" ] || { docker restart $stale >/dev/null; restarted="$restarted $stale"; }
+}
+report_stale() {
+  [ -z "$restarted" ] ||
+    give_up outage "\${restarted# } kept connecting to the old containers of$rolled, so requests failed until it was restarted: let it resolve names for each request"
 }`;

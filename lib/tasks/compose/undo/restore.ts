@@ -1,9 +1,11 @@
-// Starts a saved deployment. It reads no Compose file, and can be repeated after an interruption.
+// Starts a saved deployment. It can be repeated after an interruption, and reads only the hooks of rolling services from the Compose files.
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import { definePost } from '../api.ts';
-import { makeTemporary, readRow } from '../docker.ts';
+import { defineCompose, makeTemporary, readRow } from '../docker.ts';
 import { defineHealth } from '../health.ts';
+import { defineHooks } from '../rolling/hooks.ts';
 import { awaitFreedAddresses, defineNames, defineSwitchOver } from '../rolling/switch-over.ts';
+import { type ComposeWant, DEFAULT_WITHIN, locationOf } from '../want.ts';
 
 const readSaved = sh`read -r id name service image reference role dependencies`;
 
@@ -20,7 +22,7 @@ while ${readSaved}; do
 done <containers`;
 
 /** Creates the lost containers under temporary names, and writes their IDs to all saved deployments. */
-const createLost = sh`while ${readSaved}; do
+export const createLost = sh`while ${readSaved}; do
   has "$lost" "$id" || continue
   [ "$(docker image inspect --format '{{.Id}}' "$reference" 2>/dev/null)" = "$image" ] || docker tag "$image" "$reference"
   while read -r network settings; do
@@ -45,10 +47,10 @@ const createLost = sh`while ${readSaved}; do
 done <containers`;
 
 /**
- * Sets `$rolled` to the services in `$rolling` whose current containers serve until the saved containers `$fresh` are healthy. That
+ * Sets `$rolled` to the services in `$rolling` whose current containers serve until the saved containers `$returning` are healthy. That
  * needs their names to be free, and no service that restarts with them. The services `$former` have been renamed.
  */
-const findRolled = sh`rolled= fresh=
+const findRolled = sh`rolled= returning=
 for candidate in $rolling $former; do
   own= is_possible=1
   while ${readSaved}; do
@@ -60,16 +62,16 @@ for candidate in $rolling $former; do
   serving=$(names_of "$candidate" running)
   [ -n "$serving" ] || has "$former" "$candidate" || continue
   [ "$(among "$own" "$serving")$(among "$serving" "$own")" != "$serving$own" ] || continue
-  [ -z "$own" ] || [ -z "$is_possible" ] || rolled="$rolled $candidate" fresh="$fresh$own"
+  [ -z "$own" ] || [ -z "$is_possible" ] || rolled="$rolled $candidate" returning="$returning$own"
 done`;
 
 /**
  * Removes the other containers, and stops the stuck containers so that they get a new start. The services `$rolled` keep their
- * containers, and so do the new services that they may need.
+ * containers, and so do the services `$renamed`, which have replaced one of them, and the new services `$kept`, which they may need.
  */
 const removeOthers = sh`rows=$(containers)
 printf '%s\n' "$rows" | while ${readRow}; do
-  [ -z "\${rolled-}" ] || { ! has "$rolled" "$service" && cut -d ' ' -f 3 containers | grep -qFx "$service"; } || continue
+  [ -n "$name" ] && ! has "\${rolled-} \${renamed-} \${kept-}" "$service" || continue
   id=$(docker container inspect --format '{{.Id}}' "$name")
   saved=$(grep "^$id " containers | cut -d ' ' -f 6)
   case "$saved $status $health" in ' '* | 'stop running '* | *' restarting '* | *' paused '* | *' running unhealthy') docker stop "$name" ;; esac
@@ -98,13 +100,55 @@ const finishRetiring = sh`[ ! -f "$home/retiring" ] || while read -r id; do
 done <"$home/retiring"
 ${awaitFreedAddresses}`;
 
-const switchBack = sh`if [ -n "$rolled" ]; then
+/** The rolling services of a release. */
+export interface Rolling {
+  /** In the order of their dependencies, with their former names. */
+  readonly waves: readonly (readonly string[])[];
+  /** Pairs of a former and a current name. */
+  readonly renamed: readonly (readonly [string, string])[];
+  /** The services that have got no volume or port of another service. */
+  readonly independent: readonly string[];
+}
+
+/** A service that returns may be a new service under its former name, so then no new service is kept. */
+function prepareSwitch({ rolling = [] }: ComposeWant, { renamed, independent }: Rolling): Script {
+  return lines(
+    defineNames,
+    sh`rolling=${rolling.join(' ')} former=${renamed.map(([former]) => former).join(' ')} renamed=`,
+    findRolled,
+    sh`kept=; [ -z "$rolled" ] || kept=${independent.join(' ')}
+while ${readSaved}; do
+  kept=$(except "$service" "$kept")
+  [ -z "$kept" ] || [ "$role" != start ] || has "$rolled" "$service" || [ -n "$(names_of "$service" running)" ] || kept=
+done <containers`,
+    ...renamed.map(([former, name]) => sh`! has "$rolled" ${former} || renamed="$renamed "${name}`),
+  );
+}
+
+function switchBack(want: ComposeWant, { waves }: Rolling): Script {
+  return lines(
+    sh`if [ -n "$rolled" ]; then
 warn() { echo "warning: $1" >&2; }
-give_up() { echo "$2" >&2; exit 1; }
-${defineSwitchOver}
-services="$services$rolled"; start_fresh; retire; rolled=
+give_up() { echo "$2" >&2; exit 1; }`,
+    defineCompose(locationOf(want), want),
+    defineHooks(want),
+    defineSwitchOver,
+    sh`# shellcheck disable=SC2086
+switch_back() {
+  wave=$(among "$rolled$renamed" "$1")
+  fresh=$(among "$(names_of "$wave")" "$returning") old=$(except "$returning" "$(names_of "$wave")")
+  [ -n "$fresh" ] || return 0
+  start_saved; give_traffic; retire
+  [ -z "$old" ] || docker rm $old >/dev/null
+  retired=; forget retiring
+}
+services="$services$rolled"`,
+    ...waves.map((wave) => sh`switch_back ${wave.join(' ')}`),
+    sh`report_stale; rolled= renamed= kept=
 ${removeOthers}
-fi`;
+fi`,
+  );
+}
 
 /**
  * Carries out the request of a rollback. Without a request, the run has replaced no container: the services that were running must
@@ -114,11 +158,11 @@ fi`;
 export function restoreDeployment(
   all: readonly string[],
   running: readonly string[],
-  within: number,
-  rolling: readonly string[] = [],
-  former: readonly string[] = [],
+  want: ComposeWant,
+  rolling: Rolling,
 ): Script {
-  const isRolling = rolling.length > 0;
+  const { within = DEFAULT_WITHIN } = want;
+  const isRolling = Boolean(want.rolling?.length);
   return lines(
     // The log is not quoted, because undo does not know the secrets that it would have to mask.
     defineHealth(sh`echo "service $service $1: see docker logs $name"`),
@@ -138,10 +182,10 @@ exists() { docker "$1" inspect "$2" >/dev/null 2>&1; }`,
     findLost,
     sh`note current "any $(current_deployment)"`,
     createLost,
-    isRolling && lines(defineNames, sh`rolling=${rolling.join(' ')} former=${former.join(' ')}`, findRolled),
+    isRolling && prepareSwitch(want, rolling),
     removeOthers,
     startSaved,
-    isRolling && switchBack,
+    isRolling && switchBack(want, rolling),
     sh`await
 seal "$restored"; forget fallback; forget request`,
   );

@@ -3,7 +3,7 @@
 //   current   `CHECKSUM NAME`: the name of the deployment whose containers have this checksum, or `any` during a change
 //   fallback  the name of the previous deployment, until the current deployment is healthy
 //   request   `NAME SECONDS`: the deployment that a rollback has yet to start
-//   retiring  the IDs of the containers that a rolling release is stopping, until clients have forgotten their addresses
+//   retiring  the IDs of the containers that a rolling release is stopping, or keeps as its way back
 import { type Script, sh } from '../../../util/sh.ts';
 import { findRecords } from '../../support/records.ts';
 

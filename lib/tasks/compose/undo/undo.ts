@@ -5,6 +5,7 @@ import { lines, type Script, sh } from '../../../util/sh.ts';
 import { abort } from '../../support/programs.ts';
 import { defineContainers, down, readRow } from '../docker.ts';
 import { isOnlyStarting, planOf } from '../plan.ts';
+import { wavesOf } from '../rolling/rollout.ts';
 import type { Project } from '../state.ts';
 import { type ComposeWant, DEFAULT_WITHIN, mayFetch } from '../want.ts';
 import { restoreDeployment } from './restore.ts';
@@ -27,13 +28,19 @@ else ${down()}; seal "$previous"; forget request; forget fallback; fi`,
   const running = all.filter((each) =>
     containers.some(({ service, status }) => service === each && status === 'running'),
   );
-  const former = project.details.rolling?.flatMap(({ formerNames }) => formerNames);
+  const { rolling = [], traits, rollout } = project.details;
+  const renamed = rolling.flatMap((each) => each.formerNames.map((former) => [former, each.name] as const));
+  const waves = wavesOf(want.rolling ?? [], services, traits).map((wave) => [
+    ...wave.rolling,
+    ...renamed.flatMap(([former, current]) => (wave.rolling.includes(current) ? former : [])),
+  ]);
+  const independent = all.filter((each) => !rollout?.handovers.some(([, taker]) => taker === each));
   const isKept = mayFetch(want) || !isOnlyStarting(planOf(project, want));
   return {
     values: [isKept ? deployment : runningContainers(name, prepare)],
     repeat: {
       name: `start the previous containers of ${name}`,
-      script: lines(prepare, restoreDeployment(all, running, within, want.rolling, former)),
+      script: lines(prepare, restoreDeployment(all, running, want, { waves, renamed, independent })),
       completesValues: true,
     },
   };

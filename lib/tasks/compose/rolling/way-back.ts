@@ -1,0 +1,94 @@
+// What a rolling release does before it reports an error.
+import { lines, type Script, sh } from '../../../util/sh.ts';
+import { readRow } from '../docker.ts';
+import { EXPLAINED } from '../failure.ts';
+import type { Project } from '../state.ts';
+import { createLost } from '../undo/restore.ts';
+
+/** `remember_old` adds the running containers of `$old` to `$waves`, as one word, and the healthy ones to `$sound`. */
+const defineRemember = sh`remember_old() {
+  waves="$waves $(labelled | while ${readRow}; do [ "$status" != running ] || among "$old" "\${name#/}"; done | tr ' ' ,)"
+  sound="$sound$(labelled | while ${readRow}; do [ "$health" = unhealthy ] || among "$old" "\${name#/}"; done)"
+}`;
+
+/** A `pre_stop` hook may have left a file that fails the health check, so these containers are created again from the saved deployment. */
+const defineRenew = sh`exists() { docker "$1" inspect "$2" >/dev/null 2>&1; }
+refuse() { give_up outage "$1"; }
+# shellcheck disable=SC2086
+renew_drained() {
+  [ -n "$drained" ] && cd "$home/$previous" 2>/dev/null || return 0
+  lost=$(docker container inspect --format '{{.Id}}' $drained | xargs)
+  ${createLost}
+  cd "$temporary"
+  for container in $drained; do
+    ! exists container "ts-play-undo-$container" || { docker rm "$container" && docker rename "ts-play-undo-$container" "$container"; } >/dev/null
+  done
+}`;
+
+/** `revive` gives the traffic back to the stopped containers, in the order of the release. */
+const defineRevive = sh`revive() {
+  give_up() { explain outage "$error; the old containers of$rolled did not start again, so run undo: $2"; }
+  forget retiring
+  failed=$(among "$serving_new" "$released") released= retired= services=$(with_former "$services")
+  renew_drained
+  for each_wave in $waves; do
+    fresh=$(printf %s "$each_wave" | tr , ' '); awaited=$(among "$sound" "$fresh")
+    save_endpoints; start_saved; give_traffic "\${awaited:--}"
+  done
+  old=$failed fresh=$(printf %s "$waves" | tr -d ' ' | tr , ' '); retire
+  cost=unknown outcome='run again'
+}`;
+
+/**
+ * `remove_new` removes the containers that the release has added. A job that is still running or has succeeded stays, and so do the other
+ * services if they may have replaced a removed one.
+ */
+const defineRemoveNew = sh`# shellcheck disable=SC2086
+remove_new() {
+  new=$(labelled | while ${readRow}; do
+    if has "$jobs" "$service"; then has "$updated" "$service" && [ "$status" != running ] && [ "$status $code" != 'exited 0' ] || continue
+    elif has "$existing" "\${name#/}" || ! has "$services" "$service"; then continue
+    else [ -z "$removed" ] || has "$rolled" "$service" || continue; fi
+    echo "\${name#/}"
+  done)
+  new=$(except '' "$new")
+  healthy=$(labelled | while ${readRow}; do [ "$status $health" != 'running healthy' ] || among "$new" "\${name#/}"; done)
+  [ -z "$new" ] || { [ -z "\${serving_new-}$healthy" ] || docker stop $new; docker rm --force $new; } >/dev/null 2>&1 || :
+  forget retiring
+}
+# shellcheck disable=SC2046
+resume_halted() {
+  [ -n "$halted" ] || return 0
+  [ -z "$(names_of "$jobs" running)" ] && docker start $(names_of "$halted") >/dev/null && cost=unknown || touched="$touched$halted"
+}`;
+
+/**
+ * Defines `give_up` for the release. If only a later service has failed, the new containers stay. Otherwise the old containers keep the
+ * traffic or get it back, and a pull or build is taken back.
+ */
+export function defineWayBack({ services, details }: Project): Script {
+  const tags = services
+    .filter(({ name }) => details.rolling?.some((each) => each.name === name))
+    .map(({ image, imageId }) => imageId !== undefined && sh`docker tag ${imageId} ${image}`);
+  return lines(
+    defineRemember,
+    defineRenew,
+    defineRevive,
+    defineRemoveNew,
+    sh`restore_tags() { :`,
+    ...tags,
+    sh`}
+explain() { printf '%s (impact: %s)\n' "$2" "$1"; exit ${EXPLAINED}; }
+is_released() ( give_up() { exit 1; }; ! has "$released" "\${name:--}" && examine_new ) >/dev/null 2>&1
+give_up() {
+  error=$2 outcome='keep running' within=$usual
+  if [ -n "$is_switched" ] && is_released; then discard_old; explain "$1" "$error"; fi
+  [ -z "$retired" ] || revive
+  remove_new
+  resume_halted
+  restore_tags >/dev/null 2>&1 || :
+  seal "$deployment"
+  explain "$cost" "$error; the old containers of$rolled $outcome\${touched:+, but only undo reverts the change to$touched}"
+}`,
+  );
+}

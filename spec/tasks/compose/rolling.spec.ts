@@ -1,0 +1,287 @@
+import assert from 'node:assert/strict';
+import { app, eachShop, needs, waitsFor } from './shop.ts';
+
+const data = { volumes: [{ source: 'data', target: '/data' }] };
+
+/** The commands that give a service of one replica a second container, and stop the first. */
+const roll = (name: string, scales = '') => [
+  `up --no-start ${scales}--scale ${name}=2 ${name}`,
+  `hide ${name}-2`,
+  `up --no-deps --scale ${name}=2 ${name}`,
+  `show ${name}-2`,
+  `stop ${name}-1`,
+];
+const recreate = (name: string) => [
+  `up --no-start --force-recreate --no-deps ${name}`,
+  `up --no-deps ${name}`,
+];
+
+describe('the Docker commands of a rolling release @full', function () {
+  this.timeout('3m');
+  const { deploy, undo, state, docker } = eachShop();
+
+  it('run jobs first, update the other services after the switch, and remove the old containers last @ci', async () => {
+    const release = (image: string) => ({
+      migrate: { image, command: ['exit', '0'] },
+      app: app(image, waitsFor('migrate')),
+      worker: { image },
+    });
+    await deploy(release('1'));
+    const { changes, said } = await deploy(release('2'));
+    assert.deepEqual(
+      [said, changes],
+      ['', [...recreate('migrate'), ...roll('app'), ...recreate('worker'), 'rm app-1']],
+    );
+    assert.deepEqual((await deploy(release('2'))).changes, []);
+  });
+
+  it('remove a renamed database before its successor starts, also in undo @ci', async () => {
+    const release = (name: string) => ({ [name]: { image: 'db', ...data }, app: app(name, needs(name)) });
+    await deploy(release('db'));
+    const { changes } = await deploy(release('postgres'));
+    assert.deepEqual(changes, ['stop db-1', 'rm db-1', ...recreate('postgres'), ...roll('app'), 'rm app-1']);
+    assert.deepEqual(
+      (await undo()).changes.filter((each) => !/^(?:create|rename)/.test(each)),
+      [
+        'stop postgres-1',
+        'rm postgres-1',
+        'start db-1',
+        'hide app-1',
+        'start app-1',
+        'show app-1',
+        'stop app-2',
+        'rm app-2',
+      ],
+    );
+  });
+
+  it('keep a service that only one version needs until that version has stopped, also in undo', async () => {
+    await deploy({ app: app('1', needs('cache')), cache: { image: 'cache' } });
+    assert.deepEqual((await deploy({ app: app('2') })).changes, [
+      ...roll('app'),
+      'stop cache-1',
+      'rm cache-1',
+      'rm app-1',
+    ]);
+    await deploy({ app: app('3', needs('cache')), cache: { image: 'cache' } });
+    assert.deepEqual((await undo()).changes.slice(-4), [
+      'stop app-3',
+      'rm app-3',
+      'stop cache-1',
+      'rm cache-1',
+    ]);
+  });
+
+  it('remove a service first in undo if one that it may have replaced returns', async () => {
+    await deploy({ cron: { image: 'cron' }, app: app('1') });
+    const { changes } = await deploy({ timer: { image: 'cron' }, app: app('2') });
+    assert.deepEqual(changes.slice(5, 8), ['stop cron-1', 'rm cron-1', recreate('timer')[0]]);
+    assert.deepEqual(
+      (await undo()).changes.filter((each) => /^(?:start|stop) (?:cron|timer)/.test(each)),
+      ['stop timer-1', 'start cron-1'],
+    );
+  });
+
+  it('remove a service before a job gets its volume, and start its successor at once', async () => {
+    await deploy({ db: { image: 'db', ...data }, app: app('1') });
+    const upgrade = { image: 'db', command: ['exit', '0'], ...data };
+    const { changes } = await deploy({
+      upgrade,
+      postgres: { image: 'db', ...data, ...waitsFor('upgrade') },
+      app: app('2'),
+    });
+    assert.deepEqual(changes, [
+      'stop db-1',
+      'rm db-1',
+      ...recreate('upgrade postgres'),
+      ...roll('app'),
+      'rm app-1',
+    ]);
+  });
+
+  it('keep the successor of a removed database after a bad release, and say so', async () => {
+    await deploy({ db: { image: 'db' }, app: app('1') });
+    const { said } = await deploy({ postgres: { image: 'db' }, app: app('bad', needs('postgres')) });
+    assert.match(said, /of app keep running, but only undo reverts the change to db/);
+    assert.deepEqual(state(), ['app-1 1 running', 'postgres-1 db running']);
+  });
+
+  for (const [title, resource] of [
+    ['volume', data],
+    ['host port', { ports: [{ published: '5432' }] }],
+  ] as const)
+    it(`stop a later service first if an earlier one gets its ${title}`, async () => {
+      await deploy({ all: { image: '1', ...resource }, app: app('1') });
+      const { changes } = await deploy({
+        all: { image: '2' },
+        db: { image: 'db', ...resource },
+        app: app('2', needs('db')),
+      });
+      assert.deepEqual(changes, [
+        'stop all-1',
+        ...recreate('db'),
+        ...roll('app'),
+        ...recreate('all'),
+        'rm app-1',
+      ]);
+    });
+
+  it('start a service again that has made way for a failed job, and stop no reader of the volume', async () => {
+    const release = (image: string, code: string) => ({
+      migrate: { image, command: ['exit', code], ...data },
+      worker: { image, ...data },
+      proxy: { image, volumes: [{ source: 'data', target: '/data', read_only: true }] },
+      app: app(image, waitsFor('migrate')),
+    });
+    await deploy(release('1', '0'));
+    const { changes } = await deploy(release('2', '3'));
+    assert.deepEqual(changes, ['stop worker-1', ...recreate('migrate'), 'rm migrate-1', 'start worker-1']);
+  });
+
+  it('keep a renamed rolling service until its successor serves, also in undo', async () => {
+    await deploy({ app: app('1') });
+    const web = app('2', { networks: { default: { aliases: ['app'] } } });
+    const { changes } = await deploy({ web }, { rolling: ['web'] });
+    assert.deepEqual(changes.slice(-3), ['show web-1', 'stop app-1', 'rm app-1']);
+    assert.deepEqual((await undo()).changes.slice(-3), ['show app-1', 'stop web-1', 'rm web-1']);
+  });
+
+  it('follow depends_on through other services, also in undo @ci', async () => {
+    const release = (image: string) => ({
+      app: app(image, needs('cache')),
+      cache: { image, ...needs('api') },
+      api: app(image),
+    });
+    const want = { rolling: ['app', 'api'] };
+    await deploy(release('1'), want);
+    assert.deepEqual((await deploy(release('2'), want)).changes, [
+      ...roll('api'),
+      ...recreate('cache'),
+      ...roll('app').with(0, 'up --no-start --scale app=2 --scale api=2 app'),
+      'rm api-1 app-1',
+    ]);
+    assert.deepEqual(
+      (await undo()).changes.filter((each) => /^(?:start|stop) ap/.test(each)),
+      ['start api-1', 'stop api-2', 'start app-1', 'stop app-2'],
+    );
+  });
+
+  it('do not let an older Compose scale a rolling dependency down', async () => {
+    docker().isOld = true;
+    await deploy({ app: app('1'), worker: { image: '1', ...needs('app') } });
+    docker().find('shop-app-1').health = 'unhealthy';
+    const { changes } = await deploy({ app: app('1'), worker: { image: '2', ...needs('app') } });
+    assert.deepEqual(changes, [...roll('app'), ...recreate('worker'), 'rm app-1']);
+  });
+
+  it('start no stopped replica of the old version', async () => {
+    await deploy({ app: app('1', { scale: 2 }) });
+    docker().find('shop-app-2').status = 'exited';
+    const { changes } = await deploy({ app: app('2', { scale: 2 }) });
+    assert.deepEqual(changes.slice(0, 2), ['up --no-start --scale app=4 app', 'rm app-2']);
+    assert.deepEqual(state(), ['app-3 2 running', 'app-4 2 running']);
+  });
+
+  it('drain the old containers with the hooks of the file and of the option @ci', async () => {
+    const hook = {
+      command: ['sh', '-c', 'echo "$A": "b"'],
+      user: '7',
+      working_dir: '/tmp',
+      environment: { A: '": null', B: null },
+    };
+    await deploy({ app: app('1') });
+    const { changes, said } = await deploy(
+      { app: app('2', { pre_stop: [hook, { command: ['sync'] }] }) },
+      { preStop: { app: "echo '$é'" } },
+    );
+    assert.deepEqual(
+      [said, changes.slice(3)],
+      ['', ['show app-2', ...Array(3).fill('hook app-1'), 'stop app-1', 'rm app-1']],
+    );
+    assert.deepEqual(docker().hooks, [
+      { Cmd: ['sh', '-c', "echo '$é'"] },
+      { Cmd: hook.command, user: '7', WorkingDir: '/tmp', Env: ['A=": null', 'B'] },
+      { Cmd: ['sync'] },
+    ]);
+  });
+
+  for (const [result, warning] of [
+    ['"Running":false,"ExitCode":1,', /^a pre_stop hook has failed in shop-app-1/],
+    ['"Running":true,"ExitCode":null,', /^a pre_stop hook of shop-app-1 has not finished after 1 s/],
+  ] as const)
+    it(`warn, and stop the container, if a hook ends with ${result}`, async () => {
+      await deploy({ app: app('1') });
+      docker().hookResult = result;
+      assert.match((await deploy({ app: app('2') }, { preStop: { app: ':' }, within: 1 })).said, warning);
+      assert.deepEqual(state(), ['app-2 2 running']);
+    });
+
+  it('run the post_start hook of the restored file in undo', async () => {
+    await deploy({ app: app('1', { post_start: [{ command: ['warm'] }] }) });
+    await deploy({ app: app('2') });
+    await undo();
+    assert.deepEqual(docker().hooks, [{ Cmd: ['warm'] }]);
+  });
+});
+
+describe('the way back of a rolling release @full', function () {
+  this.timeout('3m');
+  const { deploy, state, docker } = eachShop();
+  const at = (trigger: RegExp, change: object) => {
+    docker().onCommand = (command) => {
+      if (trigger.test(command)) Object.assign(docker().find('shop-app-2'), change);
+    };
+  };
+
+  it('starts the old containers if a new one restarts while a later service is updated @ci', async () => {
+    await deploy({ app: app('1'), worker: { image: '1' } });
+    at(/--detach .* worker$/, { restarts: 1 });
+    const { changes, said } = await deploy({ app: app('2'), worker: { image: '2' } });
+    assert.match(
+      said,
+      /^service app keeps restarting; the old containers of app run again, but only undo reverts the change to worker/,
+    );
+    assert.deepEqual(changes.slice(7, 11), ['hide app-1', 'start app-1', 'show app-1', 'stop app-2']);
+    assert.deepEqual(state(), ['app-1 1 running', 'worker-1 2 running']);
+  });
+
+  it('creates a drained container again', async () => {
+    await deploy({ app: app('1') });
+    const { id } = docker().find('shop-app-1');
+    at(/^stop shop-app-1/, { health: 'unhealthy' });
+    assert.match(
+      (await deploy({ app: app('2') }, { preStop: { app: ':' } })).said,
+      /unhealthy; .* run again/,
+    );
+    assert.deepEqual([state(), docker().find('shop-app-1').id === id], [['app-1 1 running'], false]);
+  });
+
+  it('waits for the outcome of a health check that has begun to fail', async () => {
+    await deploy({ app: app('1') });
+    let checks = 0;
+    docker().onCommand = (command) => {
+      if (command.includes('FailingStreak'))
+        Object.assign(
+          docker().find('shop-app-2'),
+          ++checks < 3 ? { streak: checks } : { health: 'unhealthy' },
+        );
+    };
+    assert.match((await deploy({ app: app('2') })).said, /unhealthy; .* run again/);
+  });
+
+  it('takes a dependency back if the next wave fails', async () => {
+    const want = { rolling: ['app', 'api'] };
+    await deploy({ api: app('1'), app: app('1', needs('api')) }, want);
+    await deploy({ api: app('2'), app: app('bad', needs('api')) }, want);
+    assert.deepEqual(state(), ['api-1 1 running', 'app-1 1 running']);
+  });
+
+  it('is not taken if only a later service fails', async () => {
+    await deploy({ app: app('1'), worker: { image: '1' } });
+    assert.match(
+      (await deploy({ app: app('2'), worker: { image: 'bad' } })).said,
+      /^service worker is unhealthy\n/,
+    );
+    assert.deepEqual(state(), ['app-2 2 running', 'worker-1 bad running']);
+  });
+});
