@@ -70,6 +70,7 @@ export const HOST_SPECS = {
   'spec/hosts/fronts.spec.ts': {},
   'spec/hosts/proxy-health.spec.ts': {},
   'spec/hosts/https.spec.ts': {},
+  'spec/hosts/tls-guide.spec.ts': {},
   'spec/hosts/upstream-defaults.spec.ts': {},
   'spec/hosts/khepri.spec.ts': {},
   'spec/hosts/states/states.spec.ts': {},

@@ -46,7 +46,8 @@ const ALLOWED = {
 const DOMAIN_ORDER = [
   // Shared basics.
   '.',
-  'settings markers certificates build',
+  'settings markers build',
+  'certificates',
   // Products.
   'rabbitmq haproxy keepalived',
   // What spans the cluster.

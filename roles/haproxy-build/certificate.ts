@@ -13,8 +13,9 @@ import { PEM } from '../domain/haproxy/paths.ts';
 import { proxyPem } from '../domain/haproxy/pem.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import { HAPROXY } from '../domain/role-parts.ts';
+import { authoritiesOf, proxyFiles } from '../domain/routes/client-ports.ts';
 import { clientsSettings, keepsDeployedNames } from '../domain/settings/clients.ts';
-import { type HaproxyVars, haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
+import { backendsOf, type HaproxyVars, haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
 
 /**
  * Certificate, chain and key of the TLS port as one PEM text; undefined when there is no TLS port.
@@ -54,7 +55,7 @@ export function validateCertificate(
   );
 }
 
-/** Rejects a certificate for the proxies that lacks a needed intermediate certificate or name. */
+/** Rejects a certificate for the proxies that has a new root, or lacks a needed intermediate certificate or name. */
 export const keepsCertificate = safeRenewal({
   part: HAPROXY,
   paths: [PEM],
@@ -62,14 +63,11 @@ export const keepsCertificate = safeRenewal({
   allowsIncompleteChain: ({ setting }) => setting(haproxySettings, 'haproxy_tls_allow_incomplete_chain'),
   keepsNames: keepsDeployedNames,
   wanted: wantedPem,
+  authorities: (proxy, context) => authoritiesOf(backendsOf(proxy, context)),
 });
 
 /** The certificate of a proxy's TLS port; empty without that port. */
-export function wantedPem({ setting }: HostView): readonly Pem[] {
-  if (setting(haproxySettings, 'haproxy_tls_port') === undefined || !managesHaproxy({ setting })) return [];
-  const pem = proxyPem(
-    setting(haproxySettings, 'haproxy_tls_pem'),
-    setting(haproxySettings, 'haproxy_tls_pem_file'),
-  );
-  return pem === undefined ? [] : [pem];
+export function wantedPem(proxy: HostView): readonly Pem[] {
+  const hasPort = proxy.setting(haproxySettings, 'haproxy_tls_port') !== undefined;
+  return hasPort && managesHaproxy(proxy) ? proxyFiles(proxy) : [];
 }

@@ -1,60 +1,77 @@
 import type { Gate, GateContext, HostView } from '../../lib/index.ts';
-import { readPem } from '../domain/certificates/pem.ts';
-import { askCertificates, BROKER_CERTIFICATE, droppedNamesReason } from '../domain/certificates/renewal.ts';
+import type { Pem } from '../domain/certificates/pem.ts';
+import {
+  askCertificates,
+  BROKER_CERTIFICATE,
+  BROKER_CHAIN,
+  droppedNamesReason,
+  newRootReason,
+} from '../domain/certificates/renewal.ts';
 import { askDeployedHaproxy } from '../domain/haproxy/facts/deployed.ts';
 import { PEM } from '../domain/haproxy/paths.ts';
 import { BROKER_CONFIG, HAPROXY, isLeftOut, mayRun } from '../domain/role-parts.ts';
+import { authoritiesOf, brokerFiles, passedThrough } from '../domain/routes/client-ports.ts';
 import { askListeners, wantedListeners } from '../domain/routes/listeners.ts';
 import { keepsDeployedNames } from '../domain/settings/clients.ts';
-import { backendsOf, haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
-import { configSettings } from '../domain/settings/rabbitmq/config.ts';
+import { backendsOf, managesHaproxy } from '../domain/settings/haproxy.ts';
+import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import { wantedPem } from './certificate.ts';
 
-/** Rejects a switch from TLS on a proxy to passthrough, or back, after which the virtual IP's certificate would lack a name. */
+/** The chain that clients of the virtual IP get now, as PEM, and the one that they will get. */
+type Switch = readonly [deployed: string, wanted: Pem];
+
+/** Rejects a switch from TLS on a proxy to passthrough, or back, after which the virtual IP's certificate would lack a name or have a new root. */
 export const keepsNamesInSwitch: Gate = {
-  name: 'the virtual IP keeps the names of its certificate',
+  name: 'the virtual IP keeps the names and the root of its certificate',
   at: ['preflight'],
   async check(context) {
     const reasons = context.next
-      .filter((proxy) => managesHaproxy(proxy) && mayRun(proxy, HAPROXY) && keepsDeployedNames(proxy))
-      .flatMap((proxy) => [toPassthrough(proxy, context), fromPassthrough(proxy, context)]);
-    return [...new Set((await Promise.all(reasons)).flat())];
+      .filter((proxy) => managesHaproxy(proxy) && mayRun(proxy, HAPROXY))
+      .filter(
+        (proxy) =>
+          keepsDeployedNames(proxy) || proxy.setting(joinSettings, 'rabbit_tls_new_root') !== 'allow',
+      )
+      .map(async (proxy) => {
+        const switches = await Promise.all([toPassthrough(proxy, context), fromPassthrough(proxy, context)]);
+        const authorities = () => authoritiesOf(backendsOf(proxy, context));
+        return switches
+          .flat()
+          .flatMap(([deployed, wanted]) => [
+            keepsDeployedNames(proxy) && droppedNamesReason(deployed, wanted),
+            newRootReason(proxy, context, [deployed], wanted, authorities),
+          ]);
+      });
+    return [...new Set((await Promise.all(reasons)).flat().filter((reason) => typeof reason === 'string'))];
   },
 };
 
-async function toPassthrough(proxy: HostView, context: GateContext): Promise<readonly string[]> {
-  const port = proxy.setting(haproxySettings, 'haproxy_backend_port');
-  const brokers = backendsOf(proxy, context).filter((each) => wantedListeners(each).tlsPorts.includes(port));
-  const deployed = brokers.length > 0 && (await certificateAt(proxy, PEM, context));
+async function toPassthrough(proxy: HostView, context: GateContext): Promise<readonly Switch[]> {
+  const brokers = passedThrough(proxy, backendsOf(proxy, context));
+  const deployed = brokers.length > 0 && (await chainAt(proxy, [PEM], context));
   if (!deployed) return [];
-  const reasons = brokers.map(async (broker) => {
-    const path = broker.setting(configSettings, 'rabbit_config_tls_certificate');
-    const served =
-      path === undefined || isLeftOut(broker, BROKER_CONFIG)
-        ? {
-            origin: `${BROKER_CERTIFICATE} on ${broker.name}`,
-            text: await certificateAt(broker, BROKER_CERTIFICATE, context),
-          }
-        : readPem('rabbit_config_tls_certificate', path);
-    return droppedNamesReason(deployed, served) ?? [];
+  const switches = brokers.map(async (broker): Promise<Switch> => {
+    const files = isLeftOut(broker, BROKER_CONFIG) ? [] : brokerFiles(broker);
+    if (files[0]) return [deployed, { ...files[0], text: files.map(({ text }) => text).join('\n') }];
+    const text = await chainAt(broker, BROKER_CHAIN, context);
+    return [deployed, { origin: `${BROKER_CERTIFICATE} on ${broker.name}`, text }];
   });
-  return (await Promise.all(reasons)).flat();
+  return Promise.all(switches);
 }
 
-async function fromPassthrough(proxy: HostView, context: GateContext): Promise<readonly string[]> {
+async function fromPassthrough(proxy: HostView, context: GateContext): Promise<readonly Switch[]> {
   const [wanted] = wantedPem(proxy);
-  if (wanted === undefined || (await certificateAt(proxy, PEM, context))) return [];
+  if (wanted === undefined || (await chainAt(proxy, [PEM], context))) return [];
   const haproxy = (await context.query([proxy], askDeployedHaproxy)).get(proxy.name);
   if (haproxy === undefined) return [];
-  const reasons = backendsOf(proxy, context).map(async (broker) => {
+  const switches = backendsOf(proxy, context).map(async (broker): Promise<Switch[]> => {
     const running = (await context.query([broker], askListeners)).get(broker.name);
     const { tlsPorts } = running ?? wantedListeners(broker);
     if (!haproxy.destinations.some(({ port }) => tlsPorts.includes(port))) return [];
-    return droppedNamesReason(await certificateAt(broker, BROKER_CERTIFICATE, context), wanted) ?? [];
+    return [[await chainAt(broker, BROKER_CHAIN, context), wanted]];
   });
-  return (await Promise.all(reasons)).flat();
+  return (await Promise.all(switches)).flat();
 }
 
-async function certificateAt(host: HostView, path: string, { query }: GateContext): Promise<string> {
-  return (await query([host], askCertificates([path]))).get(host.name) ?? '';
+async function chainAt(host: HostView, paths: readonly string[], { query }: GateContext): Promise<string> {
+  return (await query([host], askCertificates(paths))).get(host.name) ?? '';
 }

@@ -13,9 +13,9 @@ import {
 import { type Chain, certificatesIn, isEncrypted, keyIn, readPem } from '../domain/certificates/pem.ts';
 import { refuseWeak } from '../domain/certificates/strength.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
-import { wantedListeners } from '../domain/routes/listeners.ts';
+import { passedThrough } from '../domain/routes/client-ports.ts';
 import { clientsSettings } from '../domain/settings/clients.ts';
-import { backendsOf, haproxySettings } from '../domain/settings/haproxy.ts';
+import { backendsOf } from '../domain/settings/haproxy.ts';
 import { configSettings, type Vars } from '../domain/settings/rabbitmq/config.ts';
 import { isAdvancedManaged } from './advanced.ts';
 
@@ -38,10 +38,9 @@ export function validateCertificates(hosts: readonly RoleHost<Vars>[], warn: War
 
 /** The proxies that pass their clients' TLS connections through to this broker. */
 export function passthroughProxies(broker: HostView, groups: Groups): readonly HostView[] {
-  const { tlsPorts } = wantedListeners(broker);
   return groups
     .group(broker.setting(configSettings, 'rabbit_config_proxy_group'))
-    .filter((proxy) => tlsPorts.includes(proxy.setting(haproxySettings, 'haproxy_backend_port')))
+    .filter((proxy) => passedThrough(proxy, [broker]).length > 0)
     .filter((proxy) => backendsOf(proxy, groups).some(({ name }) => name === broker.name));
 }
 

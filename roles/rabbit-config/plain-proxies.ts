@@ -1,5 +1,6 @@
 import type { HostView, StepContext, Task } from '../../lib/index.ts';
-import { haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
+import { proxyPorts } from '../domain/routes/client-ports.ts';
+import { managesHaproxy } from '../domain/settings/haproxy.ts';
 import { configSettings } from '../domain/settings/rabbitmq/config.ts';
 import { amqpListening, portOf } from '../domain/settings/rabbitmq/listeners.ts';
 import { TLS } from './paths.ts';
@@ -13,8 +14,7 @@ export function warningOfPlainProxies(
   const ports = amqpListening(host).ssl.flatMap(portOf);
   const isPlain = (proxy: HostView) =>
     managesHaproxy(proxy) &&
-    proxy.setting(haproxySettings, 'haproxy_tls_port') === undefined &&
-    !ports.includes(proxy.setting(haproxySettings, 'haproxy_backend_port'));
+    !proxyPorts(proxy, [host]).some(({ protocol, tls }) => protocol === 'amqp' && tls);
   if (ports.length === 0 || !group(host.setting(configSettings, 'rabbit_config_proxy_group')).some(isPlain))
     return tasks;
   const warning = `the brokers get TLS, but connections through the virtual IP stay unencrypted: set haproxy_tls_port to terminate TLS at the proxies, or haproxy_backend_port: ${ports[0]} to pass it through`;

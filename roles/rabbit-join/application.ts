@@ -1,4 +1,5 @@
 import { defineTask, lines } from '../../lib/index.ts';
+import { BROKER_CHAIN } from '../domain/certificates/renewal.ts';
 import { askBroker, isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { silentText } from '../domain/rabbitmq/facts/unpackaged.ts';
 import { BROKER_HOME, BROKER_SERVICE, underLock } from '../domain/rabbitmq/scripts/commands.ts';
@@ -6,7 +7,7 @@ import { startApplication } from '../domain/rabbitmq/scripts/start-application.t
 import { writer } from '../domain/rabbitmq/writer/writer.ts';
 
 export interface ApplicationWant {
-  /** Check mode: a broker that doesn't answer may be one that an earlier task would have started, or given its cookie. */
+  /** Check mode: a broker that doesn't answer may be one that an earlier task would have started, or given its cookie or certificate. */
   readonly predicting: boolean;
 }
 
@@ -23,8 +24,10 @@ export const application = defineTask<ApplicationWant, Snapshot>({
     if (state.live)
       return [{ what: 'application', from: state.live.pausedWith ? 'paused' : 'stopped', to: 'running' }];
     if (state.foreign) throw new Error(`${state.node} ${silentText(state.foreign)}`);
-    const getsCookie = pending.some(({ type }) => type === 'erlang-cookie');
-    if (predicting && (state.silent === undefined || getsCookie)) return [];
+    const getsAccess = pending.some(
+      ({ type, claims }) => type === 'erlang-cookie' || BROKER_CHAIN.some((path) => `file ${path}` in claims),
+    );
+    if (predicting && (state.silent === undefined || getsAccess)) return [];
     throw new Error(
       `${state.node} does not answer, although its unit is ${state.unit}: if it is frozen or overloaded, wait, or run on its host: systemctl stop ${BROKER_SERVICE}. If it was started with a different cookie than the one in ${BROKER_HOME}/.erlang.cookie, run this on every host with this error, without waiting in between: systemctl restart --no-block ${BROKER_SERVICE}`,
     );

@@ -20,6 +20,12 @@ export function outageProblems(seen: Seen): readonly Problem[] {
       `broker ${serverName(host)}`,
       `node ${nodeOn(host, seen)}`,
     ]);
+  const expired = all.find(([, { expiry }]) => expiry);
+  if (expired) {
+    const hosts = all.flatMap(([host, { expiry }]) => (expiry ? host : []));
+    const text = `on ${hosts.join(', ')}, ${expired[1].expiry}`;
+    return [{ text, next: explain(...expired).next, explains: [...everything, ...ofBrokers(hosts)] }];
+  }
   const cutOff = all.find(([, { state }]) => state === 'paused' || state === 'isolated');
   if (cutOff) {
     const explains = [...everything, ...ofBrokers(hostsIn('paused', 'isolated', 'unreachable'))];

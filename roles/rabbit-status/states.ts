@@ -89,8 +89,8 @@ function describe(host: string, broker: Broker, seen: Seen): Problem {
       next: `mount ${mount} on ${host}, then run ts-play site.ts`,
       follows: [`record ${host}`],
     };
-  const unready =
-    broker.state === 'booting' || broker.state === 'silent' ? seen.unready.get(host) : undefined;
+  const isUnready = !broker.expiry && (broker.state === 'booting' || broker.state === 'silent');
+  const unready = isUnready ? seen.unready.get(host) : undefined;
   return unready
     ? { text: `the broker of ${host} ${unready.text}`, next: unready.next }
     : explain(host, broker);

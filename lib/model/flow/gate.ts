@@ -20,6 +20,8 @@ export interface GateContext
   readonly next: readonly HostView[];
   /** The names of the roles and operations that the play runs, without those that `--role` leaves out. */
   readonly roles: readonly string[];
+  /** Shows a warning once in a run, without failing the gate. Every run provides it. */
+  readonly warn?: ((text: string) => void) | undefined;
   /** @internal Warns about a rule of strict mode. From the rule's level it throws, so the gate fails. */
   readonly raise?: ((text: string, code: StrictCode) => void) | undefined;
   /** @internal The controller's cache. */

@@ -12,7 +12,7 @@ import { checkGates } from './gates.ts';
 import { PlayBatch } from './play-batch.ts';
 import { readAhead } from './play-run.ts';
 import type { Running } from './running.ts';
-import { completeQuery, strictWarn } from './strict-context.ts';
+import { completeQuery, strictWarn, warnOnce } from './strict-context.ts';
 
 /**
  * Checks the gates of a play and of its roles.
@@ -56,6 +56,7 @@ export async function checkPlayGates(
     next: next.map((host) => views.of(host)),
     roles: roles.map(({ use }) => use.name),
     check,
+    warn: (text: string) => warnOnce(running, text, 'role'),
     cacheDir: running.options.cacheDir ?? defaultCacheDir(),
     followsOwnTasks: () =>
       earlier.some(({ play }) => play.tasks !== undefined && !isInProcessPlay(play)) ||

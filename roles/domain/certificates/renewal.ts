@@ -1,12 +1,18 @@
 import type { X509Certificate } from 'node:crypto';
 import { defineFact, type Fact, type Gate, type GateContext, type HostView, sh } from '../../../lib/index.ts';
 import { mayRun, type Part } from '../role-parts.ts';
+import { joinSettings } from '../settings/rabbitmq/join.ts';
 import { hasSigned, isSelfSigned, pathOf } from './chain.ts';
 import { isValidFor } from './pair.ts';
-import { type Pem, readableCertificates, subjectOf } from './pem.ts';
+import { type Chain, type Pem, readableCertificates, subjectOf } from './pem.ts';
+import { hasSameRoot, isTrusted, rootName, systemRoots } from './roots.ts';
 
 /** The file with a broker's certificate, on the host. */
 export const BROKER_CERTIFICATE = '/etc/rabbitmq/tls/certificate.pem';
+/** The same, and the file from which the broker completes its chain. */
+export const BROKER_CHAIN = [BROKER_CERTIFICATE, '/etc/rabbitmq/tls/ca.pem'];
+
+const NEW_ROOT = 'rabbit_tls_new_root';
 
 /** The certificate files of a server. Both lists begin with the file that has the server's own certificate. */
 interface Server {
@@ -21,6 +27,8 @@ interface Server {
   keepsNames(host: HostView, context: Pick<GateContext, 'group'>): boolean;
   /** From the variables; empty without TLS. */
   wanted(host: HostView): readonly Pem[];
+  /** Those in `rabbit_config_tls_ca`. */
+  authorities(host: HostView, context: Pick<GateContext, 'group'>): readonly X509Certificate[];
 }
 
 /** The certificates in these files, as PEM. Private keys stay on the host. */
@@ -35,25 +43,69 @@ export function askCertificates(paths: readonly string[]): Fact<string> {
 /** Rejects a renewal after which current clients could no longer verify the server. */
 export function safeRenewal(server: Server): Gate {
   return {
-    name: 'new certificates have the chains and names of the deployed ones',
+    name: 'new certificates have the roots, chains and names of the deployed ones',
     at: ['preflight'],
     async check(context) {
+      const deployedOn = async (hosts: readonly HostView[]) =>
+        [...(await context.query(hosts, askCertificates(server.paths))).values()].filter(Boolean);
       const reasons = context.next.map(async (host) => {
         const files = mayRun(host, server.part) ? server.wanted(host) : [];
         if (files[0] === undefined) return [];
-        const deployed = (await context.query([host], askCertificates(server.paths))).get(host.name);
-        const installed = readableCertificates(deployed ?? '');
+        const [deployed = ''] = await deployedOn([host]);
+        const installed = readableCertificates(deployed);
         const renewed = files.flatMap(({ text }) => readableCertificates(text));
-        const issuer = server.allowsIncompleteChain(host) ? undefined : droppedIssuer(installed, renewed);
+        const issuer = droppedIssuer(installed, renewed);
+        const isIncomplete = issuer !== undefined && !server.allowsIncompleteChain(host);
+        // The clients of the other hosts also come to a new host.
+        const isJoining = !deployed && host.setting(joinSettings, NEW_ROOT) === 'reject';
+        const known = isJoining ? await deployedOn(context.playHosts) : [deployed];
+        // With the override, clients have the intermediate certificates that the new chain lacks.
+        const text = [...files.map((file) => file.text), ...(issuer ? [deployed] : [])].join('\n');
+        const authorities = () => server.authorities(host, context);
         return [
-          issuer &&
+          isIncomplete &&
             `${files[0].origin} lacks the certificate of the issuer ${issuer.replaceAll('\n', ', ')}, and would replace a chain with an intermediate certificate. Clients that trust only the root could no longer connect: append the issuer's certificate, as in fullchain.pem. If all clients have it, set ${server.override}: true`,
-          server.keepsNames(host, context) && droppedNamesReason(deployed ?? '', files[0]),
+          server.keepsNames(host, context) && droppedNamesReason(deployed, files[0]),
+          !isIncomplete && newRootReason(host, context, known, { ...files[0], text }, authorities),
         ].filter((reason) => typeof reason === 'string');
       });
       return [...new Set((await Promise.all(reasons)).flat())];
     },
   };
+}
+
+/**
+ * Why clients that know the deployed certificates would not trust the new one. Unless the host rejects that, it only warns.
+ * @param deployed the chains that clients get now, as PEM
+ */
+export function newRootReason(
+  host: HostView,
+  { warn }: Pick<GateContext, 'warn'>,
+  deployed: readonly string[],
+  { origin, text }: Pem,
+  authorities: () => readonly X509Certificate[],
+): string | undefined {
+  const reaction = host.setting(joinSettings, NEW_ROOT);
+  const [[renewed], known] = [chainsIn([text]), chainsIn(deployed)];
+  const [installed] = known;
+  if (reaction === 'allow' || !renewed || !installed) return undefined;
+  if (known.some((chain) => hasSameRoot(chain, renewed)) || isTrusted(renewed, systemRoots()))
+    return undefined;
+  // A CA file that is replaced together with the certificate does not show that clients have had both roots.
+  const listed = authorities();
+  if (isTrusted(renewed, listed) && (isTrusted(installed, listed) || isTrusted(renewed, installed.slice(1))))
+    return undefined;
+  const [before, after] = [rootName(installed), rootName(renewed)];
+  const reason = `${origin} has another root than the deployed certificate: ${after} ${before === after ? 'with the same name, but another key or certificate' : `instead of ${before}`}. Clients that trust only the old root can't connect with it: first give all clients both roots, and put both in rabbit_config_tls_ca. If they have the new root: -e ${NEW_ROOT}=allow`;
+  if (reaction === 'reject') return reason;
+  warn?.(reason);
+  return undefined;
+}
+
+function chainsIn(texts: readonly string[]): readonly Chain[] {
+  return texts
+    .map(readableCertificates)
+    .flatMap(([own, ...others]): Chain[] => (own ? [[own, ...others]] : []));
 }
 
 /** Why a certificate must not replace the deployed one, if it lacks some of its names. @param deployed as PEM */

@@ -1,20 +1,10 @@
 import type { HostView } from '../../../lib/index.ts';
+import { rootName } from '../certificates/roots.ts';
 import type { Addressed } from '../cluster-address/resolve.ts';
-import { listensOn, servedAddresses } from '../haproxy/facts/greeting.ts';
-import { frontsOf } from '../haproxy/fronts.ts';
 import { bracketed } from '../haproxy/names.ts';
-import { virtualAddresses } from '../keepalived/instances.ts';
-import { haproxySettings } from '../settings/haproxy.ts';
+import { brokerPorts, type ClientPort, chainsOf, proxyPorts } from '../routes/client-ports.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
-import {
-  addressOf,
-  amqpListening,
-  hasPrivatePorts,
-  isListed,
-  type Listening,
-  pluginListeners,
-  portOf,
-} from '../settings/rabbitmq/listeners.ts';
+import { hasPrivatePorts, isListed } from '../settings/rabbitmq/listeners.ts';
 
 /** How to connect to the cluster, according to the inventory. It contains no password. */
 export interface ConnectionInfo {
@@ -22,6 +12,12 @@ export interface ConnectionInfo {
   readonly managementUrls: readonly string[];
   /** The administrator. */
   readonly user: string;
+  /** What AMQP clients need for TLS. Missing if no URL has TLS. */
+  readonly tls?: {
+    /** The names of the roots to trust. Empty if the certificates can't be read. */
+    readonly roots: readonly string[];
+    readonly needsClientCertificate: boolean;
+  };
 }
 
 /** Prefers the virtual IPs, then the proxies' addresses, then the brokers' addresses. Undefined without brokers. */
@@ -32,56 +28,51 @@ export function connectionInfo(
 ): ConnectionInfo | undefined {
   const user = brokers[0]?.setting(joinSettings, 'rabbit_admin_user');
   if (user === undefined) return undefined;
-  const clients = proxyUrls(proxies, 'amqp', 'amqp');
-  const management = proxyUrls(proxies, 'management', 'http');
+  const portsOf = (protocol: ClientPort['protocol'], hosts: readonly HostView[]) => {
+    const fronts = proxies
+      .flatMap((proxy) => proxyPorts(proxy, brokers))
+      .filter((each) => each.protocol === protocol);
+    return fronts.length > 0 ? fronts : hosts.flatMap((host) => brokerPorts(host, protocol));
+  };
+  const clients = portsOf('amqp', brokers);
+  const managed = brokers
+    .filter((host) => isListed(host, 'management'))
+    .map((host) => (hasPrivatePorts(host) ? addressed(host) : host));
+  const secured = clients.flatMap(({ tls }) => tls ?? []);
+  const tls = {
+    roots: [...new Set(secured.flatMap(chainsOf).map(rootName))],
+    needsClientCertificate: secured.some((each) => each.needsClientCertificate),
+  };
   return {
     user,
-    clientUrls:
-      clients.length > 0 ? clients : brokers.flatMap((host) => brokerUrls(host, amqpListening(host), 'amqp')),
-    managementUrls:
-      management.length > 0
-        ? management
-        : brokers
-            .filter((host) => isListed(host, 'management'))
-            .map((host) => (hasPrivatePorts(host) ? addressed(host) : host))
-            .flatMap((host) => brokerUrls(host, pluginListeners(host, 'management'), 'http')),
+    clientUrls: urlsOf('amqp', clients),
+    managementUrls: urlsOf('http', portsOf('management', managed)),
+    ...(secured.length > 0 && { tls }),
   };
 }
 
 /** The lines of a report, aligned with the lines of status.ts. */
-export function connectionLines({ clientUrls, managementUrls, user }: ConnectionInfo): readonly string[] {
+export function connectionLines({
+  clientUrls,
+  managementUrls,
+  user,
+  tls,
+}: ConnectionInfo): readonly string[] {
+  const needs = [
+    ...(tls?.roots.length ? [`trust ${tls.roots.join(' and ')}`] : []),
+    ...(tls?.needsClientCertificate ? ['present a client certificate'] : []),
+  ];
   return [
     `connect  clients: ${clientUrls.join(', ')}`,
+    ...(needs.length > 0 ? [`connect  TLS: ${needs.join(', and ')}`] : []),
     `connect  management UI: ${managementUrls.join(', ') || 'none; add rabbitmq_management to rabbit_plugins'}`,
     `connect  user: ${user}, with the password in rabbit_admin_password`,
   ];
 }
 
-function proxyUrls(proxies: readonly HostView[], protocol: string, scheme: string): readonly string[] {
-  const urls = proxies.flatMap((proxy) =>
-    frontsOf(proxy)
-      .filter((front) => front.protocol === protocol)
-      .flatMap(({ port, tls }) => addressesOf(proxy).map((address) => urlOf(scheme, tls, address, port))),
+function urlsOf(scheme: string, ports: readonly ClientPort[]): readonly string[] {
+  const urls = ports.flatMap(({ addresses, port, tls }) =>
+    addresses.map((address) => `${scheme}${tls ? 's' : ''}://${bracketed(address)}:${port}`),
   );
   return [...new Set(urls)];
-}
-
-function addressesOf(proxy: HostView): readonly string[] {
-  const virtual = servedAddresses(proxy, virtualAddresses([proxy]));
-  if (virtual.length > 0) return virtual;
-  if (listensOn(proxy, proxy.address)) return [proxy.address];
-  const listed = proxy.setting(haproxySettings, 'haproxy_front_addresses');
-  return listed.length > 0 ? listed : [proxy.setting(haproxySettings, 'haproxy_front_bind')];
-}
-
-function brokerUrls(host: HostView, { tcp, ssl }: Listening, scheme: string): readonly string[] {
-  return [...tcp, ...ssl].flatMap((listener) => {
-    const bound = addressOf(listener);
-    const address = ['', '0.0.0.0', '::'].includes(bound) ? host.address : bound;
-    return portOf(listener).map((port) => urlOf(scheme, ssl.includes(listener), address, port));
-  });
-}
-
-function urlOf(scheme: string, hasTls: boolean, address: string, port: number): string {
-  return `${scheme}${hasTls ? 's' : ''}://${bracketed(address)}:${port}`;
 }

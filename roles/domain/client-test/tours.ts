@@ -1,12 +1,9 @@
-import { type HostView, PlayError } from '../../../lib/index.ts';
-import { attempt, certificatesIn, type Pem, readPem } from '../certificates/pem.ts';
+import { type HostView, PlayError, type StepContext } from '../../../lib/index.ts';
 import { listensOn, servedAddresses } from '../haproxy/facts/greeting.ts';
-import { frontsOf } from '../haproxy/fronts.ts';
-import { proxyPem } from '../haproxy/pem.ts';
 import { virtualAddresses } from '../keepalived/instances.ts';
+import { chainsOf, proxyPorts, type Tls } from '../routes/client-ports.ts';
 import { clientsSettings } from '../settings/clients.ts';
-import { haproxySettings, managesHaproxy } from '../settings/haproxy.ts';
-import { configSettings } from '../settings/rabbitmq/config.ts';
+import { backendsOf, managesHaproxy } from '../settings/haproxy.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
 import type { Login, Target } from './visits.ts';
 
@@ -17,6 +14,7 @@ export interface Way extends Target {
 
 /** All ports at the virtual addresses, and at the own addresses of `direct`: that is the way after a failover. */
 export function waysOf(
+  groups: Pick<StepContext<unknown>, 'group'>,
   proxies: readonly HostView[],
   direct: readonly HostView[],
   only?: readonly string[],
@@ -31,38 +29,21 @@ export function waysOf(
       holders.set(address, [...(holders.get(address) ?? []), proxy] as Way['proxies']);
   }
   return [...holders].flatMap(([address, all]) =>
-    frontsOf(all[0]).map(({ protocol, port, tls }) => ({
+    proxyPorts(all[0], backendsOf(all[0], groups)).map(({ protocol, port, tls }) => ({
       address,
       port,
       protocol,
       proxies: all,
-      ...(tls && { tls: { certificates: leavesOf(all, pemOfProxy), mayRefuse: !all.every(managesHaproxy) } }),
+      ...(tls?.endsAt === 'proxy'
+        ? { tls: { certificates: leavesOf({ ...tls, servers: all }), mayRefuse: !all.every(managesHaproxy) } }
+        : tls?.needsClientCertificate && { needsCertificate: true }),
     })),
   );
 }
 
-/** The certificates that these brokers should serve. */
-export function certificatesOf(brokers: readonly HostView[]): readonly string[] {
-  return leavesOf(brokers, ({ setting }) => {
-    const path = setting(configSettings, 'rabbit_config_tls_certificate');
-    return path === undefined ? undefined : readPem('rabbit_config_tls_certificate', path);
-  });
-}
-
-function pemOfProxy({ setting }: HostView): Pem | undefined {
-  return proxyPem(
-    setting(haproxySettings, 'haproxy_tls_pem'),
-    setting(haproxySettings, 'haproxy_tls_pem_file'),
-  );
-}
-
-/** Empty unless all are known: status.ts also works without the files and the vault. */
-function leavesOf(hosts: readonly HostView[], pemOf: (host: HostView) => Pem | undefined): readonly string[] {
-  const leaves = hosts.flatMap((host) => {
-    const pem = attempt(() => pemOf(host));
-    return (pem && attempt(() => certificatesIn(pem)[0].raw.toString('base64'))) ?? [];
-  });
-  return leaves.length === hosts.length ? [...new Set(leaves)] : [];
+/** The certificates that these servers should present, as for a {@link Target}. */
+export function leavesOf(tls: Pick<Tls, 'endsAt' | 'servers'>): readonly string[] {
+  return [...new Set(chainsOf(tls).map(([own]) => own.raw.toString('base64')))];
 }
 
 /** The login that a broker uses; undefined if none is wanted; or why there is none. */

@@ -9,7 +9,7 @@ import { backendsOf, managesHaproxy } from '../settings/haproxy.ts';
 import { configSettings } from '../settings/rabbitmq/config.ts';
 import { asDeployed } from './deployed.ts';
 import { evaluate, type Finding, isReached, type Verdict } from './evaluate.ts';
-import { certificatesOf, loginOf, type Way, waysOf } from './tours.ts';
+import { leavesOf, loginOf, type Way, waysOf } from './tours.ts';
 import { askVisits, type Visit, type Visits } from './visits.ts';
 
 type Context = Pick<StepContext<unknown>, 'query' | 'group'>;
@@ -54,18 +54,20 @@ export async function tryClients(context: Context, scope: Scope): Promise<Client
 async function visitPorts(context: Context, scope: Scope): Promise<Clients> {
   const { brokers, proxies, without = [], configured, vips } = scope;
   const isCurrent = ({ name }: HostView) => configured?.has(name) === true;
-  const ways = waysOf(proxies, configured ? proxies.filter(isCurrent) : proxies, vips);
+  const ways = waysOf(context, proxies, configured ? proxies.filter(isCurrent) : proxies, vips);
   const behind = ({ proxies: [proxy] }: Way) => backendsOf(proxy, context);
   const visitors = new Map([...brokers, ...ways.flatMap(behind)].map((host) => [host.name, host]));
-  const certificates = certificatesOf([...visitors.values()]);
+  const certificates = leavesOf({ endsAt: 'broker', servers: [...visitors.values()] });
   for (const { name } of without) visitors.delete(name);
   const drained = await drainStates(context, brokers);
   const omissions = new Set<string>();
   const answers = new Map<string, Visits>();
-  const visit = async (host: HostView) => {
+  const visit = async (host: HostView, known?: Pick<Way, 'needsCertificate'>) => {
     const isSame = ({ name }: HostView) => name === host.name;
     const login = loginOf(host);
-    const fronts = ways.filter((way) => behind(way).some(isSame)).map(({ proxies: _, ...target }) => target);
+    const fronts = ways
+      .filter((way) => behind(way).some(isSame))
+      .map(({ proxies: _, ...target }) => ({ ...target, ...known }));
     const hasTls =
       ways.some(({ tls }) => tls) || host.setting(configSettings, 'rabbit_config_tls_certificate');
     const loginNeedsTls = typeof login === 'object' && login.isAdministrator && Boolean(hasTls);
@@ -85,8 +87,17 @@ async function visitPorts(context: Context, scope: Scope): Promise<Clients> {
         `no login was tried, because ${why}: set rabbit_clients_user and rabbit_clients_password, or rabbit_clients_login: false`,
       );
   };
-  await Promise.all([...visitors.values()].map(visit));
-  if (answers.size === 0) omissions.add('no login was tried, because no broker runs');
+  await Promise.all([...visitors.values()].map((host) => visit(host)));
+  // A broker that has not restarted yet may still require a client certificate, although the inventory no longer does.
+  if ([...answers.values()].some(({ needsCertificate }) => needsCertificate)) {
+    const isRefused = ({ name }: HostView) =>
+      answers.get(name)?.needsCertificate === false &&
+      answers.get(name)?.visits.some(({ isOwn, failure, chain }) => !isOwn && failure && chain.length > 0);
+    await Promise.all(
+      [...visitors.values()].filter(isRefused).map((host) => visit(host, { needsCertificate: true })),
+    );
+  }
+  if (answers.size === 0) omissions.add('no login was tried, because no broker answers');
   const visitsOf = (host: string) => answers.get(host)?.visits ?? [];
   const fronts = ways.map(async (way) => {
     const place = endpointTitle(way);

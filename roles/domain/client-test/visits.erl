@@ -24,7 +24,7 @@ tour(#{<<"fronts">> := Fronts, <<"withOwn">> := WithOwn, <<"certificates">> := C
     Ports = [front(Front, BrokerTls) || Front <- Fronts] ++ Own,
     Started = [{Port, spawn_monitor(fun() -> exit({done, visit(Port, Login)}) end)} || Port <- Ports],
     Until = erlang:monotonic_time(millisecond) + 25000,
-    #{obstacle => Obstacle, registered => Numbers ++ Unopened,
+    #{obstacle => Obstacle, registered => Numbers ++ Unopened, needsCertificate => maps:get(mayRefuse, BrokerTls),
       visits => [maps:merge(maps:with([address, port, protocol, isOwn], Port), result(Process, Until))
                  || {Port, Process} <- Started]}.
 
@@ -71,7 +71,12 @@ front(#{<<"address">> := Address, <<"port">> := Port, <<"protocol">> := Protocol
     case Front of
         #{<<"tls">> := #{<<"certificates">> := Accepted, <<"mayRefuse">> := MayRefuse}} ->
             Common#{tls => #{accepted => Accepted, mayRefuse => MayRefuse}};
-        _ -> Common#{passedOn => BrokerTls, loginNeedsTls => maps:get(<<"loginNeedsTls">>, Front, false)}
+        _ ->
+            PassedOn = case Front of
+                #{<<"needsCertificate">> := true} -> BrokerTls#{mayRefuse => true};
+                _ -> BrokerTls
+            end,
+            Common#{passedOn => PassedOn, loginNeedsTls => maps:get(<<"loginNeedsTls">>, Front, false)}
     end.
 
 %% The management plugin has TLS options of its own.
@@ -91,8 +96,9 @@ own_port(Listener, BrokerTls) ->
      || Layer =:= [] orelse Layer =:= ["ssl"], {ok, {Protocol, Application}} <- [maps:find(Name, Known)]].
 
 %% RabbitMQ 3.10 registers an HTTP listener for all addresses even if `management.tcp.ip` binds it to one.
+%% An HTTPS listener has its address among its TLS options.
 bound_address({listener, _, http, _, Registered, _, Options}) when is_list(Options) ->
-    Configured = proplists:get_value(ip, Options, Registered),
+    Configured = proplists:get_value(ip, Options ++ proplists:get_value(ssl_opts, Options, []), Registered),
     case is_list(Configured) andalso inet:parse_address(Configured) of
         {ok, Parsed} -> Parsed;
         _ when is_tuple(Configured) -> Configured;

@@ -8,6 +8,8 @@ export interface Target extends Pick<Front, 'protocol' | 'port'> {
   readonly address: string;
   /** Whether the password may be sent only after a TLS handshake. */
   readonly loginNeedsTls?: true;
+  /** Whether the brokers behind it may want a certificate from the client, if it passes TLS through. */
+  readonly needsCertificate?: true;
   readonly tls?: {
     /** What it may serve, as DER in base64. Empty if that is unknown. */
     readonly certificates: readonly string[];
@@ -52,6 +54,8 @@ export interface Visits {
   /** Why the administrator's login was not tried. */
   readonly obstacle: 'backends' | 'loopback' | null;
   readonly visits: readonly Visit[];
+  /** Whether its own TLS ports require a certificate from the client. */
+  readonly needsCertificate?: boolean;
   /** The ports of all its listeners, including AMQP ports that it could not open. Empty without `withOwn`. */
   readonly registered?: readonly number[];
 }

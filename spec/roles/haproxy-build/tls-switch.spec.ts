@@ -62,6 +62,18 @@ describe('a switch between TLS on the proxies and passthrough', () => {
     assert.equal(await rejection(deployed, onProxy(wide)), '');
   });
 
+  it('is rejected in both directions if the root changes', async () => {
+    const reject = { rabbit_tls_new_root: 'reject', rabbit_clients_tls_names: ['mq.lab'] };
+    const toBrokers = (pem?: string) =>
+      rejection({ proxy: wide, port: 5672 }, { ...passthrough(pem), ...reject });
+    assert.match(await toBrokers(narrow), /broker\.pem has another root/);
+    assert.equal(await toBrokers(wide), '');
+    assert.match(
+      await rejection({ broker: wide, port: 5671 }, { ...onProxy(narrow), ...reject }),
+      /another root/,
+    );
+  });
+
   it('compares the deployed certificate of a broker whose certificate is unmanaged', async () => {
     const vars = { rabbit_config_settings: { 'listeners.ssl.1': '5671' }, haproxy_backend_port: 5671 };
     assert.match(

@@ -38,9 +38,11 @@ interface World {
   readonly limit?: readonly string[];
   readonly visit?: (
     host: string,
-    target: Pick<Visit, 'address' | 'port' | 'isOwn'>,
+    target: Pick<Visit, 'address' | 'port' | 'isOwn' | 'needsCertificate'>,
   ) => Partial<Visit> | false;
   readonly obstacle?: Visits['obstacle'];
+  /** The broker that runs with mutual TLS. */
+  readonly strict?: string;
   /** Replaces the answer of all brokers. */
   readonly answer?: string;
   /** Why the proxy gets no greeting at the virtual address. */
@@ -50,7 +52,18 @@ interface World {
   readonly check?: boolean;
 }
 
-function build({ vars, limit, visit, obstacle = null, answer, greeting, isConverged, marked, check }: World) {
+function build({
+  vars,
+  limit,
+  visit,
+  obstacle = null,
+  answer,
+  greeting,
+  isConverged,
+  marked,
+  check,
+  strict,
+}: World) {
   const common = {
     rabbit_admin_password: 'hidden',
     keepalived_vips: [`${VIP}/24`],
@@ -78,7 +91,12 @@ function build({ vars, limit, visit, obstacle = null, answer, greeting, isConver
       ...visit?.(host, target),
     }));
     return answer === undefined
-      ? packed({ obstacle, visits, registered: own.flatMap(({ port }) => [port, 5671]) })
+      ? packed({
+          obstacle,
+          visits,
+          needsCertificate: host === strict,
+          registered: own.flatMap(({ port }) => [port, 5671]),
+        })
       : reply(answer);
   };
   const hosts = all.filter(({ name }) => limit?.includes(name) ?? true);
@@ -211,6 +229,25 @@ describe('the role rabbit-clients', () => {
     assert.equal((await played({ ...world, limit: ['a'] })).error, '');
   });
 
+  const mutual: World['visit'] = (host, { isOwn, needsCertificate }) =>
+    host === 'b' && !isOwn && !needsCertificate && { ...failing('tls'), chain: [issue('mq').raw] };
+
+  it('expects a refusal behind the proxies if the inventory passes mutual TLS through', async () => {
+    const vars = { rabbit_config_tls_certificate: '/missing.pem', rabbit_config_tls_clients: 'require' };
+    const errorWith = async (more: Vars) =>
+      (await played({ visit: mutual, vars: { ...vars, ...more } })).error;
+    assert.equal(await errorWith({ haproxy_backend_port: 5671 }), '');
+    assert.match(await errorWith({}), /TLS handshake/);
+    assert.match(
+      await errorWith({ haproxy_backend_port: 5671, rabbit_config_tls_clients: 'verify' }),
+      /TLS handshake/,
+    );
+  });
+
+  it('expects a refusal behind the proxies while another broker still runs with mutual TLS', async () => {
+    assert.equal((await played({ visit: mutual, strict: 'a' })).error, '');
+  });
+
   it('logs in as the chosen user, or says why it does not', async () => {
     const userOf = async (vars: Vars) => (await played({ vars })).tours.get('a')?.user;
     assert.equal(await userOf({ rabbit_clients_user: 'probe', rabbit_clients_password: 'x' }), 'probe');
@@ -219,7 +256,7 @@ describe('the role rabbit-clients', () => {
       [{ vars: { rabbit_clients_user: 'probe' } }, /because rabbit_clients_password is not set/],
       [{ vars: { rabbit_admin_password: '' } }, /because rabbit_admin_password can't be read/],
       [{ obstacle: 'loopback' }, /because the administrator is one of the loopback_users/],
-      [{ answer: '' }, /because no broker runs/],
+      [{ answer: '' }, /because no broker answers/],
       [{ answer: `TSPLAY:!${btoa('undef')}:END` }, /a could not act as a client: undef/],
     ] as const)
       assert.match((await played(world)).warned, why);

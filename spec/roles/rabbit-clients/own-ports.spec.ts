@@ -6,12 +6,12 @@ import { erl } from '../domain/rabbitmq/erlang/erl.ts';
 const SOURCE = join(packageRoot, 'roles/domain/client-test/visits.erl');
 
 /** The listener record has the form that RabbitMQ 3.10.8 reports. */
-const addressFor = (options: string) =>
+const addressFor = (options: string, protocol = 'http') =>
   erl(
     '-eval',
     `{ok, visits, Code} = compile:file("${SOURCE}", [binary, export_all]),
 code:load_binary(visits, "", Code),
-[#{address := Address}] = visits:own_port({listener, node(), http, "a", {0,0,0,0,0,0,0,0}, 15672, ${options}}, none),
+[#{address := Address}] = visits:own_port({listener, node(), ${protocol}, "a", {0,0,0,0,0,0,0,0}, 15672, ${options}}, #{accepted => []}),
 io:put_chars(Address), halt().`,
   );
 
@@ -26,4 +26,8 @@ describe("the client check of a broker's management port @ci", () => {
       assert.equal(addressFor(options), address);
     });
   }
+
+  it('connects to the address of an HTTPS listener', () => {
+    assert.equal(addressFor('[{ssl, true}, {ssl_opts, [{ip, "192.0.2.13"}]}]', 'https'), '192.0.2.13');
+  });
 });

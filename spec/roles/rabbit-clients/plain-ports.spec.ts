@@ -30,6 +30,19 @@ halt().`,
     );
   });
 
+  it('accepts a demand for a client certificate that only the brokers behind the port make', () => {
+    const output = erl(
+      '-eval',
+      `{ok, visits, Code} = compile:file("${SOURCES}visits", [binary, export_all]),
+code:load_binary(visits, "", Code),
+Front = #{<<"address">> => <<"127.0.0.1">>, <<"port">> => 1, <<"protocol">> => <<"amqp">>},
+[io:format("~s ", [maps:get(mayRefuse, maps:get(passedOn, visits:front(Each, #{mayRefuse => false})))])
+ || Each <- [Front, Front#{<<"needsCertificate">> => true}]],
+halt().`,
+    );
+    assert.equal(output, 'false true ');
+  });
+
   it('tells a connection that the server resets from a network fault', () => {
     // Whether connect or the first read sees a reset depends on timing, so a stand-in returns each error.
     const output = erl(

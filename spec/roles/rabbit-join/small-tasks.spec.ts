@@ -32,13 +32,14 @@ describe("the broker's application", () => {
     assert.deepEqual(changes(unresponsive, true), []);
   });
 
-  it('causes that error in check mode too if its process runs, unless the run would change its cookie', () => {
+  it('causes that error in check mode too if its process runs, unless the run would change its cookie or certificate', () => {
     const frozen = { ...down('a', ['rabbit@a']), unit: 'active' };
     const silent = reply(`${answer(frozen).stdout}\n${SILENT} Error: timeout`);
-    const given = (type: string) =>
-      application({ predicting: true }).assess(silent, [{ task: type, type, claims: {} }]).changes;
+    const given = (type: string, claims = {}) =>
+      application({ predicting: true }).assess(silent, [{ task: type, type, claims }]).changes;
     assert.throws(() => given('file'), /rabbit@a does not answer.*frozen/);
     assert.deepEqual(given('erlang-cookie'), []);
+    assert.deepEqual(given('file', { 'file /etc/rabbitmq/tls/certificate.pem': 'present' }), []);
   });
 });
 

@@ -7,6 +7,7 @@ import { rabbitStatus } from '../../../roles/rabbit-status/index.ts';
 import type { Status } from '../../../roles/rabbit-status/status.ts';
 import { deletedPolicies } from '../../../roles/rabbit-status/unlisted.ts';
 import type { vars } from '../../../roles/rabbit-status/vars.ts';
+import { issue } from '../domain/certificates/issue.ts';
 import { context, down, known, live, running } from '../domain/rabbitmq/nodes.ts';
 import {
   CLUSTERS,
@@ -70,6 +71,46 @@ describe('the causes in the status', () => {
     it(`are at most one, with its next step, if a broker is ${state}`, async () => {
       assert.equal((await assertCause(CLUSTERS[state], NEXT[state])).nodes.at(-1)?.condition, state);
     });
+
+  describe('with TLS between nodes', () => {
+    const silent = (host: string) => ({ ...stopped(host), unit: 'active', silent: 'Error: timeout' });
+    const booting = (host: string) => ({ ...stopped(host), unit: 'activating' });
+    const all = (make: typeof stopped) => Object.fromEntries(HOSTS.map((host) => [host, make(host)]));
+    const tls = (own: number, ofRoot = 99) => {
+      const by = issue('root', { days: [-9, ofRoot] });
+      return {
+        nodeTls: [issue('mq', { by, names: ['mq'], days: [-9, own] }).certificate, by.certificate] as const,
+      };
+    };
+
+    for (const [what, cluster] of [
+      ['no broker answers', { nodes: all(silent) }],
+      [
+        'the disks do not show the members',
+        { nodes: all((host) => ({ ...silent(host), disk: down(host).disk })) },
+      ],
+      ['one broker does not answer', CLUSTERS.silent],
+      ['most brokers were restarted', { nodes: { ...all(booting), a: silent('a') } }],
+      ['all brokers are stopped', { nodes: all(stopped) }],
+      [
+        'the brokers wait for a stopped one',
+        { nodes: { ...all(booting), e: stopped('e') }, conditions: { lastSeen: ['rabbit@e'] } },
+      ],
+    ] as const)
+      it(`are the expired certificate if ${what}`, async () => {
+        const { causes } = await assertCause(
+          { ...cluster, ...tls(-1) },
+          /^put a valid .* run ts-play site\.ts/,
+        );
+        assert.match(causes?.[0]?.what ?? '', /certificate CN=mq for TLS between nodes has expired on/);
+      });
+
+    it('are an expired root, but not a certificate that expires soon', async () => {
+      const { causes } = await assertCause({ ...CLUSTERS.silent, ...tls(9, -1) }, /^put a valid/);
+      assert.match(causes?.[0]?.what ?? '', /CN=root/);
+      await assertCause({ ...CLUSTERS.silent, ...tls(9) }, NEXT.silent);
+    });
+  });
 
   it('are one if the majority or all brokers are stopped', async () => {
     const { nodes, causes } = await assertCause(

@@ -30,6 +30,19 @@ describe('a play in batches', () => {
     );
   });
 
+  it("shows a gate's warning once, and continues in strict mode", async () => {
+    const site = new Site();
+    const gate = recordingGate([], ({ warn }) => {
+      warn?.('a doubt');
+      return [];
+    });
+    assert.equal((await site.run([{ serial: 1, gates: [gate], tasks }], { strict: 4 })).exitCode, 0);
+    assert.deepEqual(
+      site.of('warning').map(({ text }) => text),
+      ['a doubt'],
+    );
+  });
+
   it('changes nothing and ends the run if a gate does not hold at first', async () => {
     const site = new Site();
     const result = await site.run([{ gates: [recordingGate([], () => ['no'])], tasks }, { tasks }]);

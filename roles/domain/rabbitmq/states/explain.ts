@@ -17,8 +17,16 @@ export function reachAgain(host: string): string {
 }
 
 /** The same words for gates and for status.ts. */
-export function explain(host: string, { state, snapshot, missing = [], rivals = [] }: Broker): Explanation {
+export function explain(
+  host: string,
+  { state, snapshot, missing = [], rivals = [], expiry }: Broker,
+): Explanation {
   const broker = `the broker of ${host}`;
+  if (expiry)
+    return {
+      text: `${broker} ${state === 'silent' ? "runs, but can't be queried" : "can't start"}, because ${expiry}`,
+      next: `put a valid certificate in the files that the inventory names, and ${SITE}; keep the running brokers up until then, because they could not rejoin`,
+    };
   const [nodes, hosts] = [missing.join(', '), missing.map(hostOfNode)];
   const network = `restore the network and open the ports 4369 and 25672 between ${host} and ${hosts.join(', ')}`;
   const forced =

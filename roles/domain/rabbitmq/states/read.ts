@@ -1,5 +1,6 @@
 import { defineFact, type StepContext, sh } from '../../../../lib/index.ts';
 import { hostOfNode } from '../facts/node-names.ts';
+import { askNodeTls, expiryOf } from '../facts/node-tls.ts';
 import { askPeers } from '../facts/peers.ts';
 import {
   askDisk,
@@ -54,7 +55,23 @@ export async function statesFrom(
     return conditions ? [[name, { ...conditions, unconnectable: closed.map(({ node }) => node) }]] : [];
   };
   const down = [...nodes].filter(([, each]) => !isRunning(each) && !isAlone(each));
-  const outlooks = await Promise.all(down.map(([host, own]) => outlookOf(host, own)));
+  const [outlooks, certificates] = await Promise.all([
+    Promise.all(down.map(([host, own]) => outlookOf(host, own))),
+    query(
+      hosts.filter(({ name }) => mayHaveExpired(nodes.get(name))),
+      askNodeTls,
+    ),
+  ]);
   const names = hosts.map(({ name }) => name);
-  return statesOf(names, nodes, new Map(outlooks.flat()));
+  return new Map(
+    [...statesOf(names, nodes, new Map(outlooks.flat()))].map(([host, broker]) => {
+      const expiry = expiryOf(certificates.get(host));
+      return [host, expiry ? { ...broker, expiry } : broker];
+    }),
+  );
+}
+
+/** A broker that answers has a valid certificate, and a new host has none. */
+function mayHaveExpired(own: Snapshot | undefined): boolean {
+  return own !== undefined && !own.live && (!isAlone(own) || own.silent !== undefined);
 }

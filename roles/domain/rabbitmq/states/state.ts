@@ -51,6 +51,8 @@ export interface Broker {
   readonly missing?: readonly string[];
   /** The missing members that are known to run. */
   readonly rivals?: readonly string[];
+  /** Its certificate for TLS between nodes is not valid now, as a clause. It can then neither answer nor start. */
+  readonly expiry?: string;
 }
 
 /** By host. */

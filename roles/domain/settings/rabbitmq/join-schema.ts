@@ -22,7 +22,7 @@ export const vars = {
       enum: ['warn', 'reject', 'allow'],
       default: 'warn',
       description:
-        'What to do if the certificate of a broker or proxy is replaced by one from a root that neither the deployed CA file nor the system trusts. Pass `allow` for one run, once all clients trust the new root.',
+        'What to do if the certificate of a broker or proxy is replaced by one from a new root, unless the system or `rabbit_config_tls_ca` already trusts that root. Pass `allow` for one run, once all clients trust the new root.',
     },
     rabbit_install: {
       type: 'boolean',

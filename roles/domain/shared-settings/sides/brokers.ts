@@ -1,8 +1,8 @@
 import { defineFact, type HostView, sh } from '../../../../lib/index.ts';
 import { hasSigned, pathOf } from '../../certificates/chain.ts';
 import { readableCertificates, readPem } from '../../certificates/pem.ts';
-import { askCertificates } from '../../certificates/renewal.ts';
 import { readCookie } from '../../rabbitmq/facts/cookie.ts';
+import { askNodeTls, type NodeTls, normalized } from '../../rabbitmq/facts/node-tls.ts';
 import { askBroker } from '../../rabbitmq/facts/snapshot.ts';
 import { WEAK_COOKIE } from '../../rabbitmq/rules/weak-cookie.ts';
 import { WRITTEN } from '../../rabbitmq/scripts/config-files.ts';
@@ -63,22 +63,6 @@ export const tickTime: Side<number> = {
   },
 };
 
-/** A node's certificates as PEM, or false without TLS between nodes. */
-type NodeTls = false | { readonly chain: string; readonly authorities: string };
-
-const askNodeTls = defineFact<NodeTls>({
-  name: 'certificates for TLS between nodes',
-  script: sh`if grep -qsF ${DIRECTORY}/inter_node_tls.config ${DIRECTORY}/rabbitmq-env.conf; then
-  ${askCertificates([`${DIRECTORY}/tls/certificate.pem`]).script}
-  echo '== authorities'
-  ${askCertificates([`${DIRECTORY}/tls/ca.pem`]).script}
-fi`,
-  parse({ stdout }) {
-    const [chain = '', authorities] = stdout.split('== authorities').map(normalized);
-    return authorities !== undefined && { chain, authorities };
-  },
-});
-
 export const nodeTls = writtenSide<NodeTls, NodeTls>({
   program: 'RabbitMQ',
   part: BROKER_CONFIG,
@@ -104,8 +88,4 @@ export function acceptsNode(own: NodeTls, other: NodeTls): boolean {
 function pemOf({ setting }: HostView, variable: `rabbit_config_tls_${'certificate' | 'ca'}`): string {
   const path = setting(configSettings, variable);
   return path === undefined ? '' : normalized(readPem(variable, path).text);
-}
-
-function normalized(pem: string): string {
-  return readableCertificates(pem).join('');
 }

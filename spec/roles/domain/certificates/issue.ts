@@ -1,4 +1,12 @@
-import { generateKeyPairSync, type KeyObject, randomBytes, sign, X509Certificate } from 'node:crypto';
+import {
+  createHash,
+  createPublicKey,
+  generateKeyPairSync,
+  type KeyObject,
+  randomBytes,
+  sign,
+  X509Certificate,
+} from 'node:crypto';
 import { isIPv4 } from 'node:net';
 
 export interface Issued {
@@ -22,6 +30,10 @@ interface Wanted {
   /** Of its key. An RSA key signs nothing. Default: P-256. */
   readonly kind?: 'rsa1024' | 'secp256k1' | 'P-384';
   readonly hash?: keyof typeof ECDSA;
+  /** Whether it has an authority key identifier. */
+  readonly namesIssuerKey?: boolean;
+  /** A certificate whose key it shares. */
+  readonly keyOf?: Issued;
 }
 
 function der(tag: number, ...parts: readonly Buffer[]): Buffer {
@@ -48,12 +60,17 @@ function time(days: number): Buffer {
 /** Makes a certificate with any dates, which `openssl req` can't. */
 export function issue(name: string, wanted: Wanted = {}): Issued {
   const { by, days = [-1, 365], names, purpose, kind = 'P-256', hash = 'sha256' } = wanted;
-  const { privateKey, publicKey } =
-    kind === 'rsa1024'
+  const { privateKey } =
+    wanted.keyOf ??
+    (kind === 'rsa1024'
       ? generateKeyPairSync('rsa', { modulusLength: 1024 })
-      : generateKeyPairSync('ec', { namedCurve: kind });
+      : generateKeyPairSync('ec', { namedCurve: kind }));
+  const issuerKey = createHash('sha1')
+    .update(by?.key ?? '')
+    .digest();
   const extensions = [
     names ? extension('551d11', ...names.map(alternative)) : extension('551d13', der(1, hex('ff'))),
+    ...(wanted.namesIssuerKey ? [extension('551d23', der(0x80, issuerKey))] : []),
     ...(purpose ? [extension('551d25', oid(`2b060105050703${purpose === 'serverAuth' ? '01' : '02'}`))] : []),
   ];
   const signed = sequence(
@@ -63,7 +80,7 @@ export function issue(name: string, wanted: Wanted = {}): Issued {
     commonName(by?.name ?? name),
     sequence(...days.map(time)),
     commonName(name),
-    publicKey.export({ type: 'spki', format: 'der' }),
+    createPublicKey(privateKey).export({ type: 'spki', format: 'der' }),
     der(0xa3, sequence(...extensions)),
   );
   const signature = sign(hash, signed, by?.privateKey ?? privateKey);

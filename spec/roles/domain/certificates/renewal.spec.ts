@@ -26,6 +26,7 @@ describe('the renewal of a certificate', () => {
     if (installed.length > 0) writeFileSync(join(directory, 'front.pem'), pemOf(installed));
     const context: Partial<GateContext> = {
       next: [known('p', '192.0.2.11', { haproxy_tls_port: 5674, haproxy_tls_pem: pemOf(renewed), ...vars })],
+      group: () => [],
       async query(_, { script, parse }) {
         const stdout = String(execFileSync('sh', ['-c', script.reveal().replace('/etc/haproxy', directory)]));
         assert.doesNotMatch(stdout, /PRIVATE/);

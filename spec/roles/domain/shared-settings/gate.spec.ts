@@ -153,7 +153,7 @@ describe('shared settings @ci', () => {
     async function targets(options: Options, without?: RegExp) {
       const { context } = await preflight({}, PENDING, options, without);
       const { view } = await asDeployed(context, { brokers: [], proxies: context.group('proxies') });
-      const ways = waysOf(context.group('proxies').map(view), []).map(
+      const ways = waysOf(context, context.group('proxies').map(view), []).map(
         ({ address, port }) => `${address}:${port}`,
       );
       return { ways, logsIn: context.group('brokers').map(view).some(loginOf) };

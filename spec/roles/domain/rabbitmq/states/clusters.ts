@@ -19,6 +19,8 @@ export interface Cluster {
   readonly conditions?: Partial<StartConditions>;
   /** Whether the host of `e` can't connect to the others. */
   readonly isCutOff?: boolean;
+  /** The certificate and the authority for TLS between nodes, as PEM. */
+  readonly nodeTls?: readonly [string, string];
 }
 
 export const member = (host: string, more: Partial<Live> = {}) =>
@@ -88,7 +90,7 @@ function healthOf({ node, live, disk }: Snapshot, all: readonly Snapshot[]) {
 }
 
 /** Answers the facts about the brokers' states. Other facts get empty output. */
-export function queryOf({ nodes, conditions, isCutOff }: Cluster) {
+export function queryOf({ nodes, conditions, isCutOff, nodeTls }: Cluster) {
   const answerTo = (host: string, node: Snapshot, fact: Fact<unknown>): unknown => {
     const text = (stdout: string) => fact.parse({ code: 0, stdout, stderr: '' });
     const lastSeen = (host === 'e' && conditions?.lastSeen) || ALL;
@@ -124,6 +126,8 @@ export function queryOf({ nodes, conditions, isCutOff }: Cluster) {
             isCutOff && host === 'e' ? `closed ${peer} 25672 timeout` : `name ${peer} 198.51.100.1`,
           ).join('\n'),
         );
+      case 'certificates for TLS between nodes':
+        return text(nodeTls?.join('== authorities\n') ?? '');
       case 'whether the host is drained':
         return node.isDrained === true;
       case 'records of drains and unfinished changes':
