@@ -116,5 +116,10 @@ export async function checkAnswers(answers) {
   if (status !== 0 && errors.length === 0) failures.push(`the compiler has failed: ${stdout.slice(0, 500)}`);
   const passed =
     new Set(answers.map(({ id }) => id)).size - new Set(failures.map((text) => text.split(': ')[0])).size;
+  if (failures.length > 0) {
+    mkdirSync(dirname(KEPT), { recursive: true });
+    writeFileSync(KEPT, JSON.stringify(answers));
+  }
+  const note = failures.length > 0 ? `the answers are in ${KEPT}` : '';
   return makeResult(ANSWERS, { passed: Math.max(0, passed), failures, seconds: process.uptime() - started });
 }

@@ -71,6 +71,6 @@ export function askVisits(tour: Tour): Fact<Answer<Visits | null>> {
     timeLimit: TIME_LIMIT,
     script: sh`${call('envelope:answer', 'visits:all', [tour], { seconds: TIME_LIMIT + 10, isPublic: true })}
 printf '%s\n' "$answer"`,
-    parse: (reply) => answerIn(reply),
+    parse: (reply) => answerIn<Visits | null>(reply, 'visits:all'),
   });
 }
