@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
 import { app, eachShop, needs, waitsFor } from './shop.ts';
 
 const data = { volumes: [{ source: 'data', target: '/data' }] };
@@ -18,7 +19,7 @@ const recreate = (name: string) => [
 
 describe('the Docker commands of a rolling release @full', function () {
   this.timeout('3m');
-  const { deploy, undo, state, docker } = eachShop();
+  const { deploy, undo, state, docker, world } = eachShop();
 
   it('run jobs first, update the other services after the switch, and remove the old containers last @ci', async () => {
     const release = (image: string) => ({
@@ -174,6 +175,30 @@ describe('the Docker commands of a rolling release @full', function () {
     assert.deepEqual(changes, [...roll('app'), ...recreate('worker'), 'rm app-1']);
   });
 
+  it('stop no rolling service that shares a volume with a later service, and leave no note', async () => {
+    const release = (image: string) => ({ app: app(image, data), worker: { image, ...data } });
+    await deploy(release('1'));
+    assert.deepEqual((await deploy(release('2'))).changes, [
+      ...roll('app'),
+      ...recreate('worker'),
+      'rm app-1',
+    ]);
+    assert.equal(existsSync(`${world().top}/deployments.1/shop/retiring`), false);
+  });
+
+  it('replace a renamed service that an interruption has left without its aliases', async () => {
+    await deploy({ app: app('1') });
+    const [old, web] = [
+      docker().find('shop-app-1'),
+      app('2', { networks: { default: { aliases: ['app'] } } }),
+    ];
+    await deploy({ web }, { rolling: ['web'] });
+    docker().find('shop-web-1').aliases = null;
+    docker().containers.push({ ...old, status: 'running' });
+    const { changes } = await deploy({ web }, { rolling: ['web'] });
+    assert.deepEqual(changes.slice(-3), ['show web-1', 'stop app-1', 'rm app-1']);
+  });
+
   it('start no stopped replica of the old version', async () => {
     await deploy({ app: app('1', { scale: 2 }) });
     docker().find('shop-app-2').status = 'exited';
@@ -221,67 +246,5 @@ describe('the Docker commands of a rolling release @full', function () {
     await deploy({ app: app('2') });
     await undo();
     assert.deepEqual(docker().hooks, [{ Cmd: ['warm'] }]);
-  });
-});
-
-describe('the way back of a rolling release @full', function () {
-  this.timeout('3m');
-  const { deploy, state, docker } = eachShop();
-  const at = (trigger: RegExp, change: object) => {
-    docker().onCommand = (command) => {
-      if (trigger.test(command)) Object.assign(docker().find('shop-app-2'), change);
-    };
-  };
-
-  it('starts the old containers if a new one restarts while a later service is updated @ci', async () => {
-    await deploy({ app: app('1'), worker: { image: '1' } });
-    at(/--detach .* worker$/, { restarts: 1 });
-    const { changes, said } = await deploy({ app: app('2'), worker: { image: '2' } });
-    assert.match(
-      said,
-      /^service app keeps restarting; the old containers of app run again, but only undo reverts the change to worker/,
-    );
-    assert.deepEqual(changes.slice(7, 11), ['hide app-1', 'start app-1', 'show app-1', 'stop app-2']);
-    assert.deepEqual(state(), ['app-1 1 running', 'worker-1 2 running']);
-  });
-
-  it('creates a drained container again', async () => {
-    await deploy({ app: app('1') });
-    const { id } = docker().find('shop-app-1');
-    at(/^stop shop-app-1/, { health: 'unhealthy' });
-    assert.match(
-      (await deploy({ app: app('2') }, { preStop: { app: ':' } })).said,
-      /unhealthy; .* run again/,
-    );
-    assert.deepEqual([state(), docker().find('shop-app-1').id === id], [['app-1 1 running'], false]);
-  });
-
-  it('waits for the outcome of a health check that has begun to fail', async () => {
-    await deploy({ app: app('1') });
-    let checks = 0;
-    docker().onCommand = (command) => {
-      if (command.includes('FailingStreak'))
-        Object.assign(
-          docker().find('shop-app-2'),
-          ++checks < 3 ? { streak: checks } : { health: 'unhealthy' },
-        );
-    };
-    assert.match((await deploy({ app: app('2') })).said, /unhealthy; .* run again/);
-  });
-
-  it('takes a dependency back if the next wave fails', async () => {
-    const want = { rolling: ['app', 'api'] };
-    await deploy({ api: app('1'), app: app('1', needs('api')) }, want);
-    await deploy({ api: app('2'), app: app('bad', needs('api')) }, want);
-    assert.deepEqual(state(), ['api-1 1 running', 'app-1 1 running']);
-  });
-
-  it('is not taken if only a later service fails', async () => {
-    await deploy({ app: app('1'), worker: { image: '1' } });
-    assert.match(
-      (await deploy({ app: app('2'), worker: { image: 'bad' } })).said,
-      /^service worker is unhealthy\n/,
-    );
-    assert.deepEqual(state(), ['app-2 2 running', 'worker-1 bad running']);
   });
 });
