@@ -18,7 +18,8 @@ import { makeResult } from './results.mjs';
 /** @typedef {{ id: string, shape?: string, value: unknown }} Answer */
 /** @typedef {{ id: string, file: string, type: string }} Query */
 
-export const ANSWERS = 'answers of the broker queries';
+const KEPT = join(root, '.ts-play/tests/answers.json');
+const ANSWERS = 'answers of the broker queries';
 
 const directory = temporaryDirectory();
 const log = join(directory, 'answers.ndjson');
@@ -121,5 +122,10 @@ export async function checkAnswers(answers) {
     writeFileSync(KEPT, JSON.stringify(answers));
   }
   const note = failures.length > 0 ? `the answers are in ${KEPT}` : '';
-  return makeResult(ANSWERS, { passed: Math.max(0, passed), failures, seconds: process.uptime() - started });
+  return makeResult(ANSWERS, {
+    passed: Math.max(0, passed),
+    failures,
+    note,
+    seconds: process.uptime() - started,
+  });
 }
