@@ -418,6 +418,8 @@ export interface Task {
   readonly temporary?: { readonly id: string; readonly warning?: string };
   /** @internal The task only prepares, records or ends another task's change, so text output lists it only with `-v`. */
   readonly isAuxiliary?: boolean;
+  /** The task belongs to the restart or reload of this host. `drift` lists it only if the role finds no other difference there. */
+  readonly followUpFor?: string;
   /** @internal The title states the whole change, so text output does not describe the change again. */
   readonly isSelfExplanatory?: boolean;
   /** @internal From `withResult`: returns the tasks that run next. */

@@ -1,5 +1,6 @@
 import { AFTER_FAILURE, type EventError, NOT_CHECKED, type RunEvent } from '../model/results/events.ts';
 import { groupBy } from '../util/group-by.ts';
+import { FollowUps } from './follow-ups.ts';
 import type { Reporter, ReporterOptions } from './options.ts';
 import {
   countTroubled,
@@ -38,6 +39,7 @@ export function driftReporter(options: ReporterOptions): Reporter {
   const hosts = new Map<string, Line[]>();
   const waiting = new WaitingLine(options.stderr, options.clock, () => {});
   const alike = new AlikeErrors();
+  const followUps = new FollowUps();
   const coverage: Coverage = { unchecked: 0, begun: new Set(), hasFailedGate: false };
   const add = (host: string, lines: readonly Line[]) => {
     hosts.set(host, [...(hosts.get(host) ?? []), ...lines]);
@@ -51,7 +53,8 @@ export function driftReporter(options: ReporterOptions): Reporter {
       waiting.take(event);
       // In the order of the inventory.
       if (event.type === 'run') for (const host of event.plays.flatMap((play) => play.hosts)) add(host, []);
-      if (event.type === 'task') add(event.host, taskLines(event, options, paint));
+      if (event.type === 'task' && (options.verbosity > 0 || !followUps.hold(event)))
+        add(event.host, taskLines(event, options, paint));
       trackCoverage(event, coverage);
       if (event.type === 'unreachable')
         add(event.host, errorLines('unreachable', alike.add(event.host, event.error).shown, paint));
@@ -64,8 +67,10 @@ export function driftReporter(options: ReporterOptions): Reporter {
       if (event.type === 'warning') say([`${paint('yellow', 'warning:')} ${warningText(event)}`]);
       if (event.type !== 'recap') return;
       waiting.clear();
+      const { pending, recap } = followUps.settle(event);
+      for (const task of pending) add(task.host, taskLines(task, options, paint));
       for (const line of listed(hosts, paint)) stdout.line(line);
-      stdout.line(closingLine(event, coverage, paint));
+      stdout.line(closingLine(recap, coverage, paint));
     },
     async end() {
       waiting.end();

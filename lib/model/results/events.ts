@@ -232,6 +232,8 @@ export type RunEvent =
       readonly unplanned?: boolean | undefined;
       /** The task only prepares, records or ends another task's change. Text output lists it only with `-v`. */
       readonly auxiliary?: boolean | undefined;
+      /** Only in `drift`: the task is a handler, or part of a restart or reload, that follows the changes of this host. */
+      readonly followUpFor?: string | undefined;
       /** The title states the whole change. Text output omits `changes`. */
       readonly selfExplanatory?: boolean | undefined;
       /** For a change: the task is a handler with tasks, or one of these tasks. */

@@ -80,6 +80,7 @@ export function taskEvents(
       const isAdvised = error && (task.options.as ?? task.options.on) === undefined && canBecome();
       const shown = isAdvised ? { ...outcome, error: adviseBecome(error) } : outcome;
       const result = taskResult(shown, diffOf(task, outcome, running), options.check);
+      const followUpFor = task.followUpFor ?? (isHandlerTask(task) || isInHandler(task) ? of.host : '');
       emit({
         type: 'task',
         ...ref(),
@@ -90,6 +91,7 @@ export function taskEvents(
         ...(result.status === 'changed' &&
           (isInHandler(task) || tasksOfHandler(task)) && { inHandler: true }),
         ...(task.isAuxiliary && !error && { auxiliary: true }),
+        ...(options.drift && followUpFor && { followUpFor }),
         ...(task.isSelfExplanatory && { selfExplanatory: true }),
       });
       if (isHandlerTask(task)) current = undefined;

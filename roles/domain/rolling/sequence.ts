@@ -43,6 +43,11 @@ export function restartSequence(
   }));
 }
 
+/** Marks the tasks that only make a host use its changed files. */
+export function asFollowUp(host: string): (task: Task) => Task {
+  return (task) => ({ ...task, followUpFor: host });
+}
+
 /** The first half of the sequence. */
 export function leaveService({ check = [], drain = [] }: Phases): readonly Task[] {
   return [...check, ...drain];

@@ -16,7 +16,7 @@ import { noteRestarts } from '../../rabbitmq/leaders/steps.ts';
 import { type RestartedWant, restarted } from '../../rabbitmq/tasks/restarted.ts';
 import { namesOn } from '../../routes/links.ts';
 import { configSettings } from '../../settings/rabbitmq/config.ts';
-import { restartSequence } from '../sequence.ts';
+import { asFollowUp, restartSequence } from '../sequence.ts';
 import { type Baseline, baselineOf, warnAboutCycles } from './baseline.ts';
 import { afterProxies, type Wants } from './both-sides.ts';
 import { type Moving, movingOf } from './moving.ts';
@@ -131,7 +131,7 @@ async function standaloneCycles<V>(
       ...refusals,
       ...restartSequence(restartOf(due, name), (change) =>
         moving(name, standalonePhases(host, baseline, { ...cycle, change })),
-      ),
+      ).map(asFollowUp(name)),
     ];
   };
 }
@@ -163,7 +163,7 @@ async function memberCycles<V>(
     const cycle = { mayMove: context.check && index > 0, settings };
     const phasesAround = (change: readonly Task[]) =>
       moving(host.name, brokerPhases(host, baseline, { ...cycle, change }));
-    return runOn(host.name, restartSequence(restartOf(due, host.name), phasesAround));
+    return runOn(host.name, restartSequence(restartOf(due, host.name), phasesAround)).map(asFollowUp(host.name));
   });
   const addresses = namesOn('proxy', routes).flatMap((on) => runOn(on, currentAddresses(routes, on)));
   return [...refusals, ...addresses, ...cycles];

@@ -14,7 +14,7 @@ import { virtualAddresses } from '../../keepalived/instances.ts';
 import { addressFact, awaitVips, failoverSeconds } from '../../keepalived/vip.ts';
 import { askVrrpLines, routerIds } from '../../keepalived/vrrp-lines.ts';
 import type { ServiceName } from '../../markers/proxy-backup.ts';
-import { ALWAYS, failAfterRollback, failing, returnToService, rollingSequence } from '../sequence.ts';
+import { ALWAYS, asFollowUp, failAfterRollback, failing, returnToService, rollingSequence } from '../sequence.ts';
 import { backUp, discardBackup, restoreBackup } from './backup.ts';
 import { isDue, type ProxyBefore, type ProxyChange, type ProxyCycle } from './change.ts';
 
@@ -130,7 +130,9 @@ function phasesOf<V>(
   const { paths, activate, drain = [], change = [], verify = [], resume = [] } = cycle;
   if (check || !isDue(proxy)) {
     const test = check || proxy.isRunning || proxy.isDrained ? [] : testAfterStart(service, name, verify);
-    return { sequence: [...drain, ...change, ...test], resume, rollback: [], commit: [] };
+    const marked = (tasks: readonly Task[]) =>
+      tasks.map((task) => (proxy.tasks.includes(task) ? task : asFollowUp(name)(task)));
+    return { sequence: marked([...drain, ...change, ...test]), resume: marked(resume), rollback: [], commit: [] };
   }
   const rollback = [
     restoreBackup(service, name, activate),
