@@ -12,7 +12,7 @@ import { failedError } from '../../domain/errors.ts';
 import { few } from '../../domain/few.ts';
 import { clusterOf, runningMembers } from '../../domain/rabbitmq/cluster-step.ts';
 import { definitions } from '../../domain/rabbitmq/entities/definitions.ts';
-import { askEntities, entityTask } from '../../domain/rabbitmq/entities/entity.ts';
+import { askEntities, type Entity, entityTask } from '../../domain/rabbitmq/entities/entity.ts';
 import { completeCluster } from '../../domain/rabbitmq/gates/one-cluster.ts';
 import { BEFORE_RESTORE, definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
@@ -74,7 +74,7 @@ export const rabbitRestore = defineOperation({
       });
       const restored = [...lost.missing, ...(changed ? lost.different : [])];
       // The broker imports all of them together, in the right order.
-      const entity = definitions(path, restored);
+      const entity = withSpreadQueues(definitions(path, restored));
       if (restored.length === 0) return;
       const members = runningMembers(cluster, hosts);
       await refuseLacking(context, members, restored, state);
@@ -82,13 +82,22 @@ export const rabbitRestore = defineOperation({
       const replaces = changed && lost.different.length > 0;
       const tasks = [
         ...(replaces ? definitionsFirst(context, members, BEFORE_RESTORE) : []),
-        entityTask({ entity, held: () => held }),
+        entityTask({ entity, held: () => held }, { timeLimit: 3600 }),
         ...recordAdministrator(context, { host: cluster.host, members, restored, state }),
       ];
       return ({ name }) => (name === acting ? tasks : []);
     }),
   ],
 });
+
+/** A plain import puts all queues on one broker, and classic queues cannot be moved afterwards. */
+function withSpreadQueues(entity: Entity): Entity {
+  return {
+    ...entity,
+    edits: (state, changes) =>
+      entity.edits(state, changes).map((edit) => (edit.do === 'import' ? { ...edit, spread: true } : edit)),
+  };
+}
 
 /** A step whose refusals fail one host. They concern the cluster, and one that is thrown would be shown for each broker. */
 function refusingOnce(name: string, body: StepBody<NoVars>): Step<NoVars> {

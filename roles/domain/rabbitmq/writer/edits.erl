@@ -25,9 +25,16 @@ check({error, Why}) -> error(Why);
 check({error_string, Why}) -> error(prelude:text(Why));
 check(_) -> ok.
 
-edit(#{<<"do">> := <<"import">>, <<"definitions">> := Parts}, _) ->
+edit(#{<<"do">> := <<"import">>, <<"definitions">> := Parts} = Edit, _) ->
     {Late, Early} = lists:partition(fun follows_queues/1, maps:get(<<"parameters">>, Parts, [])),
-    import_or_blame(Parts#{<<"parameters">> => Early}),
+    Main = Parts#{<<"parameters">> => Early},
+    case Edit of
+        #{<<"spread">> := true} when is_map_key(<<"queues">>, Parts) ->
+            import_or_blame(maps:without([<<"queues">>, <<"bindings">>], Main)),
+            spread(maps:get(<<"queues">>, Parts)),
+            import_or_blame(maps:with([<<"bindings">>], Main));
+        _ -> import_or_blame(Main)
+    end,
     Late =:= [] orelse import_or_blame(#{<<"parameters">> => Late});
 edit(#{<<"do">> := <<"tags">>, <<"user">> := User, <<"tags">> := Tags}, Me) ->
     rabbit_auth_backend_internal:set_tags(User, [binary_to_atom(Tag, utf8) || Tag <- Tags], Me);
@@ -44,6 +51,29 @@ edit(#{<<"do">> := <<"remove">>, <<"what">> := What} = Edit, Me) ->
 follows_queues(#{<<"component">> := <<"vhost-limits">>, <<"vhost">> := Vhost}) ->
     not is_list(catch rabbit_runtime_parameters:lookup(Vhost, <<"vhost-limits">>, <<"limits">>));
 follows_queues(#{<<"component">> := Component}) -> Component =:= <<"shovel">>.
+
+%% Declares the queues of each type and virtual host on the brokers in turn, beginning with the least used one.
+%% The imports are small, because simultaneous declarations get the same leader even with the locator `balanced`.
+%% Their number is limited, because each one makes the broker collect the garbage of all its processes.
+spread(Queues) ->
+    Leaders = lists:map(fun replicas:leader/1, rabbit_amqqueue:list()),
+    Serving = [{length([L || L <- Leaders, L =:= Up]), Up} || Up <- cluster:up(), (catch cluster:is_drained(Up)) =/= true],
+    Nodes = case Serving of [] -> [node()]; _ -> [Node || {_, Node} <- lists:sort(Serving)] end,
+    Sorted = lists:sort([{maps:get(<<"x-queue-type">>, Arguments, <<"classic">>), Vhost, Queue}
+                         || #{<<"arguments">> := Arguments, <<"vhost">> := Vhost} = Queue <- Queues]),
+    {_, Imports} = lists:foldl(fun({_, _, Queue}, {Index, Found}) ->
+        Turn = Index rem (30 * length(Nodes)),
+        {Index + 1, Found#{Turn => [Queue | maps:get(Turn, Found, [])]}}
+    end, {0, #{}}, Sorted),
+    catch_up(Nodes),
+    [rpc:call(lists:nth(Turn rem length(Nodes) + 1, Nodes), rabbit_definitions, import_parsed, [#{<<"queues">> => Some}])
+         =:= ok orelse blame(<<"queues">>, Some)
+     || {Turn, Some} <- lists:sort(maps:to_list(Imports))],
+    catch_up([node()]).
+
+%% With Khepri, a node may not know yet what another node has just created.
+catch_up(Nodes) ->
+    (catch rabbit_khepri:is_enabled()) =:= true andalso rpc:multicall(Nodes, rabbit_khepri, fence, [30000]).
 
 import_or_blame(Parts) ->
     Kinds = prelude:texts([users, vhosts, permissions, exchanges, topic_permissions, global_parameters,

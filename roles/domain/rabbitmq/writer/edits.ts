@@ -2,8 +2,8 @@ import type { Binding, Named, Parameter, TopicPermission } from '../facts/entiti
 
 /** One change of a cluster's metadata, as plain data. edits.erl makes it. */
 export type MetadataEdit =
-  /** A part of a definitions file: the wanted state in the broker's own format. */
-  | { readonly do: 'import'; readonly definitions: Definitions }
+  /** A part of a definitions file: the wanted state in the broker's own format. `spread` declares its queues on the brokers in turn. */
+  | { readonly do: 'import'; readonly definitions: Definitions; readonly spread?: true }
   | { readonly do: 'tags'; readonly user: string; readonly tags: readonly string[] }
   | { readonly do: 'limits'; readonly user: string; readonly limits: Readonly<Record<string, number>> }
   | { readonly do: 'enable'; readonly flag: string }
