@@ -191,8 +191,13 @@ async function defaultQueueType(): Promise<unknown> {
   return vhost?.['default_queue_type'];
 }
 
+/** RabbitMQ 4.0 lists a new member twice if the queue's tick has recorded it first. The next tick repairs that. */
 function queues(): Promise<readonly QueueInfo[]> {
-  return rabbit('hadoop002', 'list_queues name type members');
+  return until(
+    () => rabbit<readonly QueueInfo[]>('hadoop002', 'list_queues name type members'),
+    (all) => all.every(({ type, members }) => type !== 'quorum' || new Set(members).size === members.length),
+    30,
+  );
 }
 
 /** Declares a queue through the HTTP API of the broker. */

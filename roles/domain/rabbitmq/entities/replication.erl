@@ -102,6 +102,6 @@ applied(Queue) -> case amqqueue:get_policy(Queue) of [_ | _] = Pairs -> field(na
 
 members(Queue) ->
     case amqqueue:get_type(Queue) of
-        rabbit_quorum_queue -> length(rabbit_amqqueue:get_quorum_nodes(Queue));
+        rabbit_quorum_queue -> length(replicas:members(Queue));
         _ -> 0
     end.

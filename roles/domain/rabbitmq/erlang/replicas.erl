@@ -17,11 +17,11 @@ leader(Queue) ->
         _ -> null
     end.
 
-%% Of a quorum queue or a stream.
+%% Of a quorum queue or a stream. RabbitMQ 4.0 can list a new member twice, until the queue's next tick.
 members(Queue) ->
     case catch amqqueue:get_type_state(Queue) of
         #{nodes := Nodes} when is_map(Nodes) -> maps:keys(Nodes);
-        #{nodes := Nodes} when is_list(Nodes) -> Nodes;
+        #{nodes := Nodes} when is_list(Nodes) -> Nodes -- (Nodes -- lists:usort(Nodes));
         _ -> []
     end.
 
