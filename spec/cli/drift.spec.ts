@@ -9,7 +9,7 @@ export default definePlaybook({
     name: 'site',
     hosts: 'all',
     tasks: [
-      file({ path: '${folder}/motd', content: 'hello\\n' }),
+      file({ path: '${folder}/motd', content: 'hello\\n' }, { notify: { name: 'reload motd ${folder}', script: sh\`:\` } }),
       line({ path: '${folder}/conf', line: 'a=1', create: true }),
       line({ path: '${folder}/conf', line: 'b=1' }),
       action({ title: 'every time', run: sh\`:\` }, { notify: { name: 'reload ${folder}', script: sh\`:\` } }),
@@ -52,6 +52,8 @@ describe('ts-play drift @ci', () => {
       .split('\n')
       .map((text) => JSON.parse(text));
     assert.deepEqual([events.at(-1).type, events.at(-1).exitCode], ['recap', 2]);
+    const reload = events.find(({ type, task }) => type === 'task' && task.includes('reload motd'));
+    assert.deepEqual([reload.status, reload.followUpFor], ['would change', 'one']);
   });
 
   it('keeps the exit codes of errors', async () => {

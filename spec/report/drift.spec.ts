@@ -18,7 +18,7 @@ const task = (name: string, end: { status: Status } & Record<string, unknown>) =
     ...end,
   }) as RunEvent;
 
-async function shown(events: readonly RunEvent[], counts: Partial<HostRecap>, options = {}) {
+async function shown(events: readonly RunEvent[], counts: Partial<HostRecap>, options = {}, others = {}) {
   const [stdout, stderr] = [new FakeTerminal({ isTTY: false }), new FakeTerminal({ isTTY: false })];
   const reporter = driftReporter({ stdout, stderr, verbosity: 0, diff: false, colour: false, ...options });
   for (const event of events) reporter.onEvent(event);
@@ -26,7 +26,7 @@ async function shown(events: readonly RunEvent[], counts: Partial<HostRecap>, op
     type: 'recap',
     exitCode: 0,
     durationMs: 2000,
-    hosts: { a: { ...NO_TASKS, ...counts } },
+    hosts: { a: { ...NO_TASKS, ...counts }, ...others },
   });
   await reporter.end();
   return { stdout: stdout.text, stderr: stderr.text };
@@ -48,6 +48,26 @@ describe('the report of drift @ci', () => {
     const { stdout } = await shown(events, { changed: 1, unknown: 1 });
     assert.match(stdout, /^a\n {2}motd: .*0644\n {2}reload: unknown: it is a script\n1 host, 1 with drift/);
     assert.match((await shown(events, { changed: 1 }, { diff: true })).stdout, /-old\n\s*\+new/);
+  });
+
+  it('lists a restart only if no edit in its role explains it, and under the host that needs it', async () => {
+    const restart = [
+      task('drain', { status: 'unknown', followUpFor: 'b', auxiliary: true }),
+      task('restart', { status: 'would change', followUpFor: 'b' }),
+    ];
+    const edit = (role: string) => task('conf', { status: 'would change', host: 'b', role });
+    const text = async (events: readonly RunEvent[], edits: number, options = {}) =>
+      (await shown(events, { changed: 1, unknown: 1 }, options, { b: { ...NO_TASKS, changed: edits } }))
+        .stdout;
+    const end = '2 hosts, 1 with drift, 2.0 s\n';
+    assert.equal(await text([edit('r'), ...restart], 1), `b\n  conf: differs\n${end}`);
+    assert.equal(await text(restart, 0), `b\n  restart: differs\n${end}`);
+    assert.equal(
+      await text([edit('other'), ...restart], 1),
+      `b\n  conf: differs\n  restart: differs\n${end}`,
+    );
+    assert.match(await text(restart.slice(0, 1), 0), /^b\n {2}drain: unknown/);
+    assert.match(await text([edit('r'), ...restart], 1, { verbosity: 1 }), /drain.*\n.*restart/);
   });
 
   it('does not call a host with a failure free of drift', async () => {

@@ -14,7 +14,14 @@ import { virtualAddresses } from '../../keepalived/instances.ts';
 import { addressFact, awaitVips, failoverSeconds } from '../../keepalived/vip.ts';
 import { askVrrpLines, routerIds } from '../../keepalived/vrrp-lines.ts';
 import type { ServiceName } from '../../markers/proxy-backup.ts';
-import { ALWAYS, asFollowUp, failAfterRollback, failing, returnToService, rollingSequence } from '../sequence.ts';
+import {
+  ALWAYS,
+  asFollowUp,
+  failAfterRollback,
+  failing,
+  returnToService,
+  rollingSequence,
+} from '../sequence.ts';
 import { backUp, discardBackup, restoreBackup } from './backup.ts';
 import { isDue, type ProxyBefore, type ProxyChange, type ProxyCycle } from './change.ts';
 
@@ -132,7 +139,12 @@ function phasesOf<V>(
     const test = check || proxy.isRunning || proxy.isDrained ? [] : testAfterStart(service, name, verify);
     const marked = (tasks: readonly Task[]) =>
       tasks.map((task) => (proxy.tasks.includes(task) ? task : asFollowUp(name)(task)));
-    return { sequence: marked([...drain, ...change, ...test]), resume: marked(resume), rollback: [], commit: [] };
+    return {
+      sequence: marked([...drain, ...change, ...test]),
+      resume: marked(resume),
+      rollback: [],
+      commit: [],
+    };
   }
   const rollback = [
     restoreBackup(service, name, activate),

@@ -100,6 +100,13 @@ const titles = (tasks: readonly Task[] | undefined) =>
   tasks?.map(({ title, options: { on } }) => `${title} | ${on ?? '-'}`);
 
 describe('the restart for changed files', () => {
+  it('tells drift for which broker each step is', async () => {
+    for (const members of [{ members: [a, b, c] }, {}]) {
+      const tasks = (await laidOut(1, { ...members, outdated: ['b'], check: true })).flat();
+      assert.deepEqual([...new Set(tasks.map(({ followUpFor }) => followUpFor))], ['b']);
+    }
+  });
+
   it('restarts members one after the other, each without virtual IP and clients', async () => {
     const [first, ...others] = await laidOut(1, { members: [a, b, c], outdated: ['b', 'c'] });
     assert.deepEqual(others, [[], []]);

@@ -436,3 +436,18 @@ describe('a change of the proxies after which logins fail', () => {
     assert.deepEqual(await hostsThat('restore', 'a'), ['a restore', 'b restore']);
   });
 });
+
+describe('a change of the proxies in check mode', () => {
+  it('tells drift which tasks only follow the edit', async () => {
+    const planned: Task[] = [];
+    await rolled({ names: ['a'], holders: ['a', 'a'], check: true, planned });
+    assert.deepEqual(
+      planned.map(({ title, followUpFor }) => [title, followUpFor]),
+      [
+        ['write', undefined],
+        ['start', undefined],
+        ['resume', 'a'],
+      ],
+    );
+  });
+});
