@@ -67,6 +67,7 @@ export const HOST_SPECS = {
   'spec/hosts/new-project.spec.ts': {},
   'spec/hosts/defaults/raising.spec.ts': {},
   'spec/hosts/defaults/client-network.spec.ts': {},
+  'spec/hosts/defaults/own-policies.spec.ts': {},
   'spec/hosts/fronts.spec.ts': {},
   'spec/hosts/proxy-health.spec.ts': {},
   'spec/hosts/https.spec.ts': {},

@@ -6,6 +6,7 @@ import { afterJoining, missingMembers } from '../domain/rabbitmq/rules/queue-mem
 import { memberFaults } from '../domain/rabbitmq/rules/raft.ts';
 import type { Vars } from '../domain/settings/rabbitmq/policy.ts';
 import { asMigrated, type Compiled, compile } from './definition.ts';
+import { inheritedSizes } from './inheriting.ts';
 
 /**
  * Gives Raft groups and streams of all virtual hosts the members that they are missing. A node that lost its disk has
@@ -19,12 +20,15 @@ export const completeMembers: ClusterBody<Vars> = async ({ host, live, nodes }, 
   const wanted = keepsAll(hosts)
     ? undefined
     : compile(asMigrated(host.vars, live), playHosts.length, live.version);
-  const predicted = check
-    ? (now: Health) => {
-        const joined = afterJoining(now, blankNodes([...nodes.values()], now));
-        return wanted === undefined ? joined : afterPolicy(joined, wanted);
-      }
-    : undefined;
+  // The role rabbit-entities sets these policies only after this step.
+  const inherited = wanted ? inheritedSizes(host, live, playHosts.length) : [];
+  const predict = (now: Health) => {
+    const sized = afterInheriting(now, inherited);
+    if (!check) return sized;
+    const joined = afterJoining(sized, blankNodes([...nodes.values()], now));
+    return wanted === undefined ? joined : afterPolicy(joined, wanted);
+  };
+  const predicted = check || inherited.length > 0 ? predict : undefined;
   const missing = missingMembers(predicted?.(health) ?? health);
   const faults = memberFaults(health);
   if (missing.length + faults.length === 0) return;
@@ -58,4 +62,15 @@ function afterPolicy(health: Health, { policy }: Compiled): Health {
           : queue,
       ) ?? null,
   };
+}
+
+/** Raises the target size of the queues whose policy inherits one. */
+function afterInheriting(health: Health, sizes: ReturnType<typeof inheritedSizes>): Health {
+  const queues = health.queues?.map((queue) => {
+    const found = sizes.find(({ vhost, name }) => vhost === queue.vhost && name === queue.policy);
+    return found && queue.type === 'quorum'
+      ? { ...queue, target: Math.max(found.size, queue.target ?? 0) }
+      : queue;
+  });
+  return { ...health, queues: queues ?? null };
 }

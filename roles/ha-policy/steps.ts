@@ -14,6 +14,7 @@ import { advise } from './advice.ts';
 import { askKept, defaultQueueType } from './default-queue-type.ts';
 import { asMigrated, type Compiled, compile, copyOf, hasConfirms } from './definition.ts';
 import { withExistingLimit } from './delivery-limit.ts';
+import { resizedPolicies } from './inheriting.ts';
 import { withOtherVhosts } from './other-vhosts.ts';
 import { operatorPolicy, policy } from './policy.ts';
 import { unreplicatedQueues } from './queues.ts';
@@ -46,7 +47,11 @@ export const setPolicy: ClusterBody<Vars> = async (cluster, context) => {
     live?.running && removesPolicy(own, live)
       ? definitionsFirst(context, runningMembers(cluster, context.hosts))
       : [];
-  return [...saved, ...(await withOtherVhosts(context, host, live, tasks(host, own, wanted)))];
+  return [
+    ...saved,
+    ...(await withOtherVhosts(context, host, live, tasks(host, own, wanted))),
+    ...resizedPolicies(host, live, playHosts.length),
+  ];
 };
 
 /** Reports the queues that the policy does not replicate. */

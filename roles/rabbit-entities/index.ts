@@ -18,7 +18,6 @@ import {
   firstHostOr,
   runningMembers,
 } from '../domain/rabbitmq/cluster-step.ts';
-import { isAtLeastOnce } from '../domain/rabbitmq/dead-letters/strategy.ts';
 import { askEntities, type Entity, removesAny } from '../domain/rabbitmq/entities/entity.ts';
 import { policyChangesOf, warnOfLostMirrors } from '../domain/rabbitmq/entities/lost-mirrors.ts';
 import { askOccupied, replication } from '../domain/rabbitmq/entities/replication.ts';
@@ -30,12 +29,12 @@ import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts'
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { entitiesSettings, type Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
-import { withConfirmedDeadLetters } from './dead-letters.ts';
 import { lintUsers } from './lint.ts';
 import { lintQueues } from './lint-queues.ts';
 import { undeclaredPolicies, withMirroring } from './mirroring.ts';
 import { pluginsOff } from './plugins-off.ts';
 import { impossible, possibleEntities } from './possible.ts';
+import { withInheritedKeys } from './queue-keys.ts';
 import { validate } from './validate.ts';
 import { administrators, type Circumstances, hasEntities, wantedEntities, wantedVhosts } from './wanted.ts';
 
@@ -81,8 +80,7 @@ function entitiesStep(
     const byJoin = takenByJoin(host);
     const isTaken = (item: string) => claimed.has(item) || byJoin(item);
     const mirrored = await withMirroring(context, host, live);
-    const isConfirmed = wanted === wantedEntities && isAtLeastOnce(host);
-    const own = isConfirmed ? withConfirmedDeadLetters(context, mirrored, live) : mirrored;
+    const own = wanted === wantedEntities ? withInheritedKeys(context, cluster, mirrored) : mirrored;
     const users = [...own.rabbit_entities_users, ...checkUsersOf(host, context)];
     const entities = wanted({ ...own, rabbit_entities_users: users }, { isTaken });
     if (entities.length === 0) return;

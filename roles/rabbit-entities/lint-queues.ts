@@ -4,11 +4,13 @@ import { isAtLeastOnce } from '../domain/rabbitmq/dead-letters/strategy.ts';
 import { patternMatches } from '../domain/rabbitmq/policy-pattern.ts';
 import { isReachable } from '../domain/rabbitmq/rules/delivery-limit.ts';
 import {
+  assumedVersion,
   DROPPING,
+  droppingRemedy,
   MIRRORED,
-  selectedVersion,
   unconfirmedDeadLetters,
 } from '../domain/rabbitmq/rules/promise.ts';
+import { queueKeys } from '../domain/rabbitmq/rules/queue-keys.ts';
 import type { Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { type Vars as PolicyVars, policySettings } from '../domain/settings/rabbitmq/policy.ts';
 import { varsOf } from '../domain/vars-of.ts';
@@ -52,7 +54,8 @@ function keysOf(queue: Queue, vars: Vars): Readonly<Record<string, unknown>> {
 /** A finding for a quorum queue with a delivery limit and no dead-letter exchange. An unknown version counts as RabbitMQ 4. */
 function dropping(queue: Queue, host: RoleHost<Vars>) {
   const ha = varsOf<PolicyVars>(host, policySettings);
-  const isFour = can(selectedVersion(host) ?? '4.0', 'noDeliveryLimit');
+  const version = assumedVersion(host);
+  const isFour = can(version, 'noDeliveryLimit');
   const own = policyOf(queue, host.vars);
   const isMain = queue.vhost === ha.ha_policy_vhost;
   const hasQuorum =
@@ -68,7 +71,7 @@ function dropping(queue: Queue, host: RoleHost<Vars>) {
   const policies: readonly (Readonly<Record<string, unknown>> | undefined)[] = [
     isShared
       ? { 'delivery-limit': ha.ha_policy_delivery_limit, ...ha.ha_policy_definition }
-      : own?.definition,
+      : own && { ...own.definition, ...queueKeys(own, { vars: ha, version, brokers: 1 }) },
     matches && isMain ? ha.ha_policy_operator : undefined,
   ];
   const values = (key: string) =>
@@ -79,5 +82,11 @@ function dropping(queue: Queue, host: RoleHost<Vars>) {
   const hasLimit = limits.length === 0 ? isFour : limits.some(isReachable);
   if (type !== 'quorum' || !hasLimit || values('dead-letter-exchange').length > 0) return [];
   const limit = limits.length === 0 ? 'a delivery limit of 20 on RabbitMQ 4,' : 'a delivery limit';
-  return [{ ...DROPPING, what: `the queue ${queue.name} has ${limit} and no dead-letter exchange` }];
+  return [
+    {
+      ...DROPPING,
+      next: droppingRemedy(ha),
+      what: `the queue ${queue.name} has ${limit} and no dead-letter exchange`,
+    },
+  ];
 }

@@ -5,7 +5,8 @@ import type { Named } from '../domain/rabbitmq/facts/entities.ts';
 import { queueTitle } from '../domain/rabbitmq/facts/health.ts';
 import { UNREACHABLE_LIMIT } from '../domain/rabbitmq/rules/delivery-limit.ts';
 import { expiresWhileInUse, NO_RENEWAL } from '../domain/rabbitmq/rules/expiry.ts';
-import { DROPPING } from '../domain/rabbitmq/rules/promise.ts';
+import { DROPPING, droppingRemedy } from '../domain/rabbitmq/rules/promise.ts';
+import type { Vars } from '../domain/settings/rabbitmq/policy.ts';
 import { isMqttSession } from './mqtt.ts';
 
 /** What only the status needs from one running broker. */
@@ -36,21 +37,26 @@ export const askDetails = brokerReader<[], Details>('status_details:read', {
   fresh: true,
 })();
 
-export function droppingNotes(details: Details | undefined): readonly string[] {
+export function droppingNotes(details: Details | undefined, vars: Partial<Vars> = {}): readonly string[] {
   const names = (details?.dropping ?? []).map(queueTitle);
   if (names.length === 0) return [];
   return [
-    `queues with a delivery limit and no dead-letter exchange: ${few(names)}; ${DROPPING.why}: ${DROPPING.next}`,
+    `queues with a delivery limit and no dead-letter exchange: ${few(names)}; ${DROPPING.why}: ${droppingRemedy(vars)}`,
   ];
 }
 
 /** @param versions those of all brokers, because each of them may lead such a queue */
-export function unlimitedNotes(details: Details | undefined, versions: readonly string[]): readonly string[] {
+export function unlimitedNotes(
+  details: Details | undefined,
+  versions: readonly string[],
+  vars: Partial<Vars> = {},
+): readonly string[] {
   const names = (details?.unlimited ?? []).map(queueTitle);
   const version = versions.find((each) => can(each, 'reappliesNoLimit'));
   if (names.length === 0 || version === undefined) return [];
+  const variable = vars.ha_policy_unlimited_workaround ? '' : 'ha_policy_unlimited_workaround: true, or ';
   return [
-    `on RabbitMQ ${version}, quorum queues with delivery-limit -1 never expire, and write to disk every 5 s: ${few(names)}; set ha_policy_unlimited_workaround: true, or ${UNREACHABLE_LIMIT} instead of -1 in their own policy, and run site.ts. Requeued messages then return to the front of their queue`,
+    `on RabbitMQ ${version}, quorum queues with delivery-limit -1 never expire, and write to disk every 5 s: ${few(names)}; set ${variable}${UNREACHABLE_LIMIT} instead of -1 in their own policy, and run site.ts. Requeued messages then return to the front of their queue`,
   ];
 }
 

@@ -18,10 +18,13 @@ import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { ordered } from '../domain/rabbitmq/rules/founding-node.ts';
 import { wantedMembers } from '../domain/rabbitmq/rules/intent.ts';
 import { peersOf } from '../domain/rabbitmq/rules/peers.ts';
+import { limitChanges } from '../domain/rabbitmq/rules/queue-keys.ts';
 import { statesFrom } from '../domain/rabbitmq/states/read.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { hasFastFailover } from '../domain/settings/failover.ts';
+import { policySettings } from '../domain/settings/rabbitmq/policy.ts';
 import { reviewDefaults } from '../domain/settings/release-defaults/review.ts';
+import { varsOf } from '../domain/vars-of.ts';
 import { verdict } from '../domain/verdict.ts';
 import { askAdmission } from './admission.ts';
 import { askUnready } from './boot.ts';
@@ -61,7 +64,7 @@ export const rabbitStatus = defineRole({
         own?.rabbit_status_clients === undefined
           ? [...playHosts, ...proxies]
           : context.group(own.rabbit_status_clients);
-      const defaults = reviewDefaults(playHosts, context);
+      const defaults = reviewDefaults(playHosts, context, { ha_policy_inherit: limitChanges });
       const [unready, updates, outOfService, addressed, networkd, privatePorts, vrrp] = await Promise.all([
         query(playHosts, askUnready),
         query([...playHosts, ...proxies], askUpdates),
@@ -185,6 +188,7 @@ export const rabbitStatus = defineRole({
         clients: logins,
         migration,
         isFast: playHosts.some(hasFastFailover),
+        policyVars: playHosts[0] && varsOf(playHosts[0], policySettings),
         wantedMembers: wantedMembers(playHosts),
         accepted: own?.rabbit_status_accept ?? [],
         wantsLimits: own?.rabbit_status_queue_limits ?? false,

@@ -11,6 +11,7 @@ import type { Health } from '../domain/rabbitmq/facts/health.ts';
 import type { PrivatePorts } from '../domain/rabbitmq/facts/private-ports.ts';
 import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import type { Brokers } from '../domain/rabbitmq/states/state.ts';
+import type { Vars as PolicyVars } from '../domain/settings/rabbitmq/policy.ts';
 import type { DefaultsReview } from '../domain/settings/release-defaults/review.ts';
 import type { Admission } from './admission.ts';
 import type { Unready } from './boot.ts';
@@ -87,6 +88,8 @@ export interface Seen {
   readonly isFast?: boolean;
   /** The members that the inventory asks of a quorum queue. */
   readonly wantedMembers?: number | undefined;
+  /** The variables of the role ha-policy, so that no advice repeats them. */
+  readonly policyVars?: PolicyVars | undefined;
   readonly migration?: Underway;
   /** Risks that are no problem. */
   readonly accepted: readonly Risk[];

@@ -186,11 +186,12 @@ export function statusOf(seen: Seen): Status {
     wrong: problems.map(({ text }) => text),
     causes: causesOf(problems),
     remarks: [
-      ...droppingNotes(seen.details),
+      ...droppingNotes(seen.details, seen.policyVars),
       ...expiryNotes(seen.details),
       ...unlimitedNotes(
         seen.details,
         nodes.flatMap(({ rabbitmq }) => rabbitmq ?? []),
+        seen.policyVars,
       ),
       ...smallStreamNotes(queues, seen.wantedMembers, nodeCount),
       ...mqttNotes(view),
@@ -217,7 +218,10 @@ export function statusOf(seen: Seen): Status {
       ...(seen.watchdogs?.notes ?? []),
       ...(seen.proxyChecks ?? []),
       ...waitingNotes(seen.details),
-      ...deadLetterNotes(seen.deadLetters),
+      ...deadLetterNotes(
+        seen.deadLetters,
+        seen.policyVars?.ha_policy_dead_letter_strategy === 'at-least-once',
+      ),
       ...checklistNotes(seen.checklists, nodeCount, listed),
       ...clocks(seen.hosts, seen.took),
       ...fileSystems(seen.hosts),

@@ -64,6 +64,7 @@ describe('the linter’s check of what RabbitMQ cannot promise', () => {
     assert.ok(await drops({ ...unlimited, ...own }));
     assert.ok(await drops({ ...unlimited, ha_policy_operator: { 'delivery-limit': 5 } }));
     assert.ok(!(await drops(unlimited)));
+    assert.ok(!(await drops({ ...unlimited, ...own, ha_policy_inherit: true })));
     assert.ok(!(await drops({ ha_policy_delivery_limit: 1_000_000_000 })));
     assert.ok(!(await drops({}, { type: 'classic' })));
     assert.ok(!(await drops({ ha_policy_definition: DEAD })));

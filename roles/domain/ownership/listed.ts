@@ -1,11 +1,14 @@
 import type { HostView } from '../../../lib/index.ts';
-import { can } from '../rabbitmq/capabilities.ts';
+import { can, NEWEST_KNOWN } from '../rabbitmq/capabilities.ts';
 import { companionName, isAtLeastOnce } from '../rabbitmq/dead-letters/strategy.ts';
 import type { ManagedItem } from '../rabbitmq/entities/managed-item.ts';
 import type { Live } from '../rabbitmq/facts/snapshot.ts';
-import { entitiesSettings } from '../settings/rabbitmq/entities.ts';
+import { withQueueKeys } from '../rabbitmq/rules/policy-copies.ts';
+import { queueDefaults } from '../rabbitmq/rules/queue-keys.ts';
+import { entitiesSettings, type Vars } from '../settings/rabbitmq/entities.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
 import { copyName, policySettings } from '../settings/rabbitmq/policy.ts';
+import { varsOf } from '../vars-of.ts';
 import { entityItems } from './listed-entities.ts';
 import { entryOf } from './recording.ts';
 
@@ -28,7 +31,8 @@ function joinItems({ setting }: HostView, { vhosts }: Live): readonly ManagedIte
 }
 
 /** @param declared the virtual hosts of the inventory */
-function policyItems({ setting }: HostView, declared: readonly string[], live: Live): readonly ManagedItem[] {
+function policyItems(host: HostView, declared: readonly string[], live: Live): readonly ManagedItem[] {
+  const { setting } = host;
   const [name, main] = [
     setting(policySettings, 'ha_policy_name'),
     setting(policySettings, 'ha_policy_vhost'),
@@ -43,16 +47,16 @@ function policyItems({ setting }: HostView, declared: readonly string[], live: L
     setting(policySettings, 'ha_policy_replication') === 'quorum' ||
     !can(live.version ?? '', 'mirrors') ||
     live.migrated?.includes(main);
-  const isConfirmed = isAtLeastOnce({ setting });
-  const accompanied = [
-    ...(keeps || isConfirmed ? [main, ...others].map((vhost) => ({ vhost, name })) : []),
-    ...(isConfirmed ? setting(entitiesSettings, 'rabbit_entities_policies') : []),
-  ];
+  const accompanied = keeps || isAtLeastOnce(host) ? [main, ...others] : [];
+  const { rabbit_entities_policies: withCopies } = withQueueKeys(
+    varsOf<Vars>(host, entitiesSettings),
+    queueDefaults(host, { version: live.version ?? NEWEST_KNOWN, brokers: 1, migrated: live.migrated }),
+    [],
+  );
   return [
     { what: 'policy', vhost: main, name },
-    ...accompanied.map(
-      (each) => ({ what: 'policy', vhost: each.vhost, name: companionName(each.name) }) as const,
-    ),
+    ...accompanied.map((vhost) => ({ what: 'policy', vhost, name: companionName(name) }) as const),
+    ...withCopies.map((each) => ({ what: 'policy', vhost: each.vhost, name: each.name }) as const),
     ...others.map((vhost) => ({ what: 'policy', vhost, name: copyName(name) }) as const),
     ...(hasOperator ? [{ what: 'parameter', vhost: main, component: 'operator_policy', name } as const] : []),
     ...[...(hasTypes ? [main, ...others] : []), ...(live.migrated ?? [])].map(

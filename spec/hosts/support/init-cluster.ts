@@ -16,10 +16,11 @@ keepalived_auth_pass: lab-vrrp
 `;
 
 let folder: string;
+export const inventoryPath = () => join(folder, 'p/inventory.yml');
 export const play = (playbook: string, args?: readonly string[], options?: Options) =>
   playOn(join(packageRoot, 'playbooks', playbook), args, {
     ...options,
-    inventory: join(folder, 'p/inventory.yml'),
+    inventory: inventoryPath(),
   });
 export const succeeds = async (playbook: string, ...args: readonly string[]) =>
   succeeded(await play(playbook, args));

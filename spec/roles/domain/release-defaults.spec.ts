@@ -271,6 +271,26 @@ describe('the list of defaults in lint @quick', () => {
     assert.ok(!found.has('port-open') && !found.has('patch-release-old') && !found.has('defaults-off'));
   });
 
+  it('names the policies whose queues lose their delivery limit, or get another one', async () => {
+    const rabbit_entities_policies = [
+      { name: 'long', pattern: '^a', definition: { 'max-length': 9 } },
+      { name: 'own', pattern: '^b', definition: { 'delivery-limit': 9 } },
+      { name: 'stream', pattern: '^c', apply_to: 'streams', definition: { 'max-length-bytes': 9 } },
+    ];
+    const named = async (vars: object) =>
+      (await findings({ ...NETWORK, rabbit_defaults: '0.4', rabbit_entities_policies, ...vars }))
+        .get('defaults-old')
+        ?.filter((line) => line.includes('of the policy'))
+        .join();
+    assert.match(
+      `${await named({ ha_policy_delivery_limit: -1 })}`,
+      /^[^,]* long on \/ lose [^,]* of 20, [^,]*$/,
+    );
+    assert.match(`${await named({ ha_policy_delivery_limit: 5 })}`, /long on \/ get the delivery limit 5$/);
+    assert.equal(await named({}), '');
+    assert.equal(await named({ ha_policy_delivery_limit: -1, rabbit_version: '3.10.8' }), '');
+  });
+
   it('omits what the inventory sets or does not use, which keeps its separate hint', async () => {
     const settings = { 'disk_free_limit.absolute': '2GB' };
     const vars = {

@@ -4,6 +4,7 @@ import type { Health } from '../../../roles/domain/rabbitmq/facts/health.ts';
 import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import type { Vars } from '../../../roles/domain/settings/rabbitmq/policy.ts';
 import { haPolicy } from '../../../roles/ha-policy/index.ts';
+import { resizedPolicies } from '../../../roles/ha-policy/inheriting.ts';
 import { context, down, known, running } from '../domain/rabbitmq/nodes.ts';
 import { packed } from '../domain/rabbitmq/packed.ts';
 import { a, b, c, health, queue } from '../domain/rabbitmq/views.ts';
@@ -11,6 +12,8 @@ import { given } from './given.ts';
 
 const cluster = { members: [a, b, c], up: [a, b, c], version: '4.0.5' };
 const nodes = { a: running('a', cluster), b: running('b', cluster), c: running('c', cluster) };
+const own = { name: 'own', vhost: '/', pattern: '', priority: 1, definition: { 'max-length': 9 } };
+const INVENTORY = { rabbit_entities_policies: [own] };
 const thin = queue({ members: [a, b], online: [a, b] });
 
 /** The titles of the first host's tasks, and the changes that the first one predicts. */
@@ -20,7 +23,9 @@ async function resultOf(
   state: Readonly<Record<string, Snapshot>> = nodes,
   check = false,
 ) {
-  const hosts = ['a', 'b', 'c'].map((name): RoleHost<Vars> => ({ ...known(name, name), vars: given(vars) }));
+  const hosts = ['a', 'b', 'c'].map(
+    (name): RoleHost<Vars> => ({ ...known(name, name, INVENTORY), vars: given(vars) }),
+  );
   const { context: plain } = context(hosts, state, { check });
   const layout = await haPolicy.definition.steps[1]?.({
     ...plain,
@@ -74,9 +79,29 @@ describe('the missing members of queues', () => {
     assert.deepEqual((await resultOf(view, {}, { ...rest, c: down('c', [a, b, c]) }, true)).titles, []);
   });
 
+  it('are added before a policy of the inventory has inherited the group size', async () => {
+    const added = async (policy: string, ha_policy_inherit: boolean) => {
+      const view = health({ queues: [queue({ members: [a], online: [a], policy, target: 1 })] });
+      return (await resultOf(view, { ha_policy_inherit })).changes.length;
+    };
+    assert.deepEqual([await added('own', true), await added('own-dead-letters', true)], [2, 2]);
+    assert.deepEqual([await added('own', false), await added('foreign', true)], [0, 0]);
+  });
+
   it('are predicted for a larger cluster, whose policy has a larger target', async () => {
     const view = health({ queues: [queue({ members: [a], online: [a], policy: 'ha-all', target: 1 })] });
     assert.equal((await resultOf(view)).titles.length, 0);
     assert.equal((await resultOf(view, {}, nodes, true)).changes.length, 2);
+  });
+});
+
+describe('the inherited group size', () => {
+  it('is updated in a playbook without rabbit-entities, in the policies that have it', () => {
+    const host = { ...known('a', 'a', INVENTORY), vars: given({ ha_policy_inherit: true }) };
+    const base = { ...own, applyTo: 'queues' };
+    const policies = [base, { ...base, name: 'own-dead-letters', definition: { 'target-group-size': 5 } }];
+    const titles = (brokers: number) =>
+      resizedPolicies(host, running('a', { ...cluster, policies }).live, brokers).map(({ title }) => title);
+    assert.deepEqual([titles(4), titles(5)], [['policy own-dead-letters on /'], []]);
   });
 });

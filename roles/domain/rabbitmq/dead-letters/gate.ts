@@ -3,13 +3,15 @@ import { few } from '../../few.ts';
 import { PARTIAL_CLUSTER } from '../../self-contained-steps.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { askHealth, type QueueHealth, queueTitle } from '../facts/health.ts';
-import { AT_LEAST_ONCE, lostDeadLetters } from './losses.ts';
+import { confirmingWith, lostDeadLetters } from './losses.ts';
+import { isAtLeastOnce } from './strategy.ts';
 import { askDeadLetters, askFilledSources } from './topology.ts';
 
 const ALLOW = 'rabbit_allow_lost_dead_letters';
 
 /** What to do about {@link deadLettersAtRisk}. */
-export const KEEP_DEAD_LETTERS = `to keep these dead letters, let quorum queues send them, with ${AT_LEAST_ONCE}; or send them to a quorum queue with 3 members. To accept their loss, add: -e ${ALLOW}=true`;
+export const keepDeadLetters = (hosts: readonly HostView[]): string =>
+  `to keep these dead letters, let quorum queues send them, with ${confirmingWith(hosts.some(isAtLeastOnce))}; or send them to a quorum queue with 3 members. To accept their loss, add: -e ${ALLOW}=true`;
 
 /**
  * The dead letters that the restarts of these hosts would lose, unless the variables allow that.
@@ -47,7 +49,7 @@ export const keepsDeadLetters: Gate = {
   at: ['preflight', 'between'],
   async check(context) {
     const reasons = await deadLettersAtRisk(context.query, context.next);
-    return reasons.length === 0 ? [] : [...reasons, KEEP_DEAD_LETTERS];
+    return reasons.length === 0 ? [] : [...reasons, keepDeadLetters(context.next)];
   },
 };
 
@@ -64,7 +66,7 @@ export const keepsRetries: Gate = {
     const filled = [...(await query(asked, askFilledSources)).values()].flatMap((queues) => queues ?? []);
     if (filled.length > 0)
       raise?.(
-        `messages that expire while the cluster stops or starts can be lost from ${few(filled.map(queueTitle).sort())} (${AT_LEAST_ONCE} protects quorum queues in the virtual hosts of the inventory)`,
+        `messages that expire while the cluster stops or starts can be lost from ${few(filled.map(queueTitle).sort())} (quorum queues are safe with ${confirmingWith(next.some(isAtLeastOnce))})`,
         'unprotected-retry-queue',
       );
     return [];

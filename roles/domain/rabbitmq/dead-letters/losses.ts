@@ -3,11 +3,13 @@ import { type Health, type QueueHealth, queueTitle } from '../facts/health.ts';
 import { idOf, routesOf } from './routes.ts';
 import type { DeadLetters, Source } from './topology.ts';
 
-/** What makes RabbitMQ confirm dead letters. */
-export const AT_LEAST_ONCE = 'ha_policy_dead_letter_strategy: at-least-once';
-
-/** How to protect the dead letters of a queue. */
-const PROTECT = `use quorum queues in a virtual host of the inventory, set ${AT_LEAST_ONCE} and run site.ts. A policy that has a length limit or is not in the variables needs the keys dead-letter-strategy: at-least-once and overflow: reject-publish`;
+/** What makes quorum queues confirm their dead letters. @param isSet whether the inventory has the variable already */
+export function confirmingWith(isSet: boolean): string {
+  const keys = 'the policy keys dead-letter-strategy: at-least-once and overflow: reject-publish';
+  return isSet
+    ? keys
+    : `ha_policy_dead_letter_strategy: at-least-once, or with ${keys} if their policy has a length limit or is not in the inventory`;
+}
 
 /**
  * The dead letters that a restart of one of these nodes would drop, one sentence for each queue that would miss them. Queues with
@@ -59,10 +61,10 @@ function canSend({ hasTtl }: Source, source: QueueHealth | undefined, target: Qu
 }
 
 /** Notes for a report on the cluster: the queues whose dead letters a failure can lose. */
-export function deadLetterNotes(found: DeadLetters | undefined): readonly string[] {
+export function deadLetterNotes(found: DeadLetters | undefined, isAtLeastOnce = false): readonly string[] {
   if (found === undefined || found.sources.length === 0) return [];
   const titles = found.sources.map(queueTitle).sort();
   return [
-    `RabbitMQ does not confirm the dead letters of ${few(titles)}, so a broker that fails or a stop of the cluster can lose some; ${PROTECT}`,
+    `RabbitMQ does not confirm the dead letters of ${few(titles)}, so a broker that fails or a stop of the cluster can lose some; use quorum queues with ${confirmingWith(isAtLeastOnce)}`,
   ];
 }

@@ -8,7 +8,7 @@ import { addMembers } from './queue-members.ts';
 export interface MembersWant {
   /** Add members only on this node. Default: on all nodes. */
   readonly node?: string | undefined;
-  /** Check mode: the cluster as earlier tasks would leave it. */
+  /** The cluster with the changes that other tasks have not made yet, as in check mode. */
   readonly predicted?: ((health: Health) => Health) | undefined;
 }
 

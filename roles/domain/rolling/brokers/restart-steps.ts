@@ -163,7 +163,9 @@ async function memberCycles<V>(
     const cycle = { mayMove: context.check && index > 0, settings };
     const phasesAround = (change: readonly Task[]) =>
       moving(host.name, brokerPhases(host, baseline, { ...cycle, change }));
-    return runOn(host.name, restartSequence(restartOf(due, host.name), phasesAround)).map(asFollowUp(host.name));
+    return runOn(host.name, restartSequence(restartOf(due, host.name), phasesAround)).map(
+      asFollowUp(host.name),
+    );
   });
   const addresses = namesOn('proxy', routes).flatMap((on) => runOn(on, currentAddresses(routes, on)));
   return [...refusals, ...addresses, ...cycles];

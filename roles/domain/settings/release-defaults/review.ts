@@ -33,7 +33,12 @@ export const RAISE = `set rabbit_defaults: '${NEWEST}' in the group all`;
 type Effect = ReleaseDefault['effect'];
 const WITHOUT_PROXIES: Partial<Record<Effect, Effect>> = { reload: 'none', both: 'restart' };
 
-export function reviewDefaults(brokers: readonly HostView[], groups: Groups): DefaultsReview {
+/** @param details by variable: further lines about what its new value would change */
+export function reviewDefaults(
+  brokers: readonly HostView[],
+  groups: Groups,
+  details: Readonly<Record<string, (host: HostView) => readonly string[]>> = {},
+): DefaultsReview {
   const proxies = brokers[0] ? clusterAround(brokers[0], groups).proxies : [];
   const [changes, off, variables] = [new Set<string>(), new Set<string>(), new Set<string>()];
   for (const row of RELEASE_DEFAULTS) {
@@ -47,6 +52,7 @@ export function reviewDefaults(brokers: readonly HostView[], groups: Groups): De
       variables.add(variable);
       if (misfit) off.add(offLine(variable, misfit));
       else changes.add(`${variable}: ${shown(now)} → ${shown(value)} (${EFFECTS[effect]})`);
+      for (const line of details[variable]?.(host) ?? []) changes.add(`  ${line}`);
     }
   }
   const note = (title: string, lines: ReadonlySet<string>, next: string) =>

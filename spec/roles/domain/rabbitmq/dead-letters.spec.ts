@@ -120,6 +120,8 @@ describe('the dead letters that a restart loses', () => {
 
   it('are a note for every source', () => {
     assert.match(deadLetterNotes(found()).join(), /dead letters of jobs, .*at-least-once/);
+    assert.match(deadLetterNotes(found()).join(), /ha_policy_dead_letter_strategy/);
+    assert.doesNotMatch(deadLetterNotes(found(), true).join(), /ha_policy_/);
     assert.deepEqual([deadLetterNotes(found({ sources: [] })), deadLetterNotes(undefined)], [[], []]);
   });
 
