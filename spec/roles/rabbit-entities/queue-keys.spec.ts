@@ -119,6 +119,22 @@ describe('ha_policy_inherit', () => {
     assert.equal(first(five, '3.10.8'), 'retry 5: 9');
   });
 
+  it('applies to a migrated virtual host before RabbitMQ 4.0', () => {
+    const vars = { ...INHERITS, ha_policy_delivery_limit: 4 };
+    const [first] = outcome([{}], [], { vars, versions: ['3.10.8'], state: { migrated: ['/'] } });
+    assert.equal(first, 'retry-dead-letters 6: 9,4');
+  });
+
+  it('limits the copy to quorum queues where RabbitMQ can, which the defaults of 0.4 do not', () => {
+    const scope = (vars: object, version: string) =>
+      resolved([{}], [], { vars: { ...CONFIRMS, ...vars }, versions: [version] }).rabbit_entities_policies[0]
+        ?.apply_to;
+    assert.deepEqual(
+      [scope(INHERITS, '4.0.5'), scope(INHERITS, '3.10.8'), scope({}, '4.0.5')],
+      ['quorum_queues', 'queues', 'queues'],
+    );
+  });
+
   it('leaves its queues to a policy with the priority of the copy, unless the run removes that policy', () => {
     const rival = { name: 'rival', priority: 6, pattern: 'x$|^rr' };
     const matches = (listed: readonly object[], existing: readonly Partial<Policy>[], state = {}) => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
 import type { NoVars, Report, RoleHost } from '../../../../lib/index.ts';
+import type { Entity } from '../../../../roles/domain/rabbitmq/entities/entity.ts';
 import type { Entities } from '../../../../roles/domain/rabbitmq/facts/entities.ts';
 import { SAVED_FOLDER } from '../../../../roles/domain/rabbitmq/tasks/definitions-saved.ts';
 import { rabbitRestore } from '../../../../roles/operations/rabbit-restore/index.ts';
@@ -65,6 +66,7 @@ async function restore(
   return {
     changes,
     last: task?.title,
+    task,
     first: tasks.slice(0, -1).map(({ title }) => title),
     text: reports.map((report) => report.text).join('\n'),
     read,
@@ -85,6 +87,14 @@ describe('the operation rabbit-restore', () => {
       document.replace('"app"', '"admin"'),
     );
     assert.equal(last, 'record the password of admin');
+  });
+
+  it('asks the broker to spread the queues, with their own arguments', async () => {
+    const state = entities({});
+    const { want } = (await restore({})).task?.assess(packed(state), []) ?? {};
+    const [edit] = (want as { entity: Entity }).entity.edits(state, []);
+    assert.ok(edit?.do === 'import');
+    assert.deepEqual([edit.spread, edit.definitions['queues']], [true, [queue]]);
   });
 
   it('lists what is missing since the newest file, and puts it back', async () => {
