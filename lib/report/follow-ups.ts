@@ -1,28 +1,31 @@
 import type { RecapEvent, TaskEvent } from './state.ts';
 
 const differs = ({ status }: TaskEvent): boolean => status === 'would change' || status === 'unknown';
-const keyOf = ({ host, followUpFor = host, role }: TaskEvent): string => JSON.stringify([followUpFor, role]);
+const hostOf = ({ host, followUpFor = host }: TaskEvent): string => followUpFor;
+const keyOf = (event: TaskEvent): string => JSON.stringify([hostOf(event), event.role]);
 
 /** Separates the differences that `drift` finds from the restarts and reloads that they would cause. */
 export class FollowUps {
   readonly #held: TaskEvent[] = [];
-  readonly #edited = new Set<string>();
+  readonly #edits: TaskEvent[] = [];
 
   /** Returns whether the event is held back until {@link settle}. */
   hold(event: TaskEvent): boolean {
     if (!differs(event)) return false;
-    if (event.followUpFor === undefined) this.#edited.add(keyOf(event));
-    else this.#held.push(event);
+    (event.followUpFor === undefined ? this.#edits : this.#held).push(event);
     return event.followUpFor !== undefined;
   }
 
   /** The follow-ups that no edit explains, such as a pending restart, and a recap that counts only these, for the hosts that need them. */
   settle(recap: RecapEvent): { readonly pending: readonly TaskEvent[]; readonly recap: RecapEvent } {
-    const unexplained = this.#held.filter((event) => !this.#edited.has(keyOf(event)));
-    const withMainTask = new Set(unexplained.filter(({ auxiliary }) => !auxiliary).map(keyOf));
-    const pending = unexplained
-      .filter((event) => !event.auxiliary || !withMainTask.has(keyOf(event)))
-      .map((event) => ({ ...event, host: event.followUpFor ?? event.host }));
+    const edited = new Set(this.#edits.map(keyOf));
+    // The steps around a restart can belong to other roles than the restart.
+    const explained = new Set(
+      [...this.#edits, ...this.#held.filter(({ auxiliary }) => !auxiliary)].map(hostOf),
+    );
+    const pending = this.#held
+      .filter((event) => (event.auxiliary ? !explained.has(hostOf(event)) : !edited.has(keyOf(event))))
+      .map((event) => ({ ...event, host: hostOf(event) }));
     const hosts = { ...recap.hosts };
     const count = ({ host, status }: TaskEvent, amount: number) => {
       const [counts, key] = [hosts[host], status === 'unknown' ? 'unknown' : 'changed'] as const;

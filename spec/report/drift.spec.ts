@@ -52,7 +52,7 @@ describe('the report of drift @ci', () => {
 
   it('lists a restart only if no edit in its role explains it, and under the host that needs it', async () => {
     const restart = [
-      task('drain', { status: 'unknown', followUpFor: 'b', auxiliary: true }),
+      task('drain', { status: 'unknown', followUpFor: 'b', auxiliary: true, role: 'proxy' }),
       task('restart', { status: 'would change', followUpFor: 'b' }),
     ];
     const edit = (role: string) => task('conf', { status: 'would change', host: 'b', role });

@@ -3,8 +3,15 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
-import { BROKERS, untilBackendsUp } from '../support/cluster.ts';
-import { describeHosts, inventoryPath, play, remove, setInventory, succeeds } from '../support/init-cluster.ts';
+import { BROKERS } from '../support/cluster.ts';
+import {
+  describeHosts,
+  inventoryPath,
+  play,
+  remove,
+  setInventory,
+  succeeds,
+} from '../support/init-cluster.ts';
 import { LAB, on, tsPlay } from '../support/lab.ts';
 import { underLoad } from '../support/load/load.ts';
 import { assertUnchanged } from '../support/outcomes.ts';
@@ -121,7 +128,6 @@ for (const [image, count] of [
     it('keep it with those of 0.5, which restart no broker and lose no message', async () => {
       const before = { starts: await starts(), queues: await Promise.all(VHOSTS.map(queuesOf)) };
       await write('0.5');
-      await untilBackendsUp();
       await underLoad(() => succeeds('site.ts'), { parked: ['quorum'] });
       assert.deepEqual(await starts(), before.starts);
       for (const [index, vhost] of VHOSTS.entries()) {
@@ -150,7 +156,10 @@ for (const [image, count] of [
       await succeeds('site.ts');
       assert.deepEqual(await policies(), original);
       const { stdout } = await play('status.ts');
-      assert.doesNotMatch(stdout, /have been deleted|ha_policy_delivery_limit|ha_policy_dead_letter_strategy/);
+      assert.doesNotMatch(
+        stdout,
+        /have been deleted|ha_policy_delivery_limit|ha_policy_dead_letter_strategy/,
+      );
       assert.match(stdout.replaceAll(/\s+/g, ' '), /policy p0 on orders lose/);
     });
 

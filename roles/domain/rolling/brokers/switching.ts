@@ -80,7 +80,11 @@ export async function admitReady(
     return [
       ...own
         .filter((route) => isOut(route) && serves(route))
-        .map((route) => ({ ...putBack(serverOf(route)), isAuxiliary: isPending(route) })),
+        .map((route) => ({
+          ...putBack(serverOf(route)),
+          isAuxiliary: isPending(route),
+          ...(isPending(route) && { followUpFor: route.broker.name }),
+        })),
       ...own.filter((route) => isWaiting(route) && !serves(route)).map((route) => takeOut(serverOf(route))),
     ];
   };
@@ -100,10 +104,11 @@ export async function followDrains(
     const server = lasting(serverOn(brokerOf(broker), proxy.name));
     if (drained.get(broker.name) === false) return putBack(server);
     const mayReload = context.pending(proxy.name).some(({ type }) => type === 'handler');
-    return takeOut({
+    const task = takeOut({
       ...server,
       mayReturn: mayReload ? 'a reload resets the state of the server' : undefined,
     });
+    return mayReload ? { ...task, followUpFor: proxy.name } : task;
   };
   return (name) => marked.filter(({ proxy }) => proxy.name === name).map(taskOf);
 }
