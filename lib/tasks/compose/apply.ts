@@ -162,8 +162,12 @@ function createContainers(project: Project): Script {
   const oneByOne = closure(names).map((name) => {
     const diverged = closure([name]).filter((other) => !traits[other]?.hasFullLabel);
     const rolling = closure([name]).filter((other) => servingServices(project).includes(other));
-    const isSingle = rolling.length > 0 ? sh` && [ -z "$(among "$rolled" ${rolling.join(' ')})" ]` : sh``;
-    return sh`! has "$replaced" ${name} || if are_replaced ${diverged}${isSingle}; then create ${name}; else create --no-deps ${name}; fi`;
+    const areReplaced = sh`are_replaced ${diverged}`;
+    const areKept =
+      rolling.length > 0
+        ? sh`${areReplaced} && [ -z "$(among "$rolled" ${rolling.join(' ')})" ]`
+        : areReplaced;
+    return sh`! has "$replaced" ${name} || if ${areKept}; then create ${name}; else create --no-deps ${name}; fi`;
   });
   const together = sh`# shellcheck disable=SC2086
 create --no-deps $replaced`;

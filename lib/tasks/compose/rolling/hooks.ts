@@ -23,7 +23,7 @@ s/^          "command":/"Cmd":/; s/^          "working_dir":/"WorkingDir":/
 export function defineHooks({ preStop = {} }: Pick<ComposeWant, 'preStop'>): Script {
   const options = Object.entries(preStop).map(
     ([name, code]) =>
-      sh`  [ "$1 $2" != ${`${name} pre_stop`} ] || printf '%s\n' ${JSON.stringify({ Cmd: ['sh', '-c', code] })}`,
+      sh`  [ "$1" != ${name} ] || [ "$2" != pre_stop ] || printf '%s\n' ${JSON.stringify({ Cmd: ['sh', '-c', code] })}`,
   );
   return lines(
     defineDeclared,
