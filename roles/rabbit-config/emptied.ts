@@ -1,7 +1,9 @@
-import type { Vars } from '../domain/settings/rabbitmq/config.ts';
+import type { GateContext, RoleHost } from '../../lib/index.ts';
+import { configSettings, type Vars } from '../domain/settings/rabbitmq/config.ts';
+import { varsOf } from '../domain/vars-of.ts';
 import { isAdvancedManaged } from './advanced.ts';
 import { isConfManaged } from './conf.ts';
-import type { PartitionFiles } from './partition-files.ts';
+import { askPartitionFiles, type PartitionFiles } from './partition-files.ts';
 import { ADVANCED, CONF } from './paths.ts';
 
 /**
@@ -17,4 +19,12 @@ export function emptiedFiles(own: Vars, files: PartitionFiles | undefined): read
 /** Whether the role writes rabbitmq.conf on a host, with or without settings. */
 export function isConfWritten(own: Vars, files: PartitionFiles | undefined): boolean {
   return isConfManaged(own) || emptiedFiles(own, files).includes(CONF);
+}
+
+/** The hosts of a gate on which the role writes rabbitmq.conf. If the variables decide that, the gate saves a round trip. */
+export async function hostsWithConf({ next, query }: GateContext): Promise<readonly RoleHost<Vars>[]> {
+  const hosts = next.map((host) => ({ ...host, vars: varsOf<Vars>(host, configSettings) }));
+  if (hosts.every(({ vars }) => isConfManaged(vars))) return hosts;
+  const files = await query(next, askPartitionFiles);
+  return hosts.filter(({ name, vars }) => isConfWritten(vars, files.get(name)));
 }

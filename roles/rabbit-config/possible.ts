@@ -3,13 +3,11 @@ import { byHost } from '../domain/per-host.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import type { Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { askInstalled } from '../domain/rabbitmq/install/installed.ts';
-import { configSettings, type Vars } from '../domain/settings/rabbitmq/config.ts';
+import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
-import { varsOf } from '../domain/vars-of.ts';
 import { plainVersion } from '../domain/versions.ts';
-import { isConfWritten } from './emptied.ts';
+import { hostsWithConf } from './emptied.ts';
 import { readEnv, refuseMixture } from './inter-node.ts';
-import { askPartitionFiles } from './partition-files.ts';
 import { refuseOld } from './refuse-old.ts';
 
 /** The running brokers can get the configuration in the variables. */
@@ -17,10 +15,7 @@ export const possibleConfig: Gate = {
   name: 'the brokers support the configuration',
   at: ['preflight'],
   async check(context) {
-    const files = await context.query(context.next, askPartitionFiles);
-    const managed = context.next
-      .map((host) => ({ ...host, vars: varsOf<Vars>(host, configSettings) }))
-      .filter(({ name, vars }) => isConfWritten(vars, files.get(name)));
+    const managed = await hostsWithConf(context);
     if (managed.length === 0) return [];
     const [nodes, tls] = await Promise.all([brokersOf(context), context.query(managed, readEnv)]);
     refuseConfig(managed, nodes, tls);

@@ -2,10 +2,8 @@ import type { Gate, HostView } from '../../lib/index.ts';
 import { proxiesBefore, type Route, routesOf, wantedLink } from '../domain/routes/links.ts';
 import { askListeners, type Running, wantedListeners } from '../domain/routes/listeners.ts';
 import { haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
-import { configSettings, type Vars } from '../domain/settings/rabbitmq/config.ts';
-import { varsOf } from '../domain/vars-of.ts';
-import { isConfWritten } from './emptied.ts';
-import { askPartitionFiles } from './partition-files.ts';
+import { configSettings } from '../domain/settings/rabbitmq/config.ts';
+import { hostsWithConf } from './emptied.ts';
 import { portsInUse } from './ports-in-use.ts';
 import { servicesCutOff } from './services-reached.ts';
 
@@ -14,10 +12,7 @@ export const reachedByProxies: Gate = {
   name: 'the proxies reach the brokers with their new settings',
   at: ['preflight'],
   async check(context) {
-    const files = await context.query(context.next, askPartitionFiles);
-    const written = context.next.filter((host) =>
-      isConfWritten(varsOf<Vars>(host, configSettings), files.get(host.name)),
-    );
+    const written = await hostsWithConf(context);
     const proxiesOf = (host: HostView) =>
       proxiesBefore(context, host.setting(configSettings, 'rabbit_config_proxy_group'), host.name);
     const behind = written.filter((host) => proxiesOf(host).length > 0);

@@ -1,7 +1,7 @@
 import type { Gate, HostView } from '../../lib/index.ts';
 import { clusterOf } from '../domain/rabbitmq/cluster-step.ts';
-import { askEntities, type Entity } from '../domain/rabbitmq/entities/entity.ts';
-import type { Entities } from '../domain/rabbitmq/facts/entities.ts';
+import { askEntities, type Entity, lookupsOf } from '../domain/rabbitmq/entities/entity.ts';
+import { type Entities, readEntities } from '../domain/rabbitmq/facts/entities.ts';
 import type { Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { entitiesSettings, type Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
@@ -18,10 +18,17 @@ export const possibleEntities: Gate = {
     const managed = next
       .map((host) => ({ ...host, vars: varsOf<Vars>(host, entitiesSettings) }))
       .filter(({ vars }) => hasEntities(vars));
-    const cluster = await clusterOf(context, managed);
+    const [first] = managed;
+    if (first === undefined) return [];
+    const ofFirst = wantedEntities(first.vars);
+    // The first host usually acts, so reading its entities now saves a round trip.
+    const [cluster] = await Promise.all([
+      clusterOf(context, managed),
+      query([first], readEntities(lookupsOf(ofFirst))),
+    ]);
     if (cluster === undefined) return [];
     const { host, nodes } = cluster;
-    const entities = wantedEntities(host.vars);
+    const entities = host === first ? ofFirst : wantedEntities(host.vars);
     const state = (await query([host], askEntities(entities))).get(host.name);
     if (state === undefined) return [];
     // The run itself may add what is missing now: rabbit-join its administrator, a plugin its feature flags.
