@@ -3,6 +3,7 @@ import { entriesIn } from '../domain/ownership/in-cluster.ts';
 import { listedBy } from '../domain/ownership/listed.ts';
 import { entryOf, ownerOf } from '../domain/ownership/recording.ts';
 import type { Cluster } from '../domain/rabbitmq/cluster-step.ts';
+import { readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
 import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import { withQueueKeys } from '../domain/rabbitmq/rules/policy-copies.ts';
 import { missingKeyWarnings, queueDefaults } from '../domain/rabbitmq/rules/queue-keys.ts';
@@ -21,7 +22,14 @@ export function withInheritedKeys(
     .flatMap((node) => node.live?.version ?? [])
     .sort(compareVersions);
   const defaults = queueDefaults(host, { version, brokers: playHosts.length, migrated: live.migrated });
-  for (const text of missingKeyWarnings(host, defaults)) warn(text);
+  const own = [...vars.rabbit_entities_policies, ...vars.rabbit_entities_policies_absent];
+  const isManaged = (vhost: string, name: string) =>
+    name === defaults.vars.ha_policy_name || own.some((each) => each.vhost === vhost && each.name === name);
+  const imported = vars.rabbit_entities_definitions
+    .flatMap(readDefinitions)
+    .flatMap(({ policy }) => policy ?? [])
+    .filter(({ vhost, name }) => !isManaged(vhost, name));
+  for (const text of missingKeyWarnings(host, defaults, imported)) warn(text);
   const kept = defaults.vars.ha_policy_inherit ? staying(host, live) : (live.policies ?? []);
   return { ...vars, ...withQueueKeys(vars, defaults, live.policies ?? [], warn, kept) };
 }

@@ -5,7 +5,8 @@ import { doubles, doubleWithin } from './vip.ts';
 /** A control counts as failed when a publisher got no confirm for this fraction of the fault. */
 const UNAVAILABLE_FRACTION = 0.6;
 
-const RETRY_ADVICE = ': dead letters are safe only with ha_policy_dead_letter_strategy: at-least-once';
+const RETRY_ADVICE =
+  ': dead letters are safe only with a policy that has dead-letter-strategy: at-least-once';
 
 /** The figures of a scenario over all its runs. Times are in milliseconds. */
 export interface LedgerRow {

@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { listedBy } from '../../../roles/domain/ownership/listed.ts';
 import { entryOf } from '../../../roles/domain/ownership/recording.ts';
 import type { Live, Policy } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
@@ -165,6 +168,24 @@ describe('ha_policy_inherit', () => {
         copy,
       );
     assert.deepEqual([INHERITS, CONFIRMS, {}].map(isListed), [true, false, false]);
+  });
+
+  it('leaves the policies of a definitions file as they are, and warns about those that cancel a key', () => {
+    const path = join(mkdtempSync(join(tmpdir(), 'ts-play-')), 'definitions.json');
+    const policies = [
+      { ...RETRY, name: 'length' },
+      { ...RETRY, name: 'limited', definition: { 'delivery-limit': 3 } },
+      { ...RETRY, name: 'classic', 'apply-to': 'classic_queues' },
+      RETRY,
+    ];
+    writeFileSync(path, JSON.stringify({ policies }));
+    const vars = { ...INHERITS, ha_policy_survive: 1, rabbit_entities_definitions: [path] };
+    const { warnings } = resolved([{}], [], { vars });
+    rmSync(dirname(path), { recursive: true });
+    assert.match(
+      warnings.join('\n'),
+      /^quorum queues with the policies length on \/ lack .* to rabbit_entities_policies, or add delivery-limit: -1 .*$/,
+    );
   });
 
   it('is named by a warning with the keys to add, if it is off and the queues differ for that reason', () => {

@@ -49,7 +49,7 @@ export function evaluateReturns(
       gaining,
       'delivery-limit',
       `quorum queues count returns in the header x-delivery-count, and drop or dead-letter a message that consumers return more often than their delivery-limit (default: ${DELIVERY_LIMIT})${drops}`,
-      'give them a dead-letter exchange, or from 4.0 on a policy with delivery-limit -1 (ha_policy_delivery_limit)',
+      'give them a dead-letter exchange, or from 4.0 on delivery-limit -1 in their policy',
     ),
     requeue: [
       ...remark(

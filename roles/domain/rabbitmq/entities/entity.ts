@@ -9,7 +9,7 @@ import {
   type Task,
   type TaskOptions,
 } from '../../../../lib/index.ts';
-import { type Entities, type EntityQuery, readEntities } from '../facts/entities.ts';
+import { type Entities, type EntityQuery, type Policy, readEntities } from '../facts/entities.ts';
 import type { MetadataEdit, Removed } from '../writer/edits.ts';
 import { writer } from '../writer/writer.ts';
 import type { ManagedItem } from './managed-item.ts';
@@ -36,6 +36,8 @@ export interface Entity {
   readonly fixesTypeOf?: string | undefined;
   /** Its properties, if it is a user. */
   user?(): WantedUser;
+  /** Its properties, if it is a policy. */
+  readonly policy?: Pick<Policy, 'vhost' | 'name' | 'definition'> & { readonly apply_to: string };
   /** What it wants to exist, for the record of what ts-play made. */
   things?(): readonly ManagedItem[];
   /** `pending` as in a task type: the claims of earlier tasks that would change something, in check mode. */

@@ -156,6 +156,7 @@ export function definedPolicy(wanted: DefinedPolicy): Entity {
   return {
     title: `policy ${wanted.name} on ${wanted.vhost}`,
     claims: { [claimOf('policy', wanted.vhost, wanted.name)]: JSON.stringify(wanted) },
+    policy: { ...wanted, apply_to: wanted['apply-to'], definition: Object(wanted.definition) },
     things: () => [{ what: 'policy', vhost: wanted.vhost, name: wanted.name }],
     kept: (state) => (isOutdated(state) ? [outdated(`policy ${wanted.name}`, wanted.vhost)] : []),
     differences(state) {

@@ -16,6 +16,7 @@ import { USUAL_MEMBERS } from './queue-members.ts';
 export type Listed = Vars['rabbit_entities_policies'][number];
 type Keys = Policy['definition'];
 type Scope = Pick<Policy, 'vhost' | 'definition'> & { readonly apply_to: string };
+type NamedScope = Scope & Pick<Policy, 'name'>;
 
 /** What decides the keys of quorum queues. */
 export interface QueueDefaults {
@@ -64,34 +65,58 @@ function inheritable(policy: Scope, { vars, version, brokers, migrated }: QueueD
   );
 }
 
-/** The policies whose queues lack a key without `ha_policy_inherit`, and behave differently for that reason. */
-function lacking(host: HostView, defaults: QueueDefaults, key: string) {
+/** The policies of the variables that get no keys. */
+function uninherited(host: HostView): readonly NamedScope[] {
+  const inherits = host.setting(policySettings, 'ha_policy_inherit');
+  return inherits ? [] : host.setting(entitiesSettings, 'rabbit_entities_policies');
+}
+
+/** Those of the policies whose queues lack a key, and behave differently for that reason. */
+function lacking(policies: readonly NamedScope[], defaults: QueueDefaults, key: string) {
   const usualLimit = can(defaults.version, 'noDeliveryLimit') && DELIVERY_LIMIT;
-  const found = host.setting(entitiesSettings, 'rabbit_entities_policies').flatMap((policy) => {
+  const found = policies.flatMap((policy) => {
     const value = inheritable(policy, defaults)[key];
     const matters = key === 'delivery-limit' ? value !== usualLimit : Number(value) > USUAL_MEMBERS;
-    return value !== undefined && matters && !defaults.vars.ha_policy_inherit ? { ...policy, value } : [];
+    return value !== undefined && matters ? { ...policy, value } : [];
   });
   return { names: found.map(({ name, vhost }) => `${name} on ${vhost}`), value: found[0]?.value };
 }
 
-/** Warnings about policies that cancel a setting of the inventory, each with the key to add. */
-export function missingKeyWarnings(host: HostView, defaults: QueueDefaults): readonly string[] {
-  return ['delivery-limit', 'target-group-size'].flatMap((key) => {
-    const { names, value } = lacking(host, defaults, key);
-    if (names.length === 0) return [];
-    const drops = key === 'delivery-limit' && can(defaults.version, 'noDeliveryLimit');
-    const effect = drops
-      ? `, so they drop or dead-letter a message after ${DELIVERY_LIMIT} redeliveries`
-      : '';
-    return `quorum queues with the policies ${few(names)} lack the inventory's ${key}${effect}. Set ha_policy_inherit: true, or add ${key}: ${value} to each definition; classic queues and streams ignore a policy with that key`;
-  });
+/**
+ * Warnings about policies that cancel a setting of the inventory, each with the key to add.
+ * @param imported the policies of definitions files, which ts-play imports as they are
+ */
+export function missingKeyWarnings(
+  host: HostView,
+  defaults: QueueDefaults,
+  imported: readonly NamedScope[] = [],
+): readonly string[] {
+  const move = `Move them from the definitions file to rabbit_entities_policies${defaults.vars.ha_policy_inherit ? '' : ' and set ha_policy_inherit: true'}`;
+  const sources = [
+    { policies: uninherited(host), remedy: 'Set ha_policy_inherit: true' },
+    { policies: imported, remedy: move },
+  ];
+  return sources.flatMap(({ policies, remedy }) =>
+    ['delivery-limit', 'target-group-size'].flatMap((key) => {
+      const { names, value } = lacking(policies, defaults, key);
+      if (names.length === 0) return [];
+      const drops = key === 'delivery-limit' && can(defaults.version, 'noDeliveryLimit');
+      const effect = drops
+        ? `, so they drop or dead-letter a message after ${DELIVERY_LIMIT} redeliveries`
+        : '';
+      return `quorum queues with the policies ${few(names)} lack the inventory's ${key}${effect}. ${remedy}, or add ${key}: ${value} to each definition; classic queues and streams ignore a policy with that key`;
+    }),
+  );
 }
 
 /** For the review of `rabbit_defaults`: the policies whose delivery limit `ha_policy_inherit` would change. */
 export function limitChanges(host: HostView): readonly string[] {
   const version = assumedVersion(host);
-  const { names, value } = lacking(host, queueDefaults(host, { version, brokers: 1 }), 'delivery-limit');
+  const { names, value } = lacking(
+    uninherited(host),
+    queueDefaults(host, { version, brokers: 1 }),
+    'delivery-limit',
+  );
   const change = isReachable(value)
     ? `get the delivery limit ${value}`
     : `lose RabbitMQ 4's delivery limit of ${DELIVERY_LIMIT}, unless they were declared with their own`;
