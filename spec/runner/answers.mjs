@@ -5,6 +5,7 @@ import { spawnSync } from 'node:child_process';
 import {
   chmodSync,
   copyFileSync,
+  existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
@@ -53,7 +54,8 @@ export async function declaredQueries() {
   const { parseSync, Visitor } = await import('oxc-parser');
   /** @type {Query[]} */
   const queries = [];
-  for (const name of readdirSync(join(root, 'roles'), { recursive: true, encoding: 'utf8' })) {
+  const roles = join(root, 'roles');
+  for (const name of existsSync(roles) ? readdirSync(roles, { recursive: true, encoding: 'utf8' }) : []) {
     const file = join('roles', name);
     const text = name.endsWith('.ts') ? readFileSync(join(root, file), 'utf8') : '';
     if (!/(brokerReader|answerIn)</.test(text)) continue;
