@@ -2,20 +2,25 @@
 // `npm test`: sets up the clone, runs the chosen parts, and prints a table of times. The last line has the totals.
 // spec/README.md explains the parts and the tiers.
 import { spawnSync } from 'node:child_process';
-import { join } from 'node:path';
 import { whyNoLab } from '../lib/launch/lab-probe.mjs';
 import { prepareClone } from '../lib/launch/setup.mjs';
 import { checkAnswers, declaredQueries, hasData, loggedAnswers } from './runner/answers.mjs';
 import { root } from './runner/files.mjs';
-import { recordAnswered, recordLastRun, unanswered } from './runner/last-runs.mjs';
+import { lastRun, recordAnswered, recordLastRun, unanswered } from './runner/last-runs.mjs';
 import { phasesOf } from './runner/phases.mjs';
-import { forgetPass, Progress } from './runner/progress.mjs';
+import {
+  forgetLocalPasses,
+  forgetPasses,
+  passedEarlier,
+  rememberPass,
+  SEED,
+  sourceHash,
+} from './runner/progress.mjs';
 import { makeResult, mergeByName, minutes, recordSkip, summary } from './runner/results.mjs';
 import { select } from './runner/selection.mjs';
 
 /** @import { Result } from './runner/results.mjs' */
 
-const PROGRESS = join(root, '.ts-play/tests/full.json');
 const CLUSTER_HINT =
   'This tier starts no broker. To test the cluster on real hosts, run `npm test -- site` or `npm test -- ci` as root on Debian.';
 
@@ -29,12 +34,19 @@ process.env['TS_PLAY_TEST_TIER'] = tier;
 
 const description = spawnSync('git', ['describe', '--always', '--dirty'], { encoding: 'utf8' });
 const commit = description.stdout?.trim() || 'an unknown commit';
-const progress = parts.includes('full') ? new Progress(PROGRESS) : undefined;
-if (parts.includes('afresh')) progress?.clear();
+const isFull = parts.includes('full');
+const source = parts.includes('record') ? sourceHash() : '';
+if (parts.includes('afresh')) {
+  forgetLocalPasses();
+  forgetPasses(selection.hosts);
+}
+const earlier = isFull ? passedEarlier(selection.hosts, source) : [];
 /** @type {Result[]} */
-const results = progress?.read() ?? [];
+const results = [...earlier];
+/** What the time limit has left for a later run. @type {string[]} */
+const postponed = [];
 const hasPassed = () => results.every(({ failures }) => failures.length === 0);
-const notes = [`Tier ${tier}, SEED=${process.env['SEED'] ?? 1}, Node.js ${process.version}`];
+const notes = [`Tier ${tier}, SEED=${SEED}, Node.js ${process.version}`];
 console.log(notes[0]);
 
 verifyPrerequisites();
@@ -71,7 +83,7 @@ function verifyPrerequisites() {
 
 async function runPhases() {
   const build = { name: 'install and build, with the type check', run: () => prepareClone({ specs: true }) };
-  for (const { name, run } of [build, ...phasesOf(selection, results, record)]) {
+  for (const { name, run } of [build, ...phasesOf(selection, results, record, hasTimeFor)]) {
     if (parts.includes('ci') && !hasPassed()) {
       notes.push(`NOT RUN, because an earlier phase failed: ${name}`);
       continue;
@@ -93,7 +105,7 @@ async function judgeAnswers() {
     if (parts.includes('record') && result.failures.length === 0)
       recordAnswered(answers.filter(hasData).map(({ id }) => id));
   }
-  if (!parts.includes('full')) return;
+  if (!isFull) return;
   const missing = unanswered((await declaredQueries()).map(({ id }) => id));
   if (missing.length > 0)
     notes.push(`NO DATA: no broker has answered these queries with data: ${missing.join(', ')}`);
@@ -102,10 +114,17 @@ async function judgeAnswers() {
 /** @param {Result} result */
 function record(result) {
   results.push(result);
-  progress?.add(result, commit);
-  if (result.failures.length > 0) forgetPass(PROGRESS, result.name);
+  if (isFull) rememberPass(result, commit, source);
+  if (result.failures.length > 0) forgetPasses([result.name]);
   if (parts.includes('record') && tier === 'full' && !selection.local.includes(result.name))
-    recordLastRun(result, commit);
+    recordLastRun(result, { commit, source, seed: SEED });
+}
+
+/** Whether a spec or check can end within the time limit, according to its last run. @param {string} name */
+function hasTimeFor(name) {
+  const fits = process.uptime() + (lastRun(name)?.seconds ?? 0) < 60 * selection.minutes;
+  if (!fits) postponed.push(name);
+  return fits;
 }
 
 /** Exits explicitly, so that a leftover handle can't keep the process alive. A pipe must get the whole summary first. */
@@ -114,9 +133,16 @@ function finish() {
   // The runner that has started this one as an ordinary user prints the summary.
   if (process.send) return void process.send(results, exit);
   const merged = mergeByName(results);
-  notes.push(...(progress?.warnings() ?? []));
+  for (const { name, note } of earlier.filter((each) => each.source !== source))
+    notes.push(
+      `OTHER SOURCE: ${name} passed before the latest change (${note}); \`npm test -- full afresh\` repeats it`,
+    );
+  if (postponed.length > 0)
+    notes.push(`NOT RUN within the time limit, so run this again: ${[...new Set(postponed)].join(', ')}`);
   // A run that skipped whole specs, for example without root, is not finished.
-  if (hasPassed() && merged.every(({ passed, skipped }) => passed > 0 || skipped === 0)) progress?.clear();
+  const isComplete =
+    postponed.length === 0 && merged.every(({ passed, skipped }) => passed > 0 || skipped === 0);
+  if (isFull && hasPassed() && isComplete) forgetLocalPasses();
   if (parts.includes('quick')) notes.push(CLUSTER_HINT);
   console.log(`\n${summary(merged, process.uptime(), notes)}`);
   exit();

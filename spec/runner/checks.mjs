@@ -175,9 +175,10 @@ export function checksOf(parts, tiers) {
  * @param {readonly Check[]} checks
  * @param {(result: Result) => void} record
  */
-export async function runChecks(checks, record) {
+export async function runChecks(checks, record, hasTimeFor = (/** @type {string} */ _name) => true) {
   const drain = async (/** @type {Check[]} */ waiting) => {
-    for (let next = waiting.shift(); next; next = waiting.shift()) record(await next.run());
+    for (let next = waiting.shift(); next; next = waiting.shift())
+      if (hasTimeFor(next.name)) record(await next.run());
   };
   const ordered = checks.filter((each) => each === PACK || each.needsTarball);
   const others = checks.filter((each) => !ordered.includes(each) && !each.isExclusive);

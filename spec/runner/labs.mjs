@@ -1,6 +1,7 @@
 // @ts-check
 // Runs the specs on real hosts in two labs, each spec in a new process.
 
+import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ANSWER_LOG } from './answers.mjs';
@@ -18,16 +19,18 @@ const LOGS = join(root, '.ts-play/tests');
  * @param {readonly string[]} files in the order in which they start
  * @param {readonly Tier[]} tiers
  * @param {(result: Result) => void} record
+ * @param {(file: string) => boolean} hasTimeFor
  */
-export async function runOnLabs(files, tiers, record) {
+export async function runOnLabs(files, tiers, record, hasTimeFor) {
   mkdirSync(LOGS, { recursive: true });
   const waiting = [...files];
   const shared = temporaryDirectory();
   const runLane = async (/** @type {string} */ lab) => {
     for (let file = waiting.shift(); file !== undefined; file = waiting.shift())
-      record(await runOnLab(file, tiers, lab, shared));
+      if (hasTimeFor(file)) record(await runOnLab(file, tiers, lab, shared));
   };
-  const lab = process.env['TS_PLAY_TEST_LAB'] ?? 'e2e';
+  const lab =
+    process.env['TS_PLAY_TEST_LAB'] ?? `e2e-${createHash('sha256').update(root).digest('hex').slice(0, 6)}`;
   await Promise.all([lab, `${lab}1`].map(runLane));
 }
 

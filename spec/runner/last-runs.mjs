@@ -1,5 +1,6 @@
 // @ts-check
-// Writes the last result of each host spec and check of the full tier to spec/last-runs.json. The support matrix is generated from that file.
+// spec/last-runs.json has the last result of each host spec and check of the full tier. `full` resumes from it, and the support
+// matrix is generated from it.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root, specName } from './files.mjs';
@@ -9,11 +10,34 @@ const VERSION = 1;
 /** @type {{ version: string }} */
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 
+/** The code that was tested: its commit, the hash of its files, and the seed of the random cases. */
+/** @typedef {{ commit: string, source: string, seed: string }} Origin */
+/** @typedef {Partial<Origin> & { version: string, date: string, passed: number, failed: number, skipped: number, seconds?: number }} Run */
+
+/** @param {string} name the path of a spec, or the name of a check @returns {Run | undefined} */
+export function lastRun(name) {
+  return read().runs?.[specName(name)];
+}
+
+/** Whether all tests have run and passed for this version. @param {Run} run */
+export function isCurrent(run) {
+  return run.version === version && run.failed === 0 && run.skipped === 0;
+}
+
+/** Failed specs first, then those without a record, then the oldest. @param {readonly string[]} files */
+export function byUrgency(files) {
+  const rank = (/** @type {string} */ file) => {
+    const run = lastRun(file);
+    return run === undefined ? '1' : run.failed > 0 ? '0' : `2 ${run.version} ${run.date}`;
+  };
+  return files.toSorted((a, b) => rank(a).localeCompare(rank(b), 'en', { numeric: true }));
+}
+
 /**
  * @param {import('./results.mjs').Result} result
- * @param {string} commit the code that was tested
+ * @param {Origin} origin
  */
-export function recordLastRun({ name, passed, skipped, failures, figures }, commit) {
+export function recordLastRun({ name, passed, skipped, failures, figures, seconds }, origin) {
   // A spec that this machine skips entirely has not run.
   if (passed + failures.length === 0) return;
   const date = new Date().toISOString().slice(0, 10);
@@ -21,8 +45,9 @@ export function recordLastRun({ name, passed, skipped, failures, figures }, comm
     ...read().runs,
     [specName(name)]: {
       version,
-      commit,
+      ...origin,
       date,
+      seconds: Math.round(seconds),
       passed,
       failed: failures.length,
       skipped,
@@ -44,7 +69,7 @@ export function unanswered(ids) {
   return ids.filter((id) => answered[id] !== version).sort();
 }
 
-/** @returns {{ runs?: object, answered?: Record<string, string> }} */
+/** @returns {{ runs?: Record<string, Run>, answered?: Record<string, string> }} */
 function read() {
   return existsSync(FILE) ? JSON.parse(readFileSync(FILE, 'utf8')) : {};
 }

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { COVERAGE, runChecks } from './checks.mjs';
 import { root } from './files.mjs';
 import { runHostSpec, runOnLabs } from './labs.mjs';
+import { byUrgency } from './last-runs.mjs';
 import { runMocha } from './mocha.mjs';
 import { runQuickTierAsNobody } from './ordinary-user.mjs';
 import { getPrograms } from './programs.mjs';
@@ -16,25 +17,34 @@ import { hasTestsIn, tiersUpTo } from './tiers.mjs';
 
 /** Results and coverage are saved when Mocha ends, so an interrupted `full` repeats at most this many files. */
 const FILES_PER_CHECKPOINT = 100;
+const LOCAL = 'specs without hosts';
 
 /**
  * @param {Selection} selection
  * @param {readonly Result[]} results the results so far, which at first are those of the run that this run resumes
  * @param {(result: Result) => void} record adds a result to `results`
+ * @param {(name: string) => boolean} hasTimeFor whether to start a spec or check
  * @returns {{ name: string, run: () => Promise<void> }[]}
  */
-export function phasesOf({ parts, tier, checks, local, hosts, isSerial }, results, record) {
+export function phasesOf(
+  { parts, tier, checks, local, hosts, isSerial, minutes },
+  results,
+  record,
+  hasTimeFor,
+) {
   const resumed = new Set(results.map(({ name }) => name));
   const hasQuickPhase = tier === 'ci' && parts.includes('ci');
   const tiers = tiersUpTo(tier).slice(hasQuickPhase ? 1 : 0);
   const quickChecks = checks.filter((check) => hasQuickPhase && check.tier === 'quick');
   const openChecks = checks.filter((check) => !resumed.has(check.name) && !quickChecks.includes(check));
-  const openHosts = hosts.filter((file) => !resumed.has(file));
+  const isLimited = Number.isFinite(minutes);
+  const openHosts = (isLimited ? byUrgency(hosts) : hosts).filter((file) => !resumed.has(file));
 
   async function runLocal(/** @type {readonly Tier[]} */ chosen, env = {}) {
     const files = local.filter((file) => !resumed.has(file) && hasTestsIn(file, chosen));
     const size = parts.includes('full') ? FILES_PER_CHECKPOINT : files.length;
-    while (files.length > 0) (await runMocha(files.splice(0, size), chosen, env)).forEach(record);
+    while (files.length > 0 && hasTimeFor(LOCAL))
+      (await runMocha(files.splice(0, size), chosen, env)).forEach(record);
   }
 
   async function runQuickTier() {
@@ -49,13 +59,13 @@ export function phasesOf({ parts, tier, checks, local, hosts, isSerial }, result
     if (parts.includes('coverage')) {
       if (!local.some((file) => resumed.has(file))) rmSync('coverage', { recursive: true, force: true });
       await runLocal(tiers, { NODE_V8_COVERAGE: join(root, 'coverage/raw') });
-      if (!resumed.has(COVERAGE.name)) record(await COVERAGE.run());
+      if (!resumed.has(COVERAGE.name) && hasTimeFor(LOCAL)) record(await COVERAGE.run());
     } else await runLocal(tiers);
   }
 
   function runWithHosts() {
     getPrograms(openHosts);
-    return runOnLabs(openHosts, tiers, record);
+    return runOnLabs(openHosts, tiers, record, hasTimeFor);
   }
 
   async function runSerially() {
@@ -65,10 +75,14 @@ export function phasesOf({ parts, tier, checks, local, hosts, isSerial }, result
   }
 
   if (isSerial) return [{ name: 'the named specs', run: runSerially }];
+  const withHosts = openHosts.length > 0 && { name: 'specs on real hosts', run: runWithHosts };
+  const runOpenChecks = () => runChecks(openChecks, record, hasTimeFor);
+  // A limited run spends its time on the specs whose records last.
   return [
     hasQuickPhase && { name: 'the quick tier, without root', run: runQuickTier },
-    openChecks.length > 0 && { name: 'checks', run: () => runChecks(openChecks, record) },
-    local.length > 0 && { name: 'specs without hosts', run: runWithoutHosts },
-    openHosts.length > 0 && { name: 'specs on real hosts', run: runWithHosts },
+    isLimited && withHosts,
+    openChecks.length > 0 && { name: 'checks', run: runOpenChecks },
+    local.length > 0 && { name: LOCAL, run: runWithoutHosts },
+    !isLimited && withHosts,
   ].filter((phase) => phase !== false);
 }

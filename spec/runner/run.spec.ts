@@ -162,9 +162,57 @@ describe('npm test -- full @full', () => {
     assert.deepEqual(full('afresh').ran, ['one', 'two']);
   });
 
-  it('repeats everything after a run that has passed', () => {
+  it('repeats only the specs without hosts after a run that has passed', () => {
+    clone.writeSpec('local', "it('works', () => ran('local'));");
     full();
-    assert.deepEqual(full().ran, ['one', 'two']);
+    assert.deepEqual(full().ran, ['local']);
+  });
+
+  const writeRecords = (runs: Readonly<Record<string, object>>) => {
+    const passed = { version: version(), date: '2020-01-02', passed: 1, failed: 0, skipped: 0, seconds: 1 };
+    const entries = Object.entries(runs).map(([name, run]) => [name, { ...passed, ...run }]);
+    clone.write('spec/last-runs.json', JSON.stringify({ version: 1, runs: Object.fromEntries(entries) }));
+  };
+
+  it('resumes from the committed records of this version, and records the source and the seconds @ci', () => {
+    writeRecords({ one: {}, two: { version: '0.0.1' } });
+    const { ran, totals } = full();
+    assert.deepEqual([ran, totals], [['two'], '2 passed, 0 failed']);
+    const { source, seconds } = JSON.parse(clone.read('spec/last-runs.json')).runs.two;
+    assert.match(`${source} ${seconds}`, /^[\da-f]{16} \d+$/);
+  });
+
+  it('takes failed, missing and oldest records first within a time limit, and names the rest', () => {
+    const names = ['one', 'two', 'old', 'older', 'missing', 'failed'];
+    clone.writeTable(Object.fromEntries(names.map((name) => [`spec/hosts/${name}.spec.ts`, {}])));
+    for (const name of names) writeSpec(name);
+    const runs = { one: {}, two: { version: '0.0.1', seconds: 3600 }, failed: { failed: 1 } };
+    writeRecords({ ...runs, old: { version: '0.0.10' }, older: { version: '0.0.9' } });
+    const { status, stdout } = full('--minutes=30');
+    assert.deepEqual([status, stdout.match(/(?<=^== )\w+/gm)], [0, ['failed', 'missing', 'older', 'old']]);
+    assert.match(stdout, /^NOT RUN within the time limit.*: spec\/hosts\/two\.spec\.ts$/m);
+    assert.deepEqual(full().ran, ['two']);
+  });
+
+  it('rejects a time limit without a number, or for another tier', () => {
+    for (const words of [
+      ['full', '--minutes'],
+      ['ci', '--minutes=5'],
+    ])
+      assert.match(clone.run(words).stderr, /needs a positive number and the tier full/);
+  });
+
+  it('gives each checkout its own labs', () => {
+    const labOf = (each: SmallClone) => {
+      each.writeTable({ 'spec/hosts/one.spec.ts': {}, 'spec/hosts/two.spec.ts': {} });
+      for (const name of ['one', 'two'])
+        each.writeSpec(`hosts/${name}`, "it('works @full', () => ran(process.env.TS_PLAY_TEST_LAB));");
+      return each.run(['hosts']).ran;
+    };
+    const other = new SmallClone();
+    const labs = [...labOf(clone), ...labOf(other)];
+    other.dispose();
+    assert.equal(new Set(labs).size, 4);
   });
 
   it('fails a spec that does not run a playbook which is listed for it @ci', () => {

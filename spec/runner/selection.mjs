@@ -10,10 +10,17 @@ import { hasTestsIn, tiersUpTo } from './tiers.mjs';
 /** @typedef {ReturnType<typeof select>} Selection */
 
 /**
- * @param {readonly string[]} args
+ * @param {readonly string[]} given
  * @throws Error for a mistake in the arguments or in spec/host-specs.mjs
  */
-export function select(args) {
+export function select(given) {
+  const limit = given.find((word) => word.startsWith('--minutes'));
+  const args = given.filter((word) => word !== limit);
+  const minutes = limit === undefined ? Infinity : Number(limit.split('=')[1]);
+  if (!(minutes > 0) || (limit && !args.some((word) => ['full', 'rest'].includes(word))))
+    throw new Error(
+      `${limit} needs a positive number and the tier full, as in: npm test -- full --minutes=60`,
+    );
   const { SEED = '1' } = process.env;
   if (!/^\d+$/.test(SEED)) throw new Error(`SEED is "${SEED}": set it to a whole number, such as SEED=7`);
   const files = specFiles();
@@ -44,5 +51,5 @@ export function select(args) {
     throw new Error(`${args.join(' ')} selects no test: add a tier or the name of a spec`);
   const isSingle = hosts.length === 1 && checks.length + local.length === 0 && !parts.includes('record');
   // A serial run shows the output of its specs while they run.
-  return { parts, tier, checks, local, hosts, isSerial: named.length > 0 || isSingle };
+  return { parts, tier, checks, local, hosts, minutes, isSerial: named.length > 0 || isSingle };
 }

@@ -1,17 +1,16 @@
 import { spawn } from 'node:child_process';
 import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { hostCommand } from '../../../lib/extras/lab/inside.ts';
 import type { RunEvent } from '../../../lib/model/results/events.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
+import { sha256Of } from '../../../lib/util/sha256.ts';
 import { WITHOUT_EXTRA_CERTIFICATES } from '../../support/certificates-env.ts';
 import { keepLogs } from './logs.ts';
 
-/**
- * The lab that all tests on real hosts share; other labs are not touched. For parallel test runs, set TS_PLAY_TEST_LAB.
- */
-export const LAB = process.env.TS_PLAY_TEST_LAB ?? 'e2e';
+/** The lab of this checkout's tests, as in the runner. Other labs are not touched. */
+export const LAB = process.env.TS_PLAY_TEST_LAB ?? `e2e-${sha256Of(resolve(packageRoot), 6)}`;
 export const SITE = join(packageRoot, 'playbooks', 'site.ts');
 export const PROFILE = join(packageRoot, 'inventory', 'lab.profile.yml');
 /** The packages of the bare hosts in specs. One list, so that only one image is built. */
