@@ -53,7 +53,7 @@ front haproxy /etc/haproxy/haproxy.cfg
 if [ -n "$p" ]; then
   sed -n 's/^[[:space:]]*server[[:space:]]*[^[:space:]]*[[:space:]]*\([A-Za-z][^:[:space:]]*\).*/\1/p' $f 2>/dev/null |
     sort -u | head -n 50 | while read -r name; do
-      echo name "$name" $(getent ahostsv4 "$name" | sed '/ STREAM/!d; s/ .*//')
+      getent ahostsv4 "$name" | awk -v row="name $name" '$2 == "STREAM" { row = row " " $1 } END { print row }'
     done
 fi
 ss -Hltnp 2>/dev/null | while read -r _ _ _ address _ users; do
