@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunEvent } from '../../lib/index.ts';
+import { leftOut } from '../support/left-out.ts';
 import { releasesSince } from './releases.ts';
 import { FIXTURES, Site, succeeded } from './site.ts';
 
@@ -59,6 +60,7 @@ for (const release of releasesSince('0a0234e4'))
         const { web, 'web-2': second } = containers();
         assert.deepEqual([web, second?.Config.Image, second?.State.Status], [undefined, 'shop:3', 'running']);
       });
+    else leftOut('a stored plan of a rolling release', 'only 77a4931f has one');
 
     it('rejects its stored plan after a container has stopped', () => {
       site.edit('host/docker.json', 'running', 'exited');

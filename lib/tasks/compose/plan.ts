@@ -48,10 +48,13 @@ function actionOf(service: Service, project: Project): readonly [Step['action'],
   if (replaced) return ['recreated', `it is attached to ${replaced.name}`];
   if (own.every((each) => project.details.leftovers.includes(each.name)))
     return ['recreated', 'its release was interrupted'];
-  // A replica that Compose starts would get traffic before it is healthy.
+  // A replica that Compose starts would get traffic before it is healthy, and one that it removes would not be drained.
+  const hasPreStop = project.details.rolling?.some((each) => each.name === name && each.hasPreStop);
   const isRenewed =
     servingServices(project).includes(name) &&
-    (own.length < replicas || own.some((each) => each.status !== 'running' || needsRestart(each)));
+    (own.length < replicas ||
+      hasPreStop ||
+      own.some((each) => each.status !== 'running' || needsRestart(each)));
   const or = (action: Step['action']) => (isRenewed ? 'recreated' : action);
   if (own.length !== replicas) return [or('scaled'), `it has ${own.length} of ${replicas} replicas`];
   const stuck = own.find(needsRestart);

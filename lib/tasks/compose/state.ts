@@ -81,7 +81,7 @@ export function parse(reply: Reply, want: ComposeWant, isRewritten = (_path: str
     .toSorted()
     .map((row) => ({ ...parseContainer(row), origin: parseOrigin(row) }));
   const unmanaged = unmanagedContainers(all, defined, want, variables);
-  const rolling = want.rolling && rollingServices(rows, want.rolling, services, [...inspected.values()]);
+  const rolling = want.rolling && rollingServices(rows, want, services, [...inspected.values()]);
   const leftovers = all.filter(
     (each) => isLeftover(each, inspected) || rolling?.some(({ hidden }) => hidden.includes(each.name)),
   );

@@ -1,5 +1,6 @@
 // The order of a rolling release, and its way back.
 import assert from 'node:assert/strict';
+import { leftOut } from '../../support/left-out.ts';
 import { changesOf, inProject, names, page, play, project, rollBack } from './host.ts';
 import { IS_NEWEST } from './setup.ts';
 import { type Declare, healthcheck, rejected, shop, withoutFailure } from './shop.ts';
@@ -134,4 +135,5 @@ export function orderTests(it: Declare): void {
         /cannot start the new.*status 4/s,
       );
     });
+  else leftOut('the hooks pre_start and post_start', "Debian's Compose is too old");
 }

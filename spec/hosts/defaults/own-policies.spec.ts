@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
+import { leftOut } from '../../support/left-out.ts';
 import { BROKERS } from '../support/cluster.ts';
 import {
   describeHosts,
@@ -223,4 +224,5 @@ for (const [image, count] of [
         assert.doesNotMatch(JSON.stringify(await policies()), /"target-group-size":5/);
         assertUnchanged(await succeeds('site.ts'));
       });
+    else leftOut('a scale-in', 'it needs more than three brokers');
   });

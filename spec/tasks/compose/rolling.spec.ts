@@ -230,6 +230,17 @@ describe('the Docker commands of a rolling release @full', function () {
     ]);
   });
 
+  it('drain the surplus replicas with the option preStop, and only scale down without it', async () => {
+    const replicas = (count: number) => ({ app: app('1', { deploy: { replicas: count } }) });
+    for (const count of [1, 3]) await deploy(replicas(count));
+    assert.doesNotMatch((await deploy(replicas(2))).changes.join(), /hide|hook/);
+    const drained = { preStop: { app: ':' } };
+    const { changes } = await deploy(replicas(1), drained);
+    assert.match(changes.join(), /show app-\d,hook app-\d,hook app-\d,stop /);
+    assert.equal(state().length, 1);
+    assert.deepEqual((await deploy(replicas(1), drained)).changes, []);
+  });
+
   for (const [result, warning] of [
     ['"Running":false,"ExitCode":1,', /^a pre_stop hook has failed in shop-app-1/],
     ['"Running":true,"ExitCode":null,', /^a pre_stop hook of shop-app-1 has not finished after 1 s/],

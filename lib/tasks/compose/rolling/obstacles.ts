@@ -2,6 +2,7 @@
 import { type Script, sh } from '../../../util/sh.ts';
 import { type ByName, type Inspected, labelOf, parseConfig, type Rows } from '../rows.ts';
 import type { Service } from '../services.ts';
+import type { ComposeWant } from '../want.ts';
 
 interface Definition {
   readonly container_name?: string;
@@ -19,6 +20,8 @@ export interface RollingService {
   readonly obstacle: string | undefined;
   /** Whether only its image can give it a health check. */
   readonly needsImageCheck: boolean;
+  /** Whether the option `preStop` drains it. Compose does not know that hook when it removes a replica. */
+  readonly hasPreStop?: true;
   /** The mount point of a volume that only its current containers have. */
   readonly anonymousVolume: string | undefined;
   /** The containers that an interrupted release has kept from traffic. */
@@ -36,7 +39,7 @@ export function hasHealthCheck(image: string | Script): Script {
 
 export function rollingServices(
   rows: Rows,
-  names: readonly string[],
+  { rolling: names = [], preStop = {} }: Pick<ComposeWant, 'rolling' | 'preStop'>,
   services: readonly Service[],
   containers: readonly Inspected[],
 ): readonly RollingService[] {
@@ -64,6 +67,7 @@ export function rollingServices(
         formerNames: [...new Set(former.map((each) => labelOf(each, 'service')))],
         obstacle: obstacleOf(service, definition, services) ?? (lacksCheck ? NO_HEALTH_CHECK : undefined),
         needsImageCheck,
+        ...(preStop[name] !== undefined && { hasPreStop: true as const }),
         anonymousVolume: own
           .flatMap(({ Mounts }) => Mounts ?? [])
           .find(({ Name = '' }) => /^[0-9a-f]{64}$/.test(Name))?.Destination,

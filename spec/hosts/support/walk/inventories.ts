@@ -107,6 +107,7 @@ const haproxy = (files: string): Topics => ({
 
 const KEEPALIVED: Topics = {
   unicast: each('keepalived_unicast', true),
+  network: each('keepalived_network', 'vip'),
   'connection resets': each('keepalived_reset_connections', true),
   'addresses under systemd-networkd': each('keepalived_networkd_keep_addresses', true),
   'VRRP group': [
