@@ -140,9 +140,11 @@ function vipOutsideSubnet(use: Use, host: RoleHost<KeepalivedVars>): readonly Fi
       ...use.at(name, instance === MAIN ? 'keepalived_vips' : 'keepalived_instances'),
       severity: device ? 'hint' : 'warning',
       rule: 'vip-outside-subnet',
-      what: `the virtual IP ${stray} is in no network of the proxies`,
+      what: `the virtual IP ${stray} is in no ${followsVip(host) ? 'network that the inventory gives' : 'network of'} the proxies`,
       why: `${name} has the ${network ? 'cluster network' : 'address'} ${address}: other machines and the router look for ${stray.replace(/\/.*/, '')} in another network${device ? `, unless ${device} has an address in it` : ''}`,
-      next: `use an address in a network of the proxies${followsVip(host) ? '' : ', or set keepalived_network: vip if they have an interface in its subnet'}`,
+      next: followsVip(host)
+        ? 'if the proxies have an interface in its subnet, do nothing: site.ts checks that; otherwise correct the address'
+        : 'use an address in a network of the proxies, or set keepalived_network: vip if they have an interface in its subnet',
     };
   });
 }

@@ -93,10 +93,14 @@ export function newRootReason(
     return undefined;
   // A CA file that is replaced together with the certificate does not show that clients have had both roots.
   const listed = authorities();
-  if (isTrusted(renewed, listed) && (isTrusted(installed, listed) || isTrusted(renewed, installed.slice(1))))
-    return undefined;
+  if (isTrusted(renewed, listed) && isTrusted(renewed, installed.slice(1))) return undefined;
   const [before, after] = [rootName(installed), rootName(renewed)];
-  const reason = `${origin} has another root than the deployed certificate: ${after} ${before === after ? 'with the same name, but another key or certificate' : `instead of ${before}`}. Clients that trust only the old root can't connect with it: first give all clients both roots, and put both in rabbit_config_tls_ca. If they have the new root: -e ${NEW_ROOT}=allow`;
+  const change = `${origin} has another root than the deployed certificate: ${after} ${before === after ? 'with the same name, but another key or certificate' : `instead of ${before}`}. Clients that trust only the old root can't connect with it`;
+  if (isTrusted(renewed, listed) && isTrusted(installed, listed)) {
+    warn?.(`${change}: give all clients both roots, as in rabbit_config_tls_ca`);
+    return undefined;
+  }
+  const reason = `${change}: first give all clients both roots, and put both in rabbit_config_tls_ca. If they have the new root: -e ${NEW_ROOT}=allow`;
   if (reaction === 'reject') return reason;
   warn?.(reason);
   return undefined;

@@ -120,9 +120,13 @@ describe('the root of a new certificate', () => {
     assert.equal(await outcome(old, renewed, { rabbit_tls_new_root: 'allow' }), '');
   });
 
-  it('is accepted if the CA file has it beside the old root, or had it before', async () => {
+  it('is accepted if the CA file had it before, and with a warning if it gains it beside the old root', async () => {
     const ca = (...list: List) => ({ rabbit_config_tls_ca: fileWith(list) });
-    assert.equal(await outcome(old, renewed, ca(root, other)), '');
+    assert.match(
+      await outcome(old, renewed, ca(root, other)),
+      /^warning: .*give all clients both roots, as in/,
+    );
+    assert.equal(await outcome([...old, other], renewed, ca(root, other)), '');
     assert.equal(await outcome([...old, other], renewed, ca(other)), '');
     assert.match(await outcome(old, renewed, ca(other)), /another root/);
     assert.match(await outcome(old, renewed, ca(root)), /another root/);
