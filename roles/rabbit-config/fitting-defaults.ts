@@ -42,13 +42,19 @@ type Context = Pick<GateContext, 'playHosts' | 'group' | 'query'>;
 /** Why each variable stays off. */
 type Reasons = Readonly<Partial<Record<Variable, string | undefined>>>;
 
+/** A gate that names its facts, so that they share the round trip in which the defaults are fitted. */
+export interface PrefetchingGate extends Gate {
+  prefetch?(context: GateContext): Promise<unknown>;
+}
+
 /** The same gate, for brokers without the defaults that do not fit. */
-export function fittingGate(gate: Gate): Gate {
+export function fittingGate({ prefetch, ...gate }: PrefetchingGate): Gate {
   return {
     ...gate,
     async check(context) {
       if (!context.playHosts.some(hasReleaseDefaults)) return gate.check(context);
-      const fit = fitterOf(await misfitsOf(context, context.next));
+      const [misfits] = await Promise.all([misfitsOf(context, context.next), prefetch?.(context)]);
+      const fit = fitterOf(misfits);
       if (fit === undefined) return gate.check(context);
       const [next, playHosts] = [context.next.map(fit), context.playHosts.map(fit)];
       return gate.check({ ...context, next, playHosts, group: (name) => context.group(name).map(fit) });

@@ -1,4 +1,4 @@
-import type { Gate, StepContext } from '../../lib/index.ts';
+import type { StepContext } from '../../lib/index.ts';
 import { byHost } from '../domain/per-host.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import type { Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
@@ -7,13 +7,15 @@ import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import { plainVersion } from '../domain/versions.ts';
 import { hostsWithConf } from './emptied.ts';
+import type { PrefetchingGate } from './fitting-defaults.ts';
 import { readEnv, refuseMixture } from './inter-node.ts';
 import { refuseOld } from './refuse-old.ts';
 
 /** The running brokers can get the configuration in the variables. */
-export const possibleConfig: Gate = {
+export const possibleConfig: PrefetchingGate = {
   name: 'the brokers support the configuration',
   at: ['preflight'],
+  prefetch: ({ next, query }) => query(next, readEnv),
   async check(context) {
     const managed = await hostsWithConf(context);
     if (managed.length === 0) return [];

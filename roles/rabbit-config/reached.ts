@@ -1,24 +1,36 @@
-import type { Gate, HostView } from '../../lib/index.ts';
+import type { GateContext, HostView } from '../../lib/index.ts';
+import { askSections } from '../domain/haproxy/facts/sections.ts';
 import { proxiesBefore, type Route, routesOf, wantedLink } from '../domain/routes/links.ts';
 import { askListeners, type Running, wantedListeners } from '../domain/routes/listeners.ts';
 import { haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
 import { configSettings } from '../domain/settings/rabbitmq/config.ts';
 import { hostsWithConf } from './emptied.ts';
+import type { PrefetchingGate } from './fitting-defaults.ts';
 import { portsInUse } from './ports-in-use.ts';
 import { servicesCutOff } from './services-reached.ts';
 
+/** Nothing has changed before the preflight, so an earlier answer is still right. */
+const askCurrent = { ...askListeners, fresh: false };
+
+const proxiesIn = (context: GateContext, host: HostView) =>
+  proxiesBefore(context, host.setting(configSettings, 'rabbit_config_proxy_group'), host.name);
+
 /** Refuses new listeners that the proxies would not follow. */
-export const reachedByProxies: Gate = {
+export const reachedByProxies: PrefetchingGate = {
   name: 'the proxies reach the brokers with their new settings',
   at: ['preflight'],
+  prefetch(context) {
+    const behind = context.next.filter((host) => proxiesIn(context, host).length > 0);
+    const proxies = behind.slice(0, 1).flatMap((host) => proxiesIn(context, host));
+    return Promise.all([context.query(behind, askCurrent), context.query(proxies, askSections)]);
+  },
   async check(context) {
     const written = await hostsWithConf(context);
-    const proxiesOf = (host: HostView) =>
-      proxiesBefore(context, host.setting(configSettings, 'rabbit_config_proxy_group'), host.name);
+    const proxiesOf = (host: HostView) => proxiesIn(context, host);
     const behind = written.filter((host) => proxiesOf(host).length > 0);
     const proxies = new Map(behind.flatMap(proxiesOf).map((proxy) => [proxy.name, proxy]));
     const [running, all, inUse, cutOff] = await Promise.all([
-      context.query(behind, askListeners),
+      context.query(behind, askCurrent),
       routesOf(context, [...proxies.values()]),
       portsInUse(
         context,
