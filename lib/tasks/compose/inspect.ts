@@ -22,7 +22,7 @@ const defineTargets = sh`targets() {
  * A container keeps the old inode of a mounted file that was replaced. `docker cp` would mount the new file, and an image may
  * have no `cat`. If the container's file is unreadable or behind a link, the time of the file's creation decides.
  */
-const defineIsReplaced = sh`is_replaced() {
+export const defineIsReplaced = sh`is_replaced() {
   [ "$status" = running ] && [ -f "$file" ] || return 1
   mounted=/proc/$pid/root$target
   if [ -f "$mounted" ] && [ -r "$mounted" ] && [ -r "$file" ] && grep -qF " $target " "/proc/$pid/mountinfo"; then
@@ -32,7 +32,7 @@ const defineIsReplaced = sh`is_replaced() {
   [ "$(date -u -d "@$born" +%Y%m%d%H%M%S)" -gt "$(printf %s "$started" | tr -cd 0-9 | cut -c 1-14)" ]
 }`;
 
-const BINDS =
+export const BINDS =
   '{{range .Mounts}}{{if eq .Type "bind"}}{{println $.State.Pid .Destination}}{{println .Source}}{{end}}{{end}}';
 
 /** For the probe, with the containers in `$rows`. */

@@ -1,6 +1,7 @@
 import { on } from '../support/lab.ts';
 import { generatedTests } from './rolling-generated.ts';
 import { proxyTests } from './rolling-proxies.ts';
+import { wayBackTests } from './rolling-way-back.ts';
 import { copyProgram, IS_NEWEST } from './setup.ts';
 import { sideBySide } from './side-by-side.ts';
 
@@ -15,6 +16,7 @@ describe(`rolling releases behind proxies, and of generated files, with ${IS_NEW
       ...hosts.map((host) => on(host, PROXIES)),
     ]),
   );
+  wayBackTests(test);
   proxyTests(test);
   generatedTests(test);
 });

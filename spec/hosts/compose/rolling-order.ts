@@ -19,10 +19,10 @@ const database = {
 const writers = () => inProject('uniq /var/lib/docker/volumes/myapp_data/_data/log | wc -l');
 
 /** Runs the code in the new container as soon as the old one has stopped. */
-const afterSwitch = (code: string, service = 'app') =>
+export const afterSwitch = (code: string, service = 'app', number = 2) =>
   inProject(`for _ in $(seq 400); do
   [ "$(docker inspect -f '{{.State.Status}}' myapp-${service}-1)" != exited ] || break; sleep .3
-done; docker exec myapp-${service}-2 sh -c '${code}' || :`);
+done; docker exec myapp-${service}-${number} sh -c '${code}' || :`);
 
 export function orderTests(it: Declare): void {
   it('never runs a renamed database twice, also in undo', async () => {

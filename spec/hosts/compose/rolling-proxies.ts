@@ -70,6 +70,27 @@ async function awaitProxies(ports: Readonly<Record<string, number>>): Promise<vo
 }
 
 export function proxyTests(it: Declare): void {
+  it('fails no request behind four proxies with four replicas', async () => {
+    const replicas = { deploy: { replicas: 4 } };
+    await changesOf(behindAll('1', replicas));
+    await awaitProxies(PORTS);
+    await withoutFailure('four replicas', () => changesOf(behindAll('2', replicas)), PORTS);
+    await withoutFailure('undo of four replicas', rollBack, PORTS);
+  });
+
+  it('loses no POST behind Caddy if the first addresses do not answer', async () => {
+    await changesOf([...shop('1'), put('Caddyfile', recipe('caddyfile'))]);
+    const post = (edit: string) =>
+      inProject(`live=$(docker inspect -f '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' myapp-app-1)
+sed '${edit}' Caddyfile >edited
+id=$(docker run -d --network myapp_default -p 8083:80 -v /usr:/usr:ro -v "$PWD/edited:/Caddyfile:ro" \\
+  --add-host "app:\${live%.*}.250" --add-host "app:\${live%.*}.251" --add-host "app:$live" shop-nginx:1 caddy run --config /Caddyfile)
+curl -s -o /dev/null --retry 20 --retry-delay 1 --retry-all-errors -X OPTIONS --request-target '*' 127.0.0.1:8083 || :
+curl -s -o /dev/null -w '%{http_code}' -d order=1 127.0.0.1:8083 || :
+docker rm -f "$id" >/dev/null`);
+    assert.deepEqual([await post(''), await post('s/dial_timeout .*/dial_timeout 1s/')], ['200', '502']);
+  });
+
   it('fails no request behind four proxies in a good release, and in its undo', async () => {
     assert.equal((await play(behindAll('1'))).said, '');
     await awaitProxies(PORTS);

@@ -33,6 +33,13 @@ describe('the way back of a rolling release @full', function () {
     assert.deepEqual([state(), docker().find('shop-app-1').id === id], [['app-1 1 running'], false]);
   });
 
+  it('stops an unhealthy container as soon as the old one serves, without a drain', async () => {
+    await deploy({ app: app('1') });
+    at(/^stop shop-app-1/, { health: 'unhealthy' });
+    const { changes } = await deploy({ app: app('2') }, { preStop: { app: ':' } });
+    assert.match(changes.join(), /show app-1,stop app-2/);
+  });
+
   it('waits for the outcome of a health check that has begun to fail', async () => {
     await deploy({ app: app('1') });
     let checks = 0;

@@ -103,7 +103,7 @@ describe('the Docker commands of a rolling release @full', function () {
   it('keep the successor of a removed database after a bad release, and say so', async () => {
     await deploy({ db: { image: 'db' }, app: app('1') });
     const { said } = await deploy({ postgres: { image: 'db' }, app: app('bad', needs('postgres')) });
-    assert.match(said, /of app keep running, but only undo reverts the change to db/);
+    assert.match(said, /of app keep running, but only undo reverts the change to db postgres/);
     assert.deepEqual(state(), ['app-1 1 running', 'postgres-1 db running']);
   });
 
@@ -231,7 +231,7 @@ describe('the Docker commands of a rolling release @full', function () {
   });
 
   it('drain the surplus replicas with the option preStop, and only scale down without it', async () => {
-    const replicas = (count: number) => ({ app: app('1', { deploy: { replicas: count } }) });
+    const replicas = (count: number) => ({ app: app('1', { scale: count }) });
     for (const count of [1, 3]) await deploy(replicas(count));
     assert.doesNotMatch((await deploy(replicas(2))).changes.join(), /hide|hook/);
     const drained = { preStop: { app: ':' } };

@@ -66,8 +66,9 @@ find_stale_client() {
 
 /**
  * Defines the steps from the containers `$old` to the containers `$fresh`, which need `run_hooks`. `start_saved` starts containers that Compose
- * cannot start, `give_traffic` waits until they are healthy, and `retire` drains and stops the old ones. A rollback must not mistake the
- * containers in the note `retiring` for running ones. `report_stale` fails if a client had to be restarted.
+ * cannot start, `give_traffic [AWAITED [COMMAND]]` waits until they are healthy and runs the command before the overlap, and `retire` drains
+ * and stops the old ones. A rollback must not mistake the containers in the note `retiring` for running ones. `report_stale` fails if a
+ * client had to be restarted.
  */
 export const defineSwitchOver = sh`${defineAttach}
 ${defineFindStale}
@@ -89,6 +90,7 @@ give_traffic() {
   only=\${1:-$fresh}; await
   serving_new="\${serving_new-}$fresh"
   for container in $fresh; do attach "$container" show; done
+  "\${2:-:}"
   echo ${TRAFFIC} "both versions, because these containers get traffic too:$fresh"
   for _ in $(seq ${OVERLAP}); do sleep 1; examine ''; [ -z "$waiting" ] || blame ''; done
   only=
@@ -98,7 +100,7 @@ retire() {
   [ -n "$old" ] || return 0
   retired="\${retired-}$old" serving=$(labelled | while ${readRow}; do [ "$status" != running ] || among "$old" "\${name#/}"; done)
   others=$(except "$retired $fresh" "$(names_of "$services")")
-  addresses=$(docker container inspect --format ${ADDRESSES} $old)
+  addresses="\${freed-} $(docker container inspect --format ${ADDRESSES} $old)"
   note retiring "$(docker container inspect --format '{{.Id}}' $retired)" || :
   echo ${TRAFFIC} "\${fresh# }, and the old containers finish their requests:$old"
   run_hooks pre_stop "$old"; drained="\${drained-}$hooked"

@@ -6,13 +6,14 @@ import { defineHealth } from '../health.ts';
 import { defineHooks } from '../rolling/hooks.ts';
 import { awaitFreedAddresses, defineNames, defineSwitchOver } from '../rolling/switch-over.ts';
 import { type ComposeWant, DEFAULT_WITHIN, locationOf } from '../want.ts';
+import { findOutdated, renameDoubled } from './remount.ts';
 
 const readSaved = sh`read -r id name service image reference role dependencies`;
 
 /** Sets `$lost` to the IDs of the containers to create, which include the containers that are attached to them. */
 const findLost = sh`lost= renewed=
 while ${readSaved}; do
-  is_lost=; exists container "$id" || is_lost=1
+  is_lost=; exists container "$id" && ! must_double || is_lost=1
   for other in $lost; do ! grep -qF "$other" "$name.json" || is_lost=1; done
   [ -n "$is_lost" ] || continue
   lost="$lost $id" renewed="$renewed $service"
@@ -83,7 +84,7 @@ while ${readSaved}; do ! exists container "ts-play-undo-$name" || docker rename 
 const startSaved = sh`running=
 while ${readSaved}; do
   [ "$role" = start ] && ! has "\${rolled-}" "$service" || continue
-  services= verb=start
+  services= verb=start; ! has "$outdated" "$id" || verb=restart
   for each in $dependencies; do
     case $each in *:service_healthy*) ! has "$running" "\${each%%:*}" || services="$services \${each%%:*}" ;; esac
     case $each in *:true) ! has "$renewed" "\${each%%:*}" || verb=restart ;; esac
@@ -179,9 +180,11 @@ exists() { docker "$1" inspect "$2" >/dev/null 2>&1; }`,
     definePost,
     sh`cd "$home/$previous"`,
     isRolling && finishRetiring,
+    findOutdated(want.rolling ?? []),
     findLost,
     sh`note current "any $(current_deployment)"`,
     createLost,
+    renameDoubled,
     isRolling && prepareSwitch(want, rolling),
     removeOthers,
     startSaved,
