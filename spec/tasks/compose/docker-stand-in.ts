@@ -127,7 +127,8 @@ export class DockerStandIn {
     return [];
   }
 
-  #label(definition: Definition): string {
+  /** Compose's hash omits the number of replicas. */
+  #label({ scale: _, ...definition }: Definition): string {
     return hash(this.isOld ? definition : [definition]);
   }
 
