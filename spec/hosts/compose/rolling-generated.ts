@@ -43,6 +43,8 @@ function comparable(key: string, value: unknown): unknown {
   const isOwn = /^(?:Hostname|ts-play\..*|com\.docker\.compose\.(?:container-number|replace))$/.test(key);
   if (isOwn || value === null || value === '') return undefined;
   if (!Array.isArray(value)) return value;
+  // Compose lists the mounts in a random order.
+  if (key === 'Mounts' && value.length > 0) return value.toSorted((a, b) => a.Target.localeCompare(b.Target));
   const items = value.filter((item) => !/^myapp-\w+-\d+$/.test(String(item)));
   return items.length === 0
     ? undefined
