@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { appendFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
@@ -116,7 +116,11 @@ process.exitCode = exitCode;`;
   });
 
   it('scale out and in', async () => {
-    appendFileSync(join(project, 'inventory.yml'), `    ${SPARE}:\n`);
+    const inventory = join(project, 'inventory.yml');
+    writeFileSync(
+      inventory,
+      readFileSync(inventory, 'utf8').replace(/^spares:.*\n {2}hosts:\n/m, `$&    ${SPARE}:\n`),
+    );
     await shell(use('Scale out'));
     assert.equal((await servers())[SPARE], 'UP');
     await shell(use('Scale out').replace('scale-out.ts', 'scale-in.ts'));
