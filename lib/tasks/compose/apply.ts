@@ -7,6 +7,7 @@ import { defineHealth, quoteLog } from './health.ts';
 import { fetchImages } from './images.ts';
 import { withDependencies } from './order.ts';
 import { changeOf, containersToStop, isOnlyStarting, planOf, servingServices } from './plan.ts';
+import { saveHooks } from './rolling/hooks.ts';
 import { rollServices } from './rolling/release.ts';
 import { ADDRESSES, defineNames, TRAFFIC } from './rolling/switch-over.ts';
 import type { Project } from './state.ts';
@@ -84,6 +85,7 @@ before=$(containers)`,
       project,
       isRolling ? lines(sh`replace() {`, replace, sh`}`, rollServices(want, project)) : replace,
     ),
+    want.rolling !== undefined && saveHooks(want.rolling),
   );
 }
 

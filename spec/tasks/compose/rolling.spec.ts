@@ -252,6 +252,25 @@ describe('the Docker commands of a rolling release @full', function () {
       assert.deepEqual(state(), ['app-2 2 running']);
     });
 
+  it('give an old container its own post_start hooks, or none, after a late failure', async () => {
+    for (const hooks of [[{ command: ['old'] }], []]) {
+      docker().onCommand = () => {};
+      await deploy({ app: app(`1.${hooks.length}`, hooks.length > 0 ? { post_start: hooks } : {}) });
+      const [old] = docker().containers.map(({ name }) => name);
+      docker().hooks.length = 0;
+      docker().onCommand = (command) => {
+        if (command !== `stop ${old}`) return;
+        for (const each of docker().containers) if (each.name !== old) each.health = 'unhealthy';
+      };
+      const { said } = await deploy({ app: app('2', { post_start: [{ command: ['new'] }] }) });
+      assert.match(said, /old containers of app run again/);
+      assert.deepEqual(
+        docker().hooks,
+        hooks.map(({ command }) => ({ Cmd: command })),
+      );
+    }
+  });
+
   it('run the post_start hook of the restored file in undo', async () => {
     await deploy({ app: app('1', { post_start: [{ command: ['warm'] }] }) });
     await deploy({ app: app('2') });

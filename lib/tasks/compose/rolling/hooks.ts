@@ -3,6 +3,9 @@ import { lines, type Script, sh } from '../../../util/sh.ts';
 import { readRow } from '../docker.ts';
 import type { ComposeWant } from '../want.ts';
 
+/** For how long the hooks of replaced containers stay. */
+const KEPT_DAYS = 7;
+
 /**
  * `declared_hooks SERVICE KIND` prints a request for Docker's exec API for each hook in the indented JSON of `$config`. A hook may contain
  * secrets, so it stays on the host.
@@ -15,6 +18,18 @@ s/^          "command":/"Cmd":/; s/^          "working_dir":/"WorkingDir":/
   s/^          "environment": {$/"Env":[/; s/^          }/]/; s/^\( *"[^"]*\)": "/\1=/; s/^\( *"[^"=]*"\): null/\1/
 }' | awk '{ printf "%s", $0 } /^        }/ { print "" }'
 }`;
+
+/**
+ * Stores the `post_start` hooks of the current containers, by their configuration hash. If a later release fails, these containers start
+ * again while the files have that release's hooks.
+ */
+export function saveHooks(rolling: readonly string[]): Script {
+  return sh`${defineDeclared}
+! config=$(dc config --format json 2>/dev/null) || labelled | while ${readRow}; do
+  ! has ${rolling.join(' ')} "$service" || (umask 077; note "hooks.1.$hash" "$(declared_hooks "$service" post_start)") || :
+done
+find "$home" -maxdepth 1 -name 'hooks.1.*' -mtime +${KEPT_DAYS} -exec rm -f {} + 2>/dev/null || :`;
+}
 
 /**
  * Defines `run_hooks pre_stop|post_start CONTAINERS`, which needs `post`, and sets `$hooked` to the running containers that have such hooks.
@@ -30,7 +45,7 @@ export function defineHooks({ preStop = {} }: Pick<ComposeWant, 'preStop'>): Scr
     sh`config=$(dc config --format json 2>/dev/null) || config=
 hooks_of() {`,
     ...options,
-    sh`  declared_hooks "$1" "$2"
+    sh`  if [ "$2" = post_start ] && [ -f "$home/hooks.1.$hash" ]; then sed '/^$/d' "$home/hooks.1.$hash"; else declared_hooks "$1" "$2"; fi
 }
 run_hooks() {
   hooked=$(labelled | while ${readRow}; do

@@ -2,6 +2,7 @@
 //   NAME/     the containers, networks and image tags of the deployment with this name
 //   current   `CHECKSUM NAME`: the name of the deployment whose containers have this checksum, or `any` during a change
 //   fallback  the name of the previous deployment, until the current deployment is healthy
+//   hooks.1.HASH  the `post_start` hooks of the rolling containers with this configuration hash, in format 1
 //   request   `NAME SECONDS`: the deployment that a rollback has yet to start
 //   retiring  the IDs of the containers that a rolling release is stopping, or keeps as its way back
 import { type Script, sh } from '../../../util/sh.ts';
