@@ -39,6 +39,10 @@ export const reachedByProxies: PrefetchingGate = {
       servicesCutOff(context, behind, [...proxies.values()]),
     ]);
     const routes = all.filter(({ broker }) => behind.some(({ name }) => name === broker.name));
+    // A new cluster has no routes yet, and no clients to lose.
+    for (const host of routes.length === 0 ? behind : [])
+      for (const text of proxiesOf(host).flatMap((proxy) => tlsTwice(proxy, host) ?? []))
+        context.warn?.(text);
     const switching = behind.filter((host) => {
       const [now, { proxyProtocol }] = [running.get(host.name), wantedListeners(host)];
       return (
@@ -71,11 +75,19 @@ function mismatch({ proxy, broker, link, wanted }: Route, now: Running | undefin
   const hasTls = tlsPorts.includes(wanted.port);
   if (!now?.ports.includes(link.port) || !ports.includes(wanted.port)) return undefined;
   if (now.tlsPorts.includes(link.port) === hasTls) return undefined;
-  if (hasTls && proxy.setting(haproxySettings, 'haproxy_tls_port') !== undefined)
-    return `the brokers would expect TLS on port ${wanted.port}, but HAProxy terminates TLS on haproxy_tls_port and connects without it: set haproxy_backend_port to a port in rabbit_config_listeners, or remove haproxy_tls_port`;
+  const twice = tlsTwice(proxy, broker);
+  if (twice) return twice;
   return link.port === wanted.port
     ? `port ${link.port} of the brokers would ${hasTls ? 'get' : 'lose'} TLS, which the proxies pass through, so that their clients could no longer connect. Open another port for that in ${hasTls ? 'rabbit_config_tls_listeners' : 'rabbit_config_listeners'}, and set haproxy_backend_port to it when the clients change`
     : undefined;
+}
+
+function tlsTwice(proxy: HostView, broker: HostView): string | undefined {
+  const port = proxy.setting(haproxySettings, 'haproxy_backend_port');
+  const isTerminating =
+    managesHaproxy(proxy) && proxy.setting(haproxySettings, 'haproxy_tls_port') !== undefined;
+  if (!isTerminating || !wantedListeners(broker).tlsPorts.includes(port)) return undefined;
+  return `the brokers would expect TLS on port ${port}, but HAProxy terminates TLS on haproxy_tls_port and connects without it: set haproxy_backend_port to a port in rabbit_config_listeners, or remove haproxy_tls_port`;
 }
 
 function closedPort(host: HostView, now: Running | undefined, proxy: HostView): string | undefined {

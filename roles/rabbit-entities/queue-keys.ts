@@ -5,6 +5,7 @@ import { entryOf, ownerOf } from '../domain/ownership/recording.ts';
 import type { Cluster } from '../domain/rabbitmq/cluster-step.ts';
 import { readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
 import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
+import { tiedPolicies } from '../domain/rabbitmq/rules/overlap.ts';
 import { withQueueKeys } from '../domain/rabbitmq/rules/policy-copies.ts';
 import { missingKeyWarnings, queueDefaults } from '../domain/rabbitmq/rules/queue-keys.ts';
 import type { Vars } from '../domain/settings/rabbitmq/entities.ts';
@@ -16,6 +17,7 @@ export function withInheritedKeys(
   { host, live, nodes }: Cluster<HostView>,
   vars: Vars,
 ): Vars {
+  for (const text of tiedPolicies(vars)) warn(text);
   if (!live?.version) return vars;
   // During an upgrade, every broker must understand the keys: before 4.0, the limit -1 drops each requeued message.
   const [version = live.version] = [...nodes.values()]

@@ -157,7 +157,9 @@ describe('ha_policy_inherit', () => {
 
   it('gives the copy another name if the inventory uses the usual one', () =>
     assert.deepEqual(
-      outcome([{}, { name: 'retry-dead-letters', apply_to: 'streams' }], [], { vars: INHERITS }),
+      outcome([{}, { name: 'retry-dead-letters', apply_to: 'streams', pattern: '^s' }], [], {
+        vars: INHERITS,
+      }),
       ['retry-ts-play 6: 9,-1,5', 'retry 5: 9', 'retry-dead-letters 5: 9'],
     ));
 
@@ -168,6 +170,18 @@ describe('ha_policy_inherit', () => {
         copy,
       );
     assert.deepEqual([INHERITS, CONFIRMS, {}].map(isListed), [true, false, false]);
+  });
+
+  it('warns about two policies that tie for a queue of the inventory, or have the same pattern', () => {
+    const warned = (other: object, name = 'r.vip') =>
+      resolved([{}, { name: 'vip', pattern: 'vip', ...other }], [], {
+        vars: { ...INHERITS, rabbit_entities_queues: [{ name }] },
+      }).warnings.join();
+    assert.match(warned({}), /^the policies retry and vip match the queue r.vip .* only one applies$/);
+    assert.match(warned({ pattern: '^r' }, 'x'), /match the same queues/);
+    for (const other of [{ priority: 7 }, { vhost: 'shop' }, { apply_to: 'exchanges' }])
+      assert.equal(warned(other), '');
+    assert.equal(warned({}, 'x.vip'), '');
   });
 
   it('leaves the policies of a definitions file as they are, and warns about those that cancel a key', () => {

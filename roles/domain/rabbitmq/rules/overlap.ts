@@ -1,4 +1,6 @@
+import type { Vars } from '../../settings/rabbitmq/entities.ts';
 import type { Policy } from '../facts/snapshot.ts';
+import { patternMatches } from '../policy-pattern.ts';
 import { kindsOf } from './apply-to.ts';
 
 /** The names of policies with the same pattern and priority as the wanted one. Only one of them applies to a queue. */
@@ -21,4 +23,25 @@ export function overlapping(
 export function competing(ours: string, other: string, queue?: string): string {
   const which = queue === undefined ? 'the same queues' : `the queue ${queue} and perhaps others`;
   return `the policies ${ours} and ${other} match ${which} with the same priority: only one applies`;
+}
+
+/** Warnings about the policies of the inventory that have the same priority, and the same pattern or a queue of the inventory. */
+export function tiedPolicies({
+  rabbit_entities_policies: policies,
+  rabbit_entities_queues: queues,
+}: Vars): readonly string[] {
+  return policies.flatMap((one, at) =>
+    policies.slice(at + 1).flatMap((other) => {
+      const kinds = kindsOf(one.apply_to).filter((kind) => kindsOf(other.apply_to).includes(kind));
+      if (one.vhost !== other.vhost || one.priority !== other.priority || kinds.length === 0) return [];
+      if (one.pattern === other.pattern) return competing(one.name, other.name);
+      const shared = queues.find(
+        ({ vhost, name }) =>
+          vhost === one.vhost && [one, other].every(({ pattern }) => patternMatches(pattern, name)),
+      );
+      return shared && kinds.some((kind) => kind !== 'exchanges')
+        ? competing(one.name, other.name, shared.name)
+        : [];
+    }),
+  );
 }
