@@ -96,6 +96,7 @@ describe('private ports', () => {
     assert.match(await warned('10.0.0.1', {}), /of a to all addresses \(8100\)/);
     assert.equal(await warned('10.0.0.1', { haproxy_private_ports: true }), '');
     assert.equal(await warned('*', {}), '');
+    assert.equal(await warned('*', { haproxy_metrics_port: 8405 }), '', 'a new port was not private');
   });
 
   it('of epmd are predicted once in check mode', async () => {

@@ -140,6 +140,16 @@ describe('keepalived_network: vip', () => {
       assert.equal(await configOf({}, { b, deployed }), deployed);
   });
 
+  it("does not take its own address from another proxy's peers for a missing peer", async () => {
+    const deployed = `${await configOf()}\n203.0.113.1\n`;
+    assert.deepEqual(await networkOf({}, { b: null, deployed }), [...ON_ETH2, `${VIP}/24 dev eth2`]);
+  });
+
+  it('uses the SSH address of an unreachable peer if that is in the subnet', async () => {
+    const lines = await networkOf({ ansible_host: '203.0.113.7' }, { b: null });
+    assert.equal(lines[2], '203.0.113.7');
+  });
+
   it('fails before any change if the address of a peer is unknown', async () => {
     const { gate } = cluster({}, { b: null, deployed: await configOf(OLD) });
     await assert.rejects(
@@ -208,6 +218,11 @@ describe('VRRP on an interface that does not fit', () => {
       const { context } = cluster(vars, { deployed: await configOf(vars) });
       assert.match(first((await vrrpOf(context, context.hosts)).faults), new RegExp(pattern));
     });
+
+  it('is no fault if the given interface has no address to send from', async () => {
+    const vars = { keepalived_interface: 'eth9', keepalived_vips: ['198.51.100.200/32'] };
+    assertMatches(await warningsOf(vars));
+  });
 
   it('gets no advice to set keepalived_unicast if that is set', () => {
     assert.doesNotMatch(splitBrainAdvice(cluster().context.hosts), /keepalived_unicast/);
