@@ -14,7 +14,7 @@ export interface Site {
   readonly routerId: string;
   readonly interface: string;
   /** The interface of each virtual IP. Default: the one of VRRP. */
-  readonly devices?: ReadonlyMap<string, string>;
+  readonly devices?: ReadonlyMap<string, string> | undefined;
   /** The cluster address, if VRRP uses another interface. Without that link, the host has no brokers and releases the virtual IPs. */
   readonly tracked?: Address | undefined;
   /** The groups of virtual addresses, each address with its prefix. */

@@ -18,19 +18,24 @@ import { askKnownSites } from './site.ts';
 
 /** Warns if the configuration that a host is about to get has an interface that does not fit its addresses. */
 export const warnOfMisplacedVip: Step<KeepalivedVars> = async (context) => {
-  const [networks, siteOf] = await Promise.all([
-    askProxyNetworks(context, context.hosts),
-    askKnownSites(context),
-  ]);
+  const networks = await askProxyNetworks(context, context.hosts);
   for (const host of context.hosts) {
-    const [{ permanent = [] } = {}, site] = [networks.get(host.name), siteOf(host)];
-    if (site === undefined) continue;
+    const { permanent = [] } = networks.get(host.name) ?? {};
+    const [vip, network] = [firstVip(host), host.setting(joinSettings, 'rabbit_cluster_network')];
+    const isGiven = host.vars.keepalived_interface !== undefined;
+    // An address with the prefix 32 is routed to the host, so it needs no subnet.
+    const isOutside =
+      network &&
+      !isGiven &&
+      !vip.endsWith('/32') &&
+      addressesNear(vip, permanent).length === 0 &&
+      !sharesNetwork(network, vip);
+    const hasChoice = isGiven || permanent.some((each) => each.interface !== permanent[0]?.interface);
+    const site = (isOutside || hasChoice) && (await askKnownSites(context))(host);
+    if (!site) continue;
     const lines = vrrpLines(keepalivedConfig(host.vars, site));
     for (const text of networkFaults(host, { permanent, lines })) context.warn(text);
-    const [vip, network] = [firstVip(host), host.setting(joinSettings, 'rabbit_cluster_network')];
-    // An address with the prefix 32 is routed to the host, so it needs no subnet.
-    const isDeclared = host.vars.keepalived_interface !== undefined || vip.endsWith('/32');
-    if (network && !isDeclared && addressesNear(vip, permanent).length === 0 && !sharesNetwork(network, vip))
+    if (isOutside)
       context.warn(
         `${host.name} puts the virtual IP ${vip} on ${site.interface}, but it is outside the cluster network ${network}, so clients may not reach it: correct keepalived_vips, or set keepalived_interface`,
       );

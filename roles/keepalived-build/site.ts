@@ -93,7 +93,8 @@ export function siteOf(
   return {
     routerId: vars.keepalived_router_id ?? host.name,
     interface: device,
-    devices: new Map(instances.flatMap(({ vips }) => vips.map((vip) => [complete(vip), deviceOf(vip)]))),
+    devices:
+      own && new Map(instances.flatMap(({ vips }) => vips.map((vip) => [complete(vip), deviceOf(vip)]))),
     tracked: cluster && cluster.interface !== device ? cluster : undefined,
     instances: instances.map((instance) => ({ ...instance, vips: instance.vips.map(complete) })),
     unicast,

@@ -29,6 +29,7 @@ export async function askProxyNetworks(
   { query }: Pick<StepContext<unknown>, 'query'>,
   hosts: readonly HostView[],
 ): Promise<ReadonlyMap<string, ProxyNetwork>> {
+  if (hosts.length === 0) return new Map();
   const [seen, deployed] = await Promise.all([query(hosts, addressFact), query(hosts, askVrrpLines)]);
   return new Map(
     hosts.flatMap((host) => {

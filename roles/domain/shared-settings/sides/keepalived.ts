@@ -95,6 +95,7 @@ export const usesVipInterface: Side<boolean> = {
   program: 'Keepalived',
   parts: [KEEPALIVED],
   async read(host, context) {
+    if (!followsVip(host)) return NOTHING;
     const { source, network } = await sourceOf(host, context);
     const device = network && vrrpValue(network.lines, 'interface');
     if (source === undefined) return NOTHING;
