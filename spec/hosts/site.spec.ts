@@ -194,6 +194,7 @@ describe('site.ts on real hosts @ci', function () {
     // On a loaded machine the look-ahead may reach its time limit. Its probes then run again, in further round trips.
     const hasFewRoundTrips = ({ roundTrips }: RunCost) => roundTrips <= MOST.roundTrips;
     const counted = await until(() => countedSite(BROKERS), hasFewRoundTrips, 300);
+    console.log(`      ${JSON.stringify(counted)}`);
     const excess = (Object.keys(MOST) as (keyof RunCost)[]).flatMap((name) =>
       counted[name] > MOST[name] ? `${name}: ${counted[name]}, more than ${MOST[name]}` : [],
     );

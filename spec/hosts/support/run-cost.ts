@@ -19,6 +19,9 @@ export interface RunCost {
 /** How many processes a host starts in a second by itself: Keepalived checks HAProxy, and the broker its disk. */
 const OWN_PROCESSES = 3;
 
+/** The runner loads this file into each process. It is no part of ts-play. */
+const ANSWER_LOG = '/answer-log.mjs';
+
 /** Runs site.ts, and counts. */
 export async function countedSite(hosts: readonly string[]): Promise<RunCost> {
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-cost-'));
@@ -47,7 +50,7 @@ function scriptsIn(folder: string): readonly Profiler.ScriptCoverage[] {
       (file): Profiler.TakePreciseCoverageReturnType => JSON.parse(readFileSync(join(folder, file), 'utf8')),
     )
     .flatMap(({ result }) => result)
-    .filter(({ url }) => url.startsWith('file:'));
+    .filter(({ url }) => url.startsWith('file:') && !url.endsWith(ANSWER_LOG));
 }
 
 /** V8 lists a function before those inside it. */
