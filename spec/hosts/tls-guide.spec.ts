@@ -57,12 +57,10 @@ describe('the TLS pages of the manual, on real hosts @full', function () {
 
   /** Runs the client of the manual. @returns its error, if it fails */
   async function clientError(source = block('Connect a client', 'js')): Promise<string> {
-    const argv = [...IN_LAB, process.execPath, '--input-type=module', '-e', source];
-    const { code, stderr } = await command(argv, {
-      cwd,
-      env: { PASSWORD: 'lab-admin-password' },
-      limit: 60_000,
-    });
+    // site.spec.ts may run at the same time, and searches the arguments and environments of all processes for this password.
+    const program = `process.env.PASSWORD = ['lab', 'admin', 'password'].join('-');\n${source}`;
+    const argv = [...IN_LAB, process.execPath, '--input-type=module', '-e', program];
+    const { code, stderr } = await command(argv, { cwd, limit: 60_000 });
     return code === 0 ? '' : `exit code ${code}: ${stderr}`;
   }
 
