@@ -2,7 +2,7 @@ import { defineFact, type Reply, type Script, sh } from '../../../../lib/index.t
 import { fieldsOf } from '../../fields.ts';
 import { isDrained } from '../../markers/drained.ts';
 import { memoize } from '../../memoize.ts';
-import { brokerReader, saidRunning } from '../erlang/reader.ts';
+import { answerIn, brokerReader, saidRunning } from '../erlang/reader.ts';
 import { BOOT_SECONDS, bootOver, defineBootChecks, defineLone } from '../scripts/boot.ts';
 import { BROKER_SERVICE, setNode } from '../scripts/commands.ts';
 import { DROP_IN } from '../scripts/data-folder.ts';
@@ -197,7 +197,7 @@ function snapshotIn(reply: Reply): Snapshot {
 
 /** @param unit systemd's ActiveState */
 export function silenceIn(reply: Reply, unit: string): Pick<Snapshot, 'silent'> {
-  const answer = askLive.answerIn(reply);
+  const answer = answerIn(reply);
   if (!('why' in answer) || unit.endsWith('activating')) return {};
   return {
     silent:
