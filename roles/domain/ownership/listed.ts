@@ -48,11 +48,12 @@ function policyItems(host: HostView, declared: readonly string[], live: Live): r
     !can(live.version ?? '', 'mirrors') ||
     live.migrated?.includes(main);
   const accompanied = keeps || isAtLeastOnce(host) ? [main, ...others] : [];
-  const { rabbit_entities_policies: withCopies } = withQueueKeys(
-    varsOf<Vars>(host, entitiesSettings),
-    queueDefaults(host, { version: live.version ?? NEWEST_KNOWN, brokers: 1, migrated: live.migrated }),
-    [],
-  );
+  const cluster = { version: live.version ?? NEWEST_KNOWN, brokers: 1, migrated: live.migrated };
+  const withCopies =
+    setting(entitiesSettings, 'rabbit_entities_policies').length === 0
+      ? []
+      : withQueueKeys(varsOf<Vars>(host, entitiesSettings), queueDefaults(host, cluster), [])
+          .rabbit_entities_policies;
   return [
     { what: 'policy', vhost: main, name },
     ...accompanied.map((vhost) => ({ what: 'policy', vhost, name: companionName(name) }) as const),

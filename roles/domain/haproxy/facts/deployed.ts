@@ -30,6 +30,9 @@ export interface DeployedHaproxy {
   readonly checkLogin: { readonly user: string; readonly digest: string } | undefined;
 }
 
+/** Several gates and steps read the same reply. */
+const parsed = new WeakMap<object, DeployedHaproxy>();
+
 /** Undefined unless ts-play has configured HAProxy on the host. No password leaves the host. */
 export const askDeployedHaproxy = defineFact<DeployedHaproxy | undefined>({
   name: 'deployed configuration of HAProxy',
@@ -43,7 +46,11 @@ if [ -r ${CHECK_LOGIN} ]; then
   printf 'user=%s\nlogin=%s\n' "$(check_login | cut -d: -f1)" "$(check_login | sha256sum | cut -d' ' -f1)"
 fi
 grep -sE '^(# (Written by ts-play|From haproxy_extra_config)|listen |frontend |[[:space:]]*(bind|server|tcp-check connect)[[:space:]])' "$f" || :`,
-  parse: ({ stdout }) => (/^# Written by ts-play/m.test(stdout) ? parse(stdout) : undefined),
+  parse(reply) {
+    if (!/^# Written by ts-play/m.test(reply.stdout)) return undefined;
+    if (!parsed.has(reply)) parsed.set(reply, parse(reply.stdout));
+    return parsed.get(reply);
+  },
 });
 
 function parse(output: string): DeployedHaproxy {
