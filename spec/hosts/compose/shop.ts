@@ -88,7 +88,7 @@ export async function withoutFailure(
   const figures = named.map(({ name, sent, failures }) => `${failures.length} of ${sent} behind ${name}`);
   reportFigure(`Failed requests, ${title}: ${figures.join(', ')}.`);
   assert.deepEqual(
-    named.filter(({ sent, failures }) => sent < 60 || failures.length > 0),
+    named.filter(({ sent, failures }) => sent <= 100 || failures.length > 0),
     [],
   );
 }
