@@ -6,7 +6,6 @@ import {
   authorizedKey,
   command,
   confirmed,
-  cron,
   file,
   firewall,
   line,
@@ -15,19 +14,21 @@ import {
   restart,
   service,
   sh,
-  sysctl,
   user,
 } from '../../lib/index.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import { lab, on, tsPlay } from './support/lab.ts';
 import { folder } from './tasks/world.ts';
-import { describeServices, describeUsers } from './undo/guarantees.ts';
+import { describeEverydayChanges, describeServices, describeUsers } from './undo/guarantees.ts';
 import {
+  goesBack,
   HOST,
   inventoryText,
   isOpen,
+  KEY,
   locksOut,
   loginAs,
+  OK,
   play,
   recorded,
   SSHD,
@@ -35,8 +36,6 @@ import {
   undo,
 } from './undo/host.ts';
 
-const KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB zz';
-const OK = { exitCode: 0, said: '' };
 /** Seconds for a lock-out that the run can't cut short. */
 const within = 25;
 
@@ -64,15 +63,6 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', become: true,
   await on(HOST, `test -e ${SSHD}`);
 }
 
-/** Requires that undo restores what this code prints. */
-async function goesBack(tasks: Parameters<typeof play>[0], shows: string): Promise<void> {
-  const first = await on(HOST, shows);
-  assert.deepEqual(await play(tasks), OK);
-  assert.notEqual(await on(HOST, shows), first);
-  assert.deepEqual(await undo({}, { within: 300 }), OK);
-  assert.equal(await on(HOST, shows), first);
-}
-
 describe('undo and confirmed on a real host @full', function () {
   // The set-up may build an image while other specs load the machine.
   this.timeout('15m');
@@ -83,39 +73,7 @@ describe('undo and confirmed on a real host @full', function () {
   });
   after(() => lab('down'));
 
-  it('take back a service, a job, a key and a kernel setting @ci', () =>
-    goesBack(
-      [
-        file(
-          {
-            path: '/etc/systemd/system/zz.service',
-            content: '[Service]\nExecStart=/bin/sleep 999\n[Install]\nWantedBy=multi-user.target\n',
-          },
-          { notify: restart('zz') },
-        ),
-        service({ name: 'zz', state: 'started', enabled: true }),
-        service({ name: 'cron', state: 'stopped', enabled: false }),
-        cron({ name: 'zz', user: 'plain', schedule: '0 0 * * *', run: 'true' }),
-        authorizedKey({ user: 'plain', key: KEY }),
-        sysctl({ name: 'net.ipv4.tcp_fin_timeout', value: 33 }),
-      ],
-      `systemctl is-active zz cron; systemctl is-enabled cron; crontab -u plain -l; sysctl net.ipv4.tcp_fin_timeout
-cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/systemd/system/multi-user.target.wants`,
-    ));
-
-  it('work for a user without root', async () => {
-    const options = { become: false, inventory: await parseInventory(inventoryText('plain'), 'hosts.yml') };
-    assert.deepEqual(await play([line({ path: '/home/plain/.profile', line: 'zz=1' })], options), OK);
-    assert.deepEqual(await undo(options), OK);
-    await on(HOST, 'cmp ~plain/.profile /etc/skel/.profile');
-    const keys = authorizedKey({ user: 'plain', key: KEY, exclusive: true });
-    assert.match(
-      (await play(confirmed({ within: 300, tasks: [keys] }), options)).said,
-      /has reverted the changes: /,
-    );
-    assert.deepEqual(await play([file({ path: '/home/plain/zz', state: 'absent' })], options), OK);
-  });
-
+  describeEverydayChanges();
   describeServices();
   describeUsers();
 
@@ -141,12 +99,8 @@ cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/sy
         service({ name: 'ssh', state: 'restarted' }),
       ],
     }));
-  it('revert a lock-out by sudoers', () =>
-    locksOut({ tasks: [file({ path: '/etc/sudoers.d/ops', state: 'absent' })] }));
   it('revert a lock-out by PAM', () =>
     locksOut({ within, tasks: [line({ path: '/etc/pam.d/sshd', line: 'account required pam_deny.so' })] }));
-  it('revert a lock-out by keys', () =>
-    locksOut({ tasks: [authorizedKey({ user: 'ops', key: KEY, exclusive: true })] }));
 
   it('revert a lock-out by an address', async () => {
     const [device = '', address = ''] = (

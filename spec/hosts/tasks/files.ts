@@ -215,7 +215,7 @@ ${withAcl(`${app}/f`)}; mount --bind real app/old/data`,
   },
   {
     title: 'line edits a writable file of another user',
-    given: sh`chown games ${ROOT}; install -g games -m 664 /dev/null ${path}`,
+    given: sh`chown games ${ROOT}; install -g "$(id -g games)" -m 664 /dev/null ${path}`,
     tasks: line({ path, line: 'new' }, { as: 'games' }),
     shows: [sh`cat ${path}`, 'new'],
     changes: [`content ${path}`],

@@ -49,12 +49,21 @@ for _ in range(300):
   if os.system("pgrep -xf \"sleep 1\"") == 0: break
   time.sleep(0.2)' ${path}`;
 
-mkdirSync(`${folder}/deb/DEBIAN`, { recursive: true });
+mkdirSync(`${folder}/deb`);
 writeFileSync(
-  `${folder}/deb/DEBIAN/control`,
+  `${folder}/deb/control`,
   'Package: zzb\nVersion: 1\nArchitecture: all\nMaintainer: x\nDescription: x\nConflicts: zza\n',
 );
-execFileSync('dpkg-deb', ['-b', 'deb', '.'], { cwd: folder });
+// The controller may have no dpkg-deb. A package is an ar archive, and these members need no padding.
+const members = Object.entries({
+  'debian-binary': Buffer.from('2.0\n'),
+  'control.tar': execFileSync('tar', ['-cf', '-', '-C', `${folder}/deb`, './control']),
+  'data.tar': Buffer.alloc(1024),
+}).flatMap(([name, data]) => [
+  Buffer.from(`${name.padEnd(16)}0           0     0     100644  ${String(data.length).padEnd(10)}\`\n`),
+  data,
+]);
+writeFileSync(`${folder}/zzb_1_all.deb`, Buffer.concat([Buffer.from('!<arch>\n'), ...members]));
 const fromFile = packageFiles({ files: [localFile(`${folder}/zzb_1_all.deb`)] });
 
 const conflict = sh`${TOOLS}; deb zza 1; dpkg -i r/*; deb zzb 1 'Conflicts: zza'; offer`;

@@ -1,5 +1,5 @@
 import { file, type Handler, reload, restart, type Script, service, sh } from '../../../lib/index.ts';
-import type { TaskCase } from '../../../lib/testing/index.ts';
+import { type HostCase, INIT_SCRIPTS, UNCONFINED } from './needs.ts';
 import { ROOT } from './world.ts';
 
 export const resetServices = sh`systemctl stop 'zz*'; systemctl reset-failed
@@ -50,10 +50,11 @@ const changed = (settings: string, content: string, notify: Handler) => ({
   changes: [`content ${ROOT}/*`],
 });
 
-export const services: readonly TaskCase[] = [
+export const services: readonly HostCase[] = [
   ...ENABLEMENT.map(
-    ([kind, given, enabled, asked = 'zz']): TaskCase => ({
+    ([kind, given, enabled, asked = 'zz']): HostCase => ({
       title: `service ${enabled ? 'enables' : 'disables'} ${kind}`,
+      needs: kind.endsWith('init script') ? INIT_SCRIPTS : undefined,
       given,
       // With another unit before it, because one script reads both.
       tasks: [
@@ -66,6 +67,7 @@ export const services: readonly TaskCase[] = [
   ),
   {
     title: 'service keeps a linked unit that must not start at boot',
+    needs: UNCONFINED,
     given: sh`printf %s ${SLEEPS + WANTED} >${ROOT}/zz.service; systemctl link ${ROOT}/zz.service`,
     tasks: service({ name: 'zz', enabled: false, state: 'started' }),
     shows: [sh`systemctl is-active zz`, 'active'],
@@ -122,8 +124,9 @@ export const services: readonly TaskCase[] = [
     shows: [sh`systemctl is-active zz`, 'active'],
   },
   ...Object.entries({ restarted: 'start\nstart', reloaded: 'start\nreload' }).map(
-    ([state, log]): TaskCase => ({
+    ([state, log]): HostCase => ({
       title: `service is ${state}`,
+      needs: UNCONFINED,
       given: sh`${unit(LOGS)}; systemctl start zz`,
       tasks: service({ name: 'zz', state: state as 'restarted' | 'reloaded' }),
       shows: [sh`cat ${ROOT}/log`, log],
@@ -134,10 +137,11 @@ export const services: readonly TaskCase[] = [
     title: 'systemd reads a changed unit file that no service task names',
     given: sh`${plain}; systemctl start zz`,
     tasks: file({ path: '/lib/systemd/system/zz.service', content: `[Unit]\nDescription=new\n${SLEEPS}` }),
-    shows: [sh`systemctl show -P Description zz`, 'new'],
+    shows: [sh`systemctl show --value -p Description zz`, 'new'],
   },
   {
     title: 'restart uses a changed unit file, and reload starts no stopped service',
+    needs: UNCONFINED,
     given: sh`${plain}; systemctl start zz; ${unit(LOGS, 'zzoff.service')}`,
     tasks: file(
       { path: '/lib/systemd/system/zz.service', content: LOGS },

@@ -1,12 +1,12 @@
 import { alternative, directory, group, reboot, sh, sysctl, user } from '../../../lib/index.ts';
-import type { TaskCase } from '../../../lib/testing/index.ts';
+import { ALTERNATIVES, ANY_USER_NAME, type HostCase } from './needs.ts';
 import { ROOT } from './world.ts';
 
 /** Network settings belong to the lab's host alone. */
 const name = 'net.ipv4.tcp_fin_timeout';
 const shared = '/etc/sysctl.d/70-zz.conf';
 
-export const resetAccounts = sh`sed -i '/^zz/d' /etc/passwd /etc/shadow /etc/group /etc/gshadow /etc/subuid /etc/subgid`;
+export const resetAccounts = sh`sed -i '/^zz/d' /etc/passwd /etc/shadow /etc/group /etc/gshadow /etc/subuid /etc/subgid; rm -f /var/mail/zz*`;
 export const resetSysctl = sh`rm -f /etc/sysctl.d/*zz* /etc/sysctl.d/*ts-play*; : >/etc/sysctl.conf; sysctl -qw ${name}=60`;
 export const resetAlternatives = sh`rm -f /etc/alternatives/zz* /var/lib/dpkg/alternatives/zz`;
 export const resetSystem = sh`${resetAccounts}; ${resetSysctl}; ${resetAlternatives}`;
@@ -21,9 +21,9 @@ const FILES = ['passwd', 'shadow', 'group', 'gshadow', 'subuid', 'subgid'].map(
   (each) => `content /etc/${each}*`,
 );
 
-export const system: readonly TaskCase[] = [
+export const system: readonly HostCase[] = [
   ...['/etc/sysctl.conf', '/etc/sysctl.d/99-zz.conf'].map(
-    (path): TaskCase => ({
+    (path): HostCase => ({
       title: `sysctl wins against ${path}${path === '/etc/sysctl.conf' ? ' @ci' : ''}`,
       given: sh`echo '-net/ipv4/tcp_fin_timeout=50' >${path}`,
       tasks: sysctl({ name, value: 20 }),
@@ -62,6 +62,7 @@ export const system: readonly TaskCase[] = [
   },
   {
     title: 'alternative selects a choice with a new priority, and keeps its slaves @ci',
+    needs: ALTERNATIVES,
     given: sh`cd ${ROOT}; touch a 'a man' b; update-alternatives --install ${ROOT}/link zz ${ROOT}/b 60
 update-alternatives --install ${ROOT}/link zz ${ROOT}/a 10 --slave ${ROOT}/man zzman ${ROOT}/'a man'`,
     tasks: alternative({ name: 'zz', path: `${ROOT}/a`, priority: 20 }),
@@ -70,13 +71,14 @@ update-alternatives --install ${ROOT}/link zz ${ROOT}/a 10 --slave ${ROOT}/man z
   },
   {
     title: 'alternative refuses a file in the place of its link',
+    needs: ALTERNATIVES,
     given: sh`touch ${ROOT}/a ${ROOT}/link`,
     tasks: alternative({ name: 'zz', path: `${ROOT}/a`, link: `${ROOT}/link` }),
     refused: /is no link/,
   },
   { title: 'reboot does nothing without a reason', tasks: reboot(), reports: /^$/ },
   ...Object.entries({ creates: groups, changes: account }).map(
-    ([verb, given]): TaskCase => ({
+    ([verb, given]): HostCase => ({
       title: `user ${verb} an account with all properties${verb === 'creates' ? ' @ci' : ''}`,
       given,
       tasks: user({
@@ -91,7 +93,7 @@ update-alternatives --install ${ROOT}/link zz ${ROOT}/a 10 --slave ${ROOT}/man z
       }),
       shows: [
         sh`getent passwd zzu | cut -d: -f3,5-; id -Gn zzu; mode=$(sed -n 's/^HOME_MODE\s*0//p' /etc/login.defs)
-stat -c %a:%U ${home}2 ${home}2/.profile | sed "s/^\${mode:-755}:/usual:/"`,
+stat -c %a:%U ${home}2 ${home}2/.bashrc | sed "s/^\${mode:-755}:/usual:/"`,
         `4711:Z's:${home}2:/bin/false\nzznew zzmore\nusual:zzu\n644:zzu`,
       ],
       changes: [...FILES, 'user zzu', 'group zzmore', `content ${home}2*`],
@@ -104,7 +106,7 @@ stat -c %a:%U ${home}2 ${home}2/.profile | sed "s/^\${mode:-755}:/usual:/"`,
       ['removes an expiry date', sh`${account}; usermod -e 2030-01-01 zzu`, 'never', ''],
     ] as const
   ).map(
-    ([title, given, expires, days]): TaskCase => ({
+    ([title, given, expires, days]): HostCase => ({
       title: `user ${title}`,
       given,
       tasks: user({ name: 'zzu', createHome: false, expires }),
@@ -130,7 +132,7 @@ stat -c %a:%U ${home}2 ${home}2/.profile | sed "s/^\${mode:-755}:/usual:/"`,
     changes: [...FILES, 'user zzu'],
   },
   ...[false, true].map(
-    (onlyGroups): TaskCase => ({
+    (onlyGroups): HostCase => ({
       title: `user ${onlyGroups ? 'leaves' : 'stays in'} an old primary group that is a supplementary one, too`,
       given: sh`${account}; usermod -G zzold zzu`,
       tasks: user({ name: 'zzu', group: 'zznew', groups: ['zzmore'], onlyGroups }),
@@ -147,6 +149,7 @@ stat -c %a:%U ${home}2 ${home}2/.profile | sed "s/^\${mode:-755}:/usual:/"`,
   },
   {
     title: 'user and group accept the names of a directory',
+    needs: ANY_USER_NAME,
     given: sh`echo 'zz users:x:4711:' >>/etc/group; useradd --badname -M -g 4711 zz@example.test; groupadd zzmore`,
     tasks: [
       group({ name: 'zz users' }),
@@ -156,7 +159,7 @@ stat -c %a:%U ${home}2 ${home}2/.profile | sed "s/^\${mode:-755}:/usual:/"`,
     changes: [...FILES, 'group zzmore'],
   },
   ...[false, true].map(
-    (removeHome): TaskCase => ({
+    (removeHome): HostCase => ({
       title: `user is removed ${removeHome ? 'with' : 'without'} its home`,
       given: sh`${account}; install -d -o zzu ${home}`,
       tasks: user({ name: 'zzu', state: 'absent', removeHome }),
@@ -173,7 +176,7 @@ stat -c %a:%U ${home}2 ${home}2/.profile | sed "s/^\${mode:-755}:/usual:/"`,
   },
   {
     title: 'user with force is removed with its processes',
-    given: sh`${account}; setsid -f setpriv --reuid=zzu sleep 300 >/dev/null 2>&1; sleep 0.2`,
+    given: sh`${account}; setsid -f setpriv --reuid="$(id -u zzu)" sleep 300 >/dev/null 2>&1; sleep 0.2`,
     tasks: user({ name: 'zzu', state: 'absent', force: true }),
     shows: [sh`getent passwd zzu || :`, ''],
     changes: [...FILES, 'user zzu'],
@@ -192,7 +195,7 @@ stat -c %a:%U ${home}2 ${home}2/.profile | sed "s/^\${mode:-755}:/usual:/"`,
     changes: [...FILES, 'group zzmore'],
   },
   ...Object.entries({ 'a new': groups, 'an existing': sh`${account}; echo zzu:other | chpasswd` }).map(
-    ([kind, given]): TaskCase => ({
+    ([kind, given]): HostCase => ({
       title: `user sets the plain password of ${kind} account${kind === 'an existing' ? ' @ci' : ''}`,
       given,
       tasks: user({ name: 'zzu', group: 'zzold', createHome: false, password: PASSWORD }),
@@ -201,7 +204,7 @@ stat -c %a:%U ${home}2 ${home}2/.profile | sed "s/^\${mode:-755}:/usual:/"`,
     }),
   ),
   ...Object.entries({ 'a new': groups, 'an existing': account }).map(
-    ([kind, given]): TaskCase => ({
+    ([kind, given]): HostCase => ({
       title: `user sets the password hash of ${kind} account`,
       given,
       tasks: user({ name: 'zzu', group: 'zzold', createHome: false, passwordHash: HASH }),

@@ -4,19 +4,11 @@ import { taskContract } from '../../../lib/testing/index.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { lab, on } from '../support/lab.ts';
 import { describeCommandLine } from './command-line.ts';
-import { applications, resetApplications } from './everyday/applications.ts';
-import { resetSettings, settings } from './everyday/settings.ts';
 import { describeWebSite } from './everyday/web-site.ts';
-import { files } from './files.ts';
+import { MAIN_GROUPS, OTHER_GROUPS } from './groups.ts';
 import { describeLogins } from './logins.ts';
 import { compareFacts } from './oracle/facts.ts';
 import { compareWithAnsible } from './oracle/suite.ts';
-import { packageCases, resetPackages } from './packages.ts';
-import { fileReports } from './reports/files.ts';
-import { packageReports, serviceReports, systemReports } from './reports/system.ts';
-import { resetServices, services } from './services.ts';
-import { resetSystem, system } from './system.ts';
-import { transfers } from './transfers.ts';
 import { openHost, PREPARE, RESET, ROOT, withAcl } from './world.ts';
 
 const HOST = 'hadoop001';
@@ -31,14 +23,7 @@ describe('task types on a host with a history @full', function () {
   });
   after(() => lab('down'));
 
-  for (const [cases, reset] of [
-    [files, sh`:`],
-    [system, resetSystem],
-    [packageCases, resetPackages],
-    [services, resetServices],
-    [settings, sh`${resetSystem}; ${resetSettings}`],
-    [applications, sh`${resetSystem}; ${resetApplications}`],
-  ] as const) {
+  for (const [cases, reset] of MAIN_GROUPS) {
     const options = { open, watch: [ROOT, '/etc'], reset: sh`${reset}; ${RESET}` };
     for (const { title, check } of taskContract(cases, options)) it(title, check);
   }
@@ -46,13 +31,7 @@ describe('task types on a host with a history @full', function () {
   it('read the same facts as Ansible', () => compareFacts('hadoop002'));
 
   // Without /etc, whose snapshots would take most of the time.
-  for (const [cases, reset] of [
-    [transfers, sh`:`],
-    [fileReports, sh`:`],
-    [systemReports, resetSystem],
-    [packageReports, resetPackages],
-    [serviceReports, resetServices],
-  ] as const) {
+  for (const [cases, reset] of OTHER_GROUPS) {
     const options = { open, watch: [ROOT], reset: sh`${reset}; ${RESET}` };
     for (const { title, check } of taskContract(cases, options)) it(title, check);
   }

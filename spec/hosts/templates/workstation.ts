@@ -11,7 +11,15 @@ import { IN_LAB, NPM } from '../support/project.ts';
 /** A home directory with the packed package and the lab's SSH key. Commands run in the latest project. */
 export class Workstation {
   readonly #home = mkdtempSync(join(tmpdir(), 'ts-play-templates-'));
+  readonly #network: readonly string[];
   directory = this.#home;
+  /** The argument for `ssh -F`. */
+  sshConfig = 'none';
+
+  /** @param network the words that run a program in the hosts' network */
+  constructor(network: readonly string[] = IN_LAB) {
+    this.#network = network;
+  }
 
   async install(): Promise<void> {
     const script = 'echo {} >package.json; npm install --ignore-scripts "$0"';
@@ -53,11 +61,11 @@ export class Workstation {
     writeFileSync(join(this.directory, 'inventory.yml'), inventory);
   }
 
-  /** Runs a command line in the lab's network, with journals enabled as they are by default. */
+  /** Runs a command line in the hosts' network, with journals enabled as they are by default. */
   shell(line: string, options: Pick<Options, 'onLine'> = {}): Promise<Ended> {
     const env = { ...NPM, HOME: this.#home, XDG_STATE_HOME: join(this.#home, '.local/state') };
     return command(
-      [...IN_LAB, 'sh', '-ec', `unset TS_PLAY_JOURNAL; PATH=$HOME/node_modules/.bin:$PATH; ${line}`],
+      [...this.#network, 'sh', '-ec', `unset TS_PLAY_JOURNAL; PATH=$HOME/node_modules/.bin:$PATH; ${line}`],
       {
         ...options,
         cwd: this.directory,

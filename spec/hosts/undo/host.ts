@@ -12,14 +12,19 @@ import {
   run,
   type Task,
 } from '../../../lib/index.ts';
-import { LAB, on } from '../support/lab.ts';
+import { target } from '../support/target.ts';
 
 export const HOST = 'hadoop001';
+export const KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB zz';
+export const OK = { exitCode: 0, said: '' };
 export const SSHD = '/etc/ssh/sshd_config.d/00-zz.conf';
 
 /** The host, with a login that needs sudo. */
-export const inventoryText = (user = 'ops') =>
-  `all: { hosts: { ${HOST}: { ansible_connection: lab, lab_name: ${LAB}, ansible_user: ${user} } } }`;
+export const inventoryText = (user = target.ops) =>
+  `all: { hosts: { ${target.host}: { ${target.connection}, ansible_user: ${user} } } }`;
+
+/** Runs shell code on the host, as root. */
+export const onTarget = (script: string) => target.on(target.host, script);
 
 export const sshd = (text: string) => file({ path: SSHD, content: `${text}\n` }, { notify: reload('ssh') });
 
@@ -53,9 +58,10 @@ export const playEach = (tasks: readonly Task[]) =>
 export const undo = (options: Options = {}, given: UndoOptions = {}) =>
   played(undoPlaybook('all', given), options);
 
-/** The options of a run with another login, and without become. */
-export async function loginAs(user: string, port = 22): Promise<Options> {
-  const text = inventoryText(`${user}, ansible_port: ${port}`);
+/** The options of a run with another login, and without become. If root can't log in, sudo takes its place. */
+export async function loginAs(user: string, port?: number): Promise<Options> {
+  if (user === 'root' && !target.hasRootLogin) return {};
+  const text = inventoryText(port ? `${user}, ansible_port: ${port}` : user);
   return { become: false, inventory: await parseInventory(text, 'hosts.yml') };
 }
 
@@ -70,10 +76,19 @@ export async function recorded(tasks: readonly Task[], options: Options = {}): P
   return id;
 }
 
+/** Requires that undo restores what this code prints. */
+export async function goesBack(tasks: readonly Task[], shows: string): Promise<void> {
+  const first = await onTarget(shows);
+  assert.deepEqual(await play(tasks), OK);
+  assert.notEqual(await onTarget(shows), first);
+  assert.deepEqual(await undo({}, { within: 300 }), OK);
+  assert.equal(await onTarget(shows), first);
+}
+
 /** Requires that a login with become works, and that no timer is left. */
 export async function isOpen(): Promise<void> {
   assert.deepEqual(await play([file({ path: '/root/zz', state: 'absent' })]), { exitCode: 0, said: '' });
-  assert.equal(await on(HOST, "find /etc/systemd/system -name 'ts-play-revert*'"), '');
+  assert.equal(await onTarget("find /etc/systemd/system -name 'ts-play-revert*'"), '');
 }
 
 /** Requires that the host reverts these tasks because they lock the run out. */

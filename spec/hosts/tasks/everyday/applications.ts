@@ -10,8 +10,8 @@ import {
   sh,
   waitForPort,
 } from '../../../../lib/index.ts';
-import type { TaskCase } from '../../../../lib/testing/index.ts';
 import { makeRemote } from '../../../support/git-remote.ts';
+import { type HostCase, MANAGED_PYTHON, SSH_SIGNATURES, UNCONFINED } from '../needs.ts';
 import { folder, ROOT } from '../world.ts';
 import { listApps, makeWheels, OFFLINE, VENV, WHEELS, withApp } from './wheels.ts';
 
@@ -22,7 +22,7 @@ const [cert, key] = [`${ROOT}/cert`, `${ROOT}/key`];
 /** Serves the cases' files to `git:pw-123456`; with `tls`, only to the holder of its own certificate; with `open`, to all over TLS. */
 const serve = (
   tls = '',
-) => sh`systemd-run -q -u zzserver -p Type=notify -p NotifyAccess=all --working-directory=${ROOT} python3 -c '
+) => sh`systemd-run -q -u zzserver -p Type=notify -p NotifyAccess=all -p WorkingDirectory=${ROOT} python3 -c '
 import http.server as web, os, ssl, sys
 class Handler(web.SimpleHTTPRequestHandler):
     def do_GET(self):
@@ -42,7 +42,7 @@ const request = { url: 'https://localhost:8098/cert', ...login, clientCert: cert
 
 export const resetApplications = sh`systemctl stop zzserver || :`;
 
-export const applications: readonly TaskCase[] = [
+export const applications: readonly HostCase[] = [
   {
     title: 'git logs in with a password, also for a submodule, and does not store it @ci',
     given: sh`${makeRemote(`${ROOT}/part`)}; git update-server-info; ${makeRemote(repo)}
@@ -54,7 +54,9 @@ git commit -qam part; git update-server-info; ${serve()}`,
   },
   {
     title: 'git clones over SSH as a user, and learns the host key only in a run',
-    given: sh`${makeRemote(repo)}; useradd -M -d ${ROOT} -p '*' zzu; mkdir ${ROOT}/.ssh
+    needs: UNCONFINED,
+    // Ubuntu creates the file in .cache at the first login.
+    given: sh`${makeRemote(repo)}; useradd -M -d ${ROOT} -p '*' zzu; mkdir ${ROOT}/.ssh ${ROOT}/.cache; touch ${ROOT}/.cache/motd.legal-displayed
 ssh-keygen -qt ed25519 -N '' -f ${key}; cp ${key}.pub ${ROOT}/.ssh/authorized_keys; chown -R zzu ${ROOT}`,
     tasks: git({ repo: 'localhost:remote', path, keyFile: key, acceptHostKey: true }, { as: 'zzu' }),
     shows: [sh`stat -c %U ${path}/f`, 'zzu'],
@@ -75,7 +77,7 @@ ssh-keygen -qt ed25519 -N '' -f ${key}; cp ${key}.pub ${ROOT}/.ssh/authorized_ke
       http({ ...request, insecure: true }),
     ],
   },
-  { title: 'http checks the certificate @ci', given: serveTls, tasks: http(request), refused: /self-signed/ },
+  { title: 'http checks the certificate @ci', given: serveTls, tasks: http(request), refused: /self.signed/ },
   {
     title: 'download and archive accept a certificate only with ca or insecure',
     given: sh`${newCertificate}; tar -C ${ROOT} -cf ${ROOT}/a.tar cert; ${serve('open')}`,
@@ -84,7 +86,7 @@ ssh-keygen -qt ed25519 -N '' -f ${key}; cp ${key}.pub ${ROOT}/.ssh/authorized_ke
       archive({ source: { url: 'https://127.0.0.1:8098/a.tar' }, to: `${path}/a`, insecure: true }),
       download({ source: { url: 'https://localhost:8098/cert' }, to: `${path}/refused` }),
     ],
-    fails: /self-signed/,
+    fails: /self.signed/,
     shows: [sh`cmp ${path}/cert ${path}/a/cert; ls ${path}`, 'a\ncert'],
     changes: [`content ${path}*`],
   },
@@ -100,6 +102,7 @@ ssh-keygen -qt ed25519 -N '' -f ${key}; cp ${key}.pub ${ROOT}/.ssh/authorized_ke
     ] as const
   ).map(([title, want, fails]) => ({
     title: `git ${title}`,
+    needs: SSH_SIGNATURES,
     given: sh`${makeRemote(repo)}; ssh-keygen -qt ed25519 -N '' -f ${key}; echo "* $(cat ${key}.pub)" >${ROOT}/signers
 git -c gpg.format=ssh tag -u ${key} -m signed signed next
 git clone -qb v1 . ${path}; git -C ${path} config gpg.ssh.allowedSignersFile ${ROOT}/signers`,
@@ -129,6 +132,7 @@ printf '%s\n' '-r b' '-c c' pip 'zznone; python_version<"3"' >a`,
   },
   {
     title: 'pip refuses the packages that the system manages',
+    needs: MANAGED_PYTHON,
     given: sh`${withApp('1.0')}; ln -s ${VENV}/lib/python3*/site-packages/pip ${ROOT}`,
     tasks: pip({ names: ['zz-app'], args: OFFLINE, env: { PYTHONPATH: ROOT } }),
     refused: /the system manages/,

@@ -10,8 +10,8 @@ import {
   timezone,
   user,
 } from '../../../../lib/index.ts';
-import type { TaskCase } from '../../../../lib/testing/index.ts';
 import { publicKey } from '../../../support/local-contract.ts';
+import { type HostCase, UNCONFINED } from '../needs.ts';
 import { ROOT, withAcl } from '../world.ts';
 
 const [home, path] = [`${ROOT}/home`, `${ROOT}/p`];
@@ -20,20 +20,23 @@ const account = sh`useradd -m -d ${home} -p '*' zzu`;
 const key = authorizedKey({ user: 'zzu', key: publicKey(1) });
 const job = { name: 'a', schedule: '@reboot', run: `echo 5% >${home}/ran`, user: 'zzu' };
 const tmpfs = { path, source: 'tmpfs', type: 'tmpfs' };
-const mounted = sh`mkdir ${path}; echo tmpfs ${path} tmpfs noexec,size=1m >/etc/fstab; mount ${path}`;
+const mounted = sh`mkdir ${path}; echo tmpfs ${path} tmpfs noexec,size=1m >>/etc/fstab; mount ${path}`;
 const MOUNT = ['content /etc/fstab', `* ${path}*`];
 
 /** sshd tells whether it accepts a public key before it asks for the private one. */
 const askSshd = sh`echo ${publicKey(1)} >/run/zzkey.pub
 ssh -v -o BatchMode=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -i /run/zzkey.pub zzu@localhost 2>&1 | grep -c 'Server accepts key'`;
 
-export const resetSettings = sh`rm -f /var/spool/cron/crontabs/* /etc/cron.d/zz*; : >/etc/fstab
-name=$(getent hosts $(hostname -I) | sed 's/.* //;q'); hostname "$name"; echo "$name" >/etc/hostname
+/** Keeps the host's own mounts, which it needs to boot. */
+export const resetSettings = sh`rm -f /var/spool/cron/crontabs/zz* /var/spool/cron/zz* /etc/cron.d/zz*
+touch /etc/fstab; sed -i '\|/srv/c/|d' /etc/fstab
+if [ -s /run/zzhostname ]; then hostname -F /run/zzhostname; cat /run/zzhostname >/etc/hostname; rm /run/zzhostname; fi
 ln -sf /usr/share/zoneinfo/Etc/UTC /etc/localtime; echo Etc/UTC >/etc/timezone`;
 
-export const settings: readonly TaskCase[] = [
+export const settings: readonly HostCase[] = [
   {
     title: 'hostname sets both names @ci',
+    given: sh`uname -n >/run/zzhostname`,
     tasks: hostname({ name: 'zz.example.org' }),
     shows: [sh`uname -n; hostnamectl --static`, 'zz.example.org\nzz.example.org'],
     changes: ['content /etc/hostname'],
@@ -55,10 +58,11 @@ export const settings: readonly TaskCase[] = [
   },
   {
     title: 'cron and authorizedKey serve a new user: cron runs the jobs, and sshd accepts the key',
+    needs: UNCONFINED,
     given: sh`install -m 666 -o games /dev/null /etc/cron.d/zz`,
     tasks: [user({ name: 'zzu', home }), key, cron(job), cron({ ...job, file: 'zz', run: `${job.run}2` })],
     shows: [
-      sh`rm -f /run/crond.reboot; systemctl restart cron; cd ${home}
+      sh`rm -f /run/cron*.reboot; systemctl restart cron || systemctl restart crond; cd ${home}
 timeout 60 sh -c 'until [ -s ran ] && [ -s ran2 ]; do sleep 0.1; done'; cat ran ran2; rm ran ran2; ${askSshd}`,
       '5%\n5%\n1',
     ],
@@ -72,6 +76,7 @@ timeout 60 sh -c 'until [ -s ran ] && [ -s ran2 ]; do sleep 0.1; done'; cat ran 
   },
   {
     title: 'authorizedKey mends a file that only root can read @ci',
+    needs: UNCONFINED,
     given: sh`${account}; umask 077; mkdir ${home}/.ssh; echo ${publicKey(1)} >${keys}`,
     tasks: key,
     shows: [askSshd, '1'],
@@ -107,9 +112,9 @@ timeout 60 sh -c 'until [ -s ran ] && [ -s ran2 ]; do sleep 0.1; done'; cat ran 
   },
   {
     title: 'mount removes all',
-    given: mounted,
+    given: sh`cp /etc/fstab /run/zzfstab; ${mounted}`,
     tasks: mount({ path, state: 'absent' }),
-    shows: [sh`cat /etc/fstab; ls ${ROOT}`, ''],
+    shows: [sh`cmp /etc/fstab /run/zzfstab; ls ${ROOT}`, ''],
     changes: MOUNT,
   },
   {

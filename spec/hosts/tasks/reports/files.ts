@@ -35,9 +35,9 @@ export const fileReports: readonly TaskCase[] = [
   },
   {
     title: 'new paths get the group of a set-group-id directory (ansible#46742)',
-    given: sh`chgrp staff ${ROOT}; chmod g+s ${ROOT}`,
+    given: sh`chgrp mail ${ROOT}; chmod g+s ${ROOT}`,
     tasks: [file({ path, content: '' }), directory({ path: `${path}2`, mode: 'g+w' })],
-    shows: [sh`stat -c %a:%G ${path}*`, '644:staff\n2775:staff'],
+    shows: [sh`stat -c %a:%G ${path}*`, '644:mail\n2775:mail'],
     changes,
   },
   {
