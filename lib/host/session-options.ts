@@ -23,6 +23,8 @@ export interface ApplyOptions {
   readonly apply: Apply;
   /** No listener gets the script's output, also in another run. */
   readonly hasSecretOutput?: boolean | undefined;
+  /** Only `onLine` and `sequence` get the script's output. */
+  readonly isPrivate?: boolean;
   readonly as?: string | undefined;
   readonly timeLimit?: number | undefined;
   /** A script that runs as the play's user directly before the apply. The apply only runs if it succeeds. */

@@ -181,6 +181,7 @@ export class HostSession {
       onTransfer,
       receipt,
       hasSecretOutput = false,
+      isPrivate = hasSecretOutput,
     } = options;
     const isSequence = sequence !== undefined && sequence.changeCount > 1;
     const title = isSequence ? `${options.title} (first of ${sequence.changeCount} changes)` : options.title;
@@ -194,7 +195,7 @@ export class HostSession {
       identifyChange({ ...apply, user: as }, run) + (hasSecretOutput ? '-secret' : '');
     const record = {
       ...makeRecord(this.#author, this.#redactor.clean(title), identify(this.#author.run)),
-      isPublic: !hasSecretOutput && this.#redactor.isEmpty,
+      isPublic: !isPrivate && this.#redactor.isEmpty,
       receipt: receipt?.id,
     };
     const probeSet = new ProbeSet(probes);
@@ -221,7 +222,7 @@ export class HostSession {
           script: folder?.resolve(apply.script) ?? apply.script,
           as,
           apply: true,
-          isPrivate: hasSecretOutput,
+          isPrivate,
         },
       ];
       const records: Part[] = [

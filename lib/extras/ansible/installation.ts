@@ -28,7 +28,7 @@ export const findAnsible: () => Installation = perRun(() => {
   return cached(key, () => ask(program));
 });
 
-/** A warning if Ansible is newer than the tested versions. Playbooks and roles depend on some of its internals. */
+/** A warning if Ansible is newer than the tested versions. Modules, roles and playbooks depend on some of its internals. */
 export function versionWarning(
   { version }: Pick<Installation, 'version'> = findAnsible(),
 ): string | undefined {

@@ -50,6 +50,7 @@ function escaped(line: string): readonly string[] {
     json,
     json.replaceAll(/[\u007f-\uffff]/g, (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`),
     ...[python, bytes].flatMap((each) => [each, each.replaceAll("'", "\\'")]),
+    JSON.stringify(python.replaceAll("'", "\\'")).slice(1, -1),
     ...urls,
     ...urls.map((each) => each.replaceAll(/%[0-9A-F]{2}/g, (code) => code.toLowerCase())),
   ];

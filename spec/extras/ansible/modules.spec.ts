@@ -202,10 +202,12 @@ describe('ansibleModule @full', function () {
       const code = `result = {'echo': '<' + value['deep'][0] + '>', 'seen': open('/proc/self/cmdline').read() + str(os.environ), 'quiet': module.no_log}`;
       const word = 'swordfish "é"';
       let got: ModuleResult | undefined;
+      const python = world.host.at('python');
+      writeFileSync(python, `#!/bin/sh\n/usr/bin/python3 "$@" | tee -a "$0.out"\n`, { mode: 0o755 });
       const played = await world.play(
         () => [
           lineIn('a', secret`key=${secret(word)}`),
-          ...withResult(act('b', { value: { deep: [secret(word)] }, code }), ({ data }) => {
+          ...withResult(act('b', { value: { deep: [secret(word)] }, code }, { python }), ({ data }) => {
             got = data;
             return [];
           }),
@@ -214,9 +216,10 @@ describe('ansibleModule @full', function () {
       );
       assert.equal(world.host.sh('cat a'), `key=${word}`);
       assert.deepEqual([got?.['echo'], got?.['quiet']], [`<${word}>`, true]);
-      assert.doesNotMatch(`${JSON.stringify(played.events)} ${got?.['seen']}`, /swordfish/);
-      assert.doesNotMatch(JSON.stringify(played.events.filter(({ type }) => type !== 'script')), /old-one/);
-      assert.match(JSON.stringify(played.events), /<(<\d+>)0\1>/);
+      const printed = world.host.sh('cat python.out');
+      assert.doesNotMatch(`${JSON.stringify(played.events)} ${got?.['seen']} ${printed}`, /swordfish/);
+      assert.doesNotMatch(JSON.stringify(played.events), /old-one/);
+      assert.match(printed, /<(<\d+>)0\1>/);
     });
 
     it('asks before each module if the run confirms changes', async () => {

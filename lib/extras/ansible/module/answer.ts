@@ -3,6 +3,7 @@ import type { Change } from '../../../model/task.ts';
 import { splitLines } from '../../../template/filters/text-filters.ts';
 import { isMap } from '../../../util/kinds.ts';
 import { MASK } from '../../../util/secrets/conversions.ts';
+import { runRedactor } from '../../../util/secrets/redact.ts';
 import { changesOf } from './diffs.ts';
 import { failureOf, messageOf } from './failure.ts';
 import type { Answer, ModuleResult, Verdicts } from './result.ts';
@@ -23,7 +24,11 @@ export function readAnswer(
   }: Pick<Item, 'secrets'> & Verdicts<ModuleResult> & { readonly subject: string },
 ): Called<Change> {
   const answer = withSecrets(text, secrets);
-  const { ts_play_arguments: shown, ...given } = resultOf(answer);
+  const { ts_play_arguments: shown, _ansible_new_secrets: registered, ...given } = resultOf(answer);
+  const noLog = [...(answer.noLog ?? []), ...listOf(registered).map(String)];
+  for (const value of noLog) runRedactor().learn(value);
+  // The run masks only strings, and not the shortest ones.
+  const mask = (_: string, value: unknown) => (noLog.includes(String(value)) ? MASK : value);
   const isSkipped = Boolean(given.skipped) && !given.failed;
   const judge = (verdict: Verdicts<ModuleResult>['changedWhen'], usual: boolean) =>
     answer.result && !isSkipped
@@ -47,7 +52,7 @@ export function readAnswer(
   const reason = messageOf(given.msg) || 'the module skipped the task';
   return {
     reply,
-    arguments: isMap(shown) ? JSON.parse(JSON.stringify(shown).replaceAll(HIDDEN, MASK)) : undefined,
+    arguments: isMap(shown) ? JSON.parse(JSON.stringify(shown, mask).replaceAll(HIDDEN, MASK)) : undefined,
     changes: result.changed ? changesOf(given['diff'], subject, secrets.length > 0) : [],
     ...(result.failed && { failure, isUnstarted: answer.problem !== undefined }),
     skipped: isSkipped

@@ -25,6 +25,8 @@ export interface Answer {
   /** What the module has printed beside its result. */
   readonly stdout?: string;
   readonly stderr?: string;
+  /** The values of `no_log` options, unless the module has masked them. */
+  readonly noLog?: readonly string[];
   /** The interpreter. */
   readonly python?: string;
 }

@@ -12,6 +12,7 @@ import { sh } from '../../../util/sh.ts';
 import { callerFile } from '../../../util/stack.ts';
 import { checkArguments } from '../catalog/check-arguments.ts';
 import { resolveModule } from '../catalog/resolve.ts';
+import { versionWarning } from '../installation.ts';
 import { readAnswer } from './answer.ts';
 import { modulePackage } from './packages.ts';
 import type { ModuleResult, Verdicts } from './result.ts';
@@ -114,10 +115,8 @@ export function moduleTask(name: string, args: Want['args'], options: ModuleOpti
     },
   );
   const { deprecation } = resolveModule(name, caller);
-  if (deprecation === undefined) return task;
-  return Object.assign(task, {
-    warnings: [...(task.warnings ?? []), `${name} is deprecated: ${deprecation}`],
-  });
+  const deprecated = deprecation === undefined ? [] : [`${name} is deprecated: ${deprecation}`];
+  return Object.assign(task, { warnings: [task.warnings ?? [], deprecated, versionWarning() ?? []].flat() });
 }
 
 function itemOf({ name, caller, args, env = {}, python }: Want): Item {

@@ -1,4 +1,5 @@
 // The script for a group of calls. `lib/model/call.ts` describes its output.
+// It is private, because only the answers tell which arguments are confidential.
 import { SEQUENCE_SECONDS } from '../../../host/payload.ts';
 import type { Applied, ApplyOptions } from '../../../host/session-options.ts';
 import { lines, type Script } from '../../../util/sh.ts';
@@ -30,6 +31,7 @@ export async function sendCalls(
     timeLimit: first.task.options.timeLimit,
     before: marks.length > 0 ? lines(...marks) : undefined,
     receipt: step.around?.receiptOf?.(first.task),
+    isPrivate: true,
     onLine: first.progress.line,
     sequence: {
       parts: [],
@@ -47,7 +49,7 @@ export async function sendCalls(
 export async function checkCalls(calls: Calls, step: HostStep, needs: Needs = []): Promise<string> {
   const [first] = calls;
   const { on, as, timeLimit = TASK_SECONDS + SEQUENCE_SECONDS } = first.task.options;
-  const probe = { script: scriptOf(calls, step, true, needs), as };
+  const probe = { script: scriptOf(calls, step, true, needs), as, isPrivate: true };
   const [reply] = await step.shell(on).ask([probe], { fresh: true, seconds: timeLimit });
   const more = reader(calls, (entry, checked) => Object.assign(entry, { checked })).end(reply, needs);
   if (more.length > 0) return checkCalls(calls, step, [...needs, ...more]);

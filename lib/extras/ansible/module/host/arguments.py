@@ -4,7 +4,7 @@ from typing import Any, Dict
 
 
 def return_arguments(runner: Dict[str, Any]) -> None:
-    """Adds the arguments to each result. Only the module knows which have `no_log`, and it masks their values in its result."""
+    """Adds the arguments to each result. Only the module knows which have `no_log`, and it masks or reports their values."""
     execute = runner['execute']
 
     def execute_call(call: Dict[str, Any], *rest: Any) -> None:
