@@ -1,8 +1,8 @@
 // What a step does besides running its tasks: it prunes, and tests the logins that it may have affected.
 
-import type { Pruner } from '../../model/flow/pruning.ts';
+import { type PruneContext, type Pruner, prunedBlockOf } from '../../model/flow/pruning.ts';
 import { idleTask } from '../../model/idle-task.ts';
-import type { BlockPart } from '../../model/task.ts';
+import type { BlockPart, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { asPlayError } from '../../util/errors.ts';
 import { assessAnswer, reassess } from '../converge/assess.ts';
@@ -13,12 +13,27 @@ import { reportHeld } from '../converge/results.ts';
 import type { HostStep, StepHook } from '../converge/step.ts';
 import type { Entry } from '../converge/task-list.ts';
 
-/** @param pruner returns undefined until the step has a `pruned` block */
-export function stepHook(pruner: () => Pruner | undefined): StepHook {
+/** Follows the tasks of a step, selected or not. */
+export interface TaskObserver {
+  onAdd(tasks: readonly Task[]): void;
+  onDone: Pruner['done'];
+}
+
+/** @param context called for the step's first `pruned` block */
+export function stepHook(context: () => PruneContext): StepHook & TaskObserver {
   const begun = new Set<symbol>();
+  let pruner: Pruner | undefined;
   return {
+    onAdd(tasks) {
+      for (const task of tasks) {
+        if (!task.blocks) continue;
+        pruner ??= prunedBlockOf(task)?.open(context());
+        pruner?.add(task);
+      }
+    },
+    onDone: (task, status) => pruner?.done(task, status),
     beforeTask(entry, step) {
-      const own = entry.isSelected && pruner();
+      const own = entry.isSelected && pruner;
       if (!own) return undefined;
       const parts = entry.task.blocks?.filter((part) => 'pruned' in part && !begun.has(part.block)) ?? [];
       for (const { block } of parts) begun.add(block);
@@ -26,13 +41,13 @@ export function stepHook(pruner: () => Pruner | undefined): StepHook {
         ? orFailure(entry, step, () => beginBlocks(own, parts, entry, step))
         : undefined;
     },
-    beforeChange: (task, assessment) => pruner()?.before(task, assessment),
+    beforeChange: (task, assessment) => pruner?.before(task, assessment),
     afterTask(entry, outcome, step) {
-      const own = entry.task.blocks && pruner();
+      const own = entry.task.blocks && pruner;
       return own ? afterBlockTask(own, entry, outcome, step) : outcome;
     },
     async afterList(isListOk, step) {
-      const own = isListOk && !step.isNested && pruner();
+      const own = isListOk && !step.isNested && pruner;
       const isOk = own ? await retryRemovals(own, step) : isListOk;
       if (step.recorder && !(await canLogIn(step, isOk))) return false;
       // The records change last, so that the next run finds a removal whose handler has not run. They need no approval.

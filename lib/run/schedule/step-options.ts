@@ -1,0 +1,118 @@
+// What `converge` needs to know about the run, by subject.
+
+import { isRescue } from '../../model/flow/block.ts';
+import { behindBarrier } from '../../model/flow/once.ts';
+import type { CodedWarn } from '../../model/results/warning.ts';
+import { isFatal } from '../../model/results/warning-codes.ts';
+import type { Change, Task } from '../../model/task.ts';
+import { decryptedValue } from '../../util/secrets/decrypted-secret.ts';
+import type { ConvergeOptions, Halt } from '../converge/options.ts';
+import type { AroundStep } from '../converge/outcome.ts';
+import { type BasisOf, basisOfChange } from '../predict/basis.ts';
+import { continuationsOf, followedTitles } from './continuations.ts';
+import { earlierTurns, turnRule } from './failed-turns.ts';
+import type { StepOnHost, StepSelection } from './step-selection.ts';
+import { shownTitle } from './task-events.ts';
+import { originOf } from './task-origin.ts';
+
+/** The host, the mode of the run, and the state that the hosts share. */
+export function hostOptions({ host, laid: { plannedStep }, shells, batch, builds }: StepOnHost) {
+  const { planned, running } = batch;
+  const { options } = running;
+  return {
+    playbook: options.playbookName ?? running.playbook.name,
+    host: host.name,
+    isLoginDeferred: () => running.pool.isDeferred(host.name),
+    changes: (on) => running.pool.changes(on ?? host.name),
+    check: options.check ?? false,
+    turns: running.turns,
+    pendingChanges: (on) => running.pendingChanges(on ?? host.name),
+    isSelfContained: plannedStep.isSelfContained ?? false,
+    hasDiffs: options.diff ?? false,
+    runsValidators: options.runValidators,
+    hostOf: (task) => {
+      const target = shells.targetOf(host.name, task).host;
+      return {
+        isController: !options.inventory.hosts.has(target.name),
+        login: running.connections.route(target).user,
+        variable: (name) => decryptedValue(planned.views.scope(target, planned.play).vars[name]),
+      };
+    },
+    originOf: (task, all) => originOf(task, all, host.name, plannedStep, running),
+    earlierTurns: earlierTurns(batch, builds),
+    turnRule: turnRule(plannedStep, running),
+    isFatal: (code) => isFatal(code, options.strict, plannedStep),
+    signal: options.signal,
+  } satisfies Partial<ConvergeOptions>;
+}
+
+/** Which tasks run, and where. */
+export function selectionOptions(step: StepOnHost, selection: StepSelection, warn: CodedWarn) {
+  const { host, laid, shells, batch } = step;
+  const { tasks, selected, sources, once } = selection;
+  const shell: ConvergeOptions['shell'] = (on) => selection.shell(on);
+  const tasksAfter = continuationsOf(
+    laid,
+    host,
+    batch.reading(host, shells, laid.plannedStep),
+    warn,
+    (task) => shells.withUser(host.name, task),
+  );
+  return {
+    shell,
+    records: () => shells.records(host.name, tasks, shell, selected, laid.plannedStep.use),
+    sources,
+    once,
+    selected: selection.has,
+    whyOmitted: (task) => laid.whyOmitted(host.name, task),
+    async after(task, own, known) {
+      const result = once.resultOf(task, own);
+      const more = await tasksAfter(behindBarrier(task), result, known);
+      await selection.follow(task, result, more, known);
+      return more;
+    },
+  } satisfies Partial<ConvergeOptions>;
+}
+
+/** Who must agree to a change, and who learns of it: the operator, a plan, the other hosts and an executor. */
+export function approvalOptions(
+  { host, shells, batch, of }: StepOnHost,
+  { selected, once }: StepSelection,
+  around: AroundStep | undefined,
+  halt: Halt | undefined,
+) {
+  const { options } = batch.running;
+  const { confirm, basisOf } = options;
+  const basis: BasisOf = (assessment, task) => {
+    const target = shells.targetOf(host.name, task);
+    const own = basisOfChange(assessment, target, options.hashKey);
+    return basisOf?.({ ...of, host, task, assessment, user: target.user, basis: own }) ?? own;
+  };
+  const proposal = (task: Task, changes: readonly Change[]) => ({
+    ...of,
+    task: shownTitle(task),
+    changes,
+    resources: task.resources,
+    isRescue: isRescue(task),
+    follows: followedTitles(task, selected),
+  });
+  return {
+    around,
+    halt,
+    basis: options.basis ? basis : undefined,
+    isPlanned: confirm?.isCertain !== undefined,
+    async confirm(task, changes) {
+      if (task.options.once) once.beforeChange(task);
+      return halt?.mayStart(true) !== false && (confirm?.(proposal(task, changes)) ?? true);
+    },
+    isConfirmed(task, changes) {
+      if (task.options.once && (options.finished || batch.planned.play.serial)) return false;
+      around?.joining?.(task);
+      return confirm === undefined || confirm.isCertain?.(proposal(task, changes)) === true;
+    },
+    onApply(task, apply) {
+      batch.made.add(of, task, apply);
+      around?.applying?.(task, apply);
+    },
+  } satisfies Partial<ConvergeOptions>;
+}

@@ -1,0 +1,91 @@
+import { isOnceBarrier } from '../../model/flow/once.ts';
+import { isHandlerTask } from '../../model/handler.ts';
+import { desiredStatesOf } from '../../model/resources/desired-state.ts';
+import { strictly } from '../../model/results/strict.ts';
+import type { CodedWarn } from '../../model/results/warning.ts';
+import type { Change, Task } from '../../model/task.ts';
+import { getOrInsert } from '../../util/get-or-insert.ts';
+import type { ConvergeOptions, Halt } from '../converge/options.ts';
+import { NOT_CONFIRMED } from '../converge/outcome.ts';
+import { TaskHistory } from '../predict/task-history.ts';
+import { placeOf } from './play-batch.ts';
+import type { TaskObserver } from './step-hook.ts';
+import type { StepOnHost, StepSelection } from './step-selection.ts';
+import { taskEvents } from './task-events.ts';
+
+interface StepReport extends Pick<ConvergeOptions, 'warn' | 'progressOf' | 'onSuccess'> {
+  onInsert(tasks: readonly Task[]): void;
+  /** Whether a task has failed. */
+  hasFailed: boolean;
+}
+
+/** Passes the progress of a step's tasks to the reporters, and to the parts of the run that depend on it. */
+export function stepReport(
+  step: StepOnHost,
+  selection: StepSelection,
+  observer: TaskObserver,
+  halt: Halt | undefined,
+): StepReport {
+  const { host, shells, batch, builds, of } = step;
+  const { plannedStep } = step.laid;
+  const { running } = batch;
+  const shown = { ...of, ...placeOf(plannedStep) };
+  const warn = strictly(
+    (text, code) => running.emit({ type: 'warning', code, host: host.name, text }),
+    running.options.strict,
+    plannedStep,
+  );
+  const report: StepReport = {
+    warn,
+    hasFailed: false,
+    onInsert: (more) =>
+      running.emit({
+        type: 'role',
+        ...shown,
+        tasks: more.flatMap((task) => (isOnceBarrier(task) ? [] : task.title)),
+      }),
+    ...(!plannedStep.isSelfContained && { onSuccess: historyOf(step, warn) }),
+    progressOf(task) {
+      const events = taskEvents(
+        task,
+        shown,
+        running,
+        () => shells.canBecome(host),
+        plannedStep,
+        () => shells.targetOf(host.name, task).user,
+      );
+      const done: typeof events.done = (outcome) => {
+        if (outcome.status === 'failed') {
+          report.hasFailed = true;
+          batch.failing ??= host.name;
+          selection.once.fail();
+        }
+        if (task.blocks || isHandlerTask(task))
+          observer.onDone(task, selection.has(task) ? outcome.status : 'excluded');
+        if (task.options.on !== undefined) builds.wake();
+        const reason = outcome.reason === NOT_CONFIRMED.reason && halt?.reason;
+        events.done(reason ? { ...outcome, reason } : outcome);
+      };
+      return { ...events, done };
+    },
+  };
+  return report;
+}
+
+/** Returns a function that adds a finished task to the host's history, and shows the resulting warning. */
+function historyOf(
+  { host, laid, batch: { running, planned } }: StepOnHost,
+  warn: CodedWarn,
+): (task: Task, changes: readonly Change[]) => void {
+  const history = getOrInsert(running.histories, host.name, () => new TaskHistory());
+  const play = running.playbook.plays.indexOf(planned.play);
+  return (task, changes) => {
+    // A play's `undo` tasks and `ts-play undo` revert other tasks on purpose.
+    if (play < 0 || running.options.playbookName === 'undo') return;
+    if ((task.follows || laid.plannedStep.hasContext) && !task.options.on)
+      for (const { name, state } of desiredStatesOf(task))
+        if (state['exists'] !== false) history.dynamic.add(name);
+    const warning = history.add(task, changes, play);
+    if (warning !== undefined) warn(warning, 'task-order');
+  };
+}

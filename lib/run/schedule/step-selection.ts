@@ -1,0 +1,121 @@
+import type { InventoryHost } from '../../inventory/inventory.ts';
+import { isRescue } from '../../model/flow/block.ts';
+import { behindBarrier } from '../../model/flow/once.ts';
+import { isInProcessPlay, isInProcessTask } from '../../model/in-process.ts';
+import { PERFORMED_ONCE, type TaskRef } from '../../model/results/events.ts';
+import type { ScriptResult, Task } from '../../model/task.ts';
+import type { ConvergeOptions } from '../converge/options.ts';
+import { FINISHED } from '../prepare/steps/omissions.ts';
+import { HostSources } from '../sources/host-sources.ts';
+import type { StepBuilds } from '../sources/step-builds.ts';
+import { writeOf } from '../sources/writes.ts';
+import type { Shells } from './hosts/shells.ts';
+import { onceTasks } from './once-tasks.ts';
+import type { LaidOutStep, PlayBatch } from './play-batch.ts';
+import type { TaskObserver } from './step-hook.ts';
+import { noteUnseenFollowUps } from './unseen-follow-ups.ts';
+
+/** One step on one host, before it runs. */
+export interface StepOnHost {
+  readonly host: InventoryHost;
+  readonly laid: LaidOutStep;
+  readonly shells: Shells;
+  readonly batch: PlayBatch;
+  readonly builds: StepBuilds;
+  readonly of: Pick<TaskRef, 'play' | 'role' | 'host'>;
+}
+
+/** The tasks that a host runs in a step, and the shell that they need. `withResult` adds to them. */
+export class StepSelection {
+  /** The step's own tasks, selected or not. */
+  readonly tasks: readonly Task[];
+  readonly selected: Task[] = [];
+  readonly sources: HostSources;
+  readonly once: ReturnType<typeof onceTasks>;
+  shell: ConvergeOptions['shell'] = noShell;
+  readonly #step: StepOnHost;
+  readonly #observer: TaskObserver;
+  /** Tasks that follow from a change. They don't recur on a converged host, so they conflict with no other task. */
+  readonly #transient = new Set<Task>();
+
+  constructor(step: StepOnHost, observer: TaskObserver) {
+    const { host, laid, batch } = step;
+    this.#step = step;
+    this.#observer = observer;
+    this.tasks = laid.tasks.get(host.name) ?? [];
+    this.sources = sourcesOf(step);
+    this.once = onceTasks(host.name, laid, batch, this.sources);
+    this.sources.begin(this.tasks.filter(this.has));
+    this.#select(this.tasks);
+    noteUnseenFollowUps(this.tasks, laid.plannedStep);
+  }
+
+  readonly has = (task: Task): boolean => {
+    const { host, laid } = this.#step;
+    return laid.plannedStep.selected(task) && laid.whyOmitted(host.name, task) === undefined;
+  };
+
+  async openShell(): Promise<void> {
+    const { host, shells, batch } = this.#step;
+    if (isInProcessPlay(batch.planned.play) && this.tasks.every(isInProcessTask)) return;
+    this.shell = await shells.forTasks(host.name, this.selected);
+  }
+
+  /** The tasks that a resumed run skips. */
+  finishedEarlier(): readonly Task[] {
+    const { host, laid } = this.#step;
+    return this.tasks.filter(
+      (task) =>
+        [FINISHED, PERFORMED_ONCE].includes(laid.whyOmitted(host.name, task) ?? '') &&
+        laid.plannedStep.selected(task),
+    );
+  }
+
+  /** Adds the tasks that follow from the result of a task. @param known the step's tasks so far */
+  async follow(task: Task, result: ScriptResult, more: readonly Task[], known: readonly Task[]) {
+    const source = behindBarrier(task);
+    this.sources.checkRemaining([...more, ...known.slice(known.indexOf(task) + 1)].filter(this.has));
+    const canConverge = !source.always || source.call !== undefined || source.judge?.hasChanged !== undefined;
+    if ((result.changed && canConverge) || this.#transient.has(task))
+      for (const each of more) this.#transient.add(each);
+    this.#select(more);
+    this.shell = await this.#step.shells.forTasks(this.#step.host.name, this.selected);
+  }
+
+  end(isOk: boolean): void {
+    const { batch, of } = this.#step;
+    const all = [...this.tasks, ...this.selected];
+    this.once.end(isOk);
+    batch.running.pool.orphans.addStep(of, all);
+    batch.running.pool.blocks.addStep(of.host, all);
+  }
+
+  #select(more: readonly Task[]): void {
+    const { host, laid, batch } = this.#step;
+    this.#observer.onAdd(more);
+    this.once.add(more);
+    const added = more.filter(this.has);
+    this.selected.push(...added);
+    const lasting = added.filter((task) => !isRescue(task) && !this.#transient.has(task));
+    batch.claim(host.name, lasting, laid.plannedStep);
+  }
+}
+
+function sourcesOf({ host, laid, batch: { running }, builds }: StepOnHost): HostSources {
+  const { inventory, check = false } = running.options;
+  const hostOf = ({ options }: Task) => (options.once && inventory.hosts.get(laid.first ?? '')) || host;
+  const ownWrite = (task: Task) => writeOf(task, hostOf(task), inventory);
+  return new HostSources({
+    writes: running.controllerWrites,
+    builds,
+    check,
+    writeOf: (task) => ownWrite(behindBarrier(task)),
+    warn: (text) =>
+      laid.plannedStep.allow?.includes('missing-source') ||
+      running.emit({ type: 'warning', code: 'missing-source', text }),
+  });
+}
+
+function noShell(): never {
+  throw new RangeError('an in-process play has no shell');
+}
