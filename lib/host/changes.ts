@@ -65,6 +65,8 @@ export interface ChangesOptions {
 }
 
 interface WaitOptions extends PayloadOptions {
+  /** The change that was refused. */
+  readonly record?: ApplyRecord | undefined;
   /** Until when to wait for other runs without `--wait`, as a value of `performance.now()`. */
   readonly waitsUntil?: number | undefined;
 }
@@ -162,17 +164,23 @@ export class HostChanges {
 
   /**
    * Waits until other runs have ended, if that is what the user wants. The end of an idle run is awaited for a moment in any
-   * case: its connection may just be closing. So is the end of a lease whose run may still connect again.
+   * case: its connection may just be closing. So is the end of a lease whose run may still connect again. Changes that
+   * begin together refuse each other, so the earliest one waits in the same way until the others have given up.
    * @returns false if the user must decide
    */
-  async outlast(found: readonly Underway[], { signal, waitsUntil = 0 }: WaitOptions = {}): Promise<boolean> {
+  async outlast(
+    found: readonly Underway[],
+    { signal, waitsUntil = 0, record }: WaitOptions = {},
+  ): Promise<boolean> {
     const { patience, onWait } = this.#options;
     if (found.length === 0) return sleep(Math.random() * JITTER_MS, true);
     const secondsLeft = () =>
       patience === 'refuse' ? Math.ceil((waitsUntil - performance.now()) / 1000) : Infinity;
     const waits = secondsLeft() > 0;
     const limit = waits && patience === 'refuse' ? ` up to ${secondsLeft()} s` : '';
-    if (!waits && found.some(({ task }) => task !== undefined)) return false;
+    const isAhead = ({ task, since, run }: Underway) =>
+      task !== undefined && !(record && since + run > record.since + record.run);
+    if (!waits && found.some(isAhead)) return false;
     const isLost = found.every(({ isAbandoned }) => isAbandoned);
     if (waits || (isLost && !found.every(isDead)))
       onWait?.(`waiting${limit} for the end of ${summarizeUnderway(found)}`);

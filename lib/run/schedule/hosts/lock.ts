@@ -19,6 +19,8 @@ import type { OnOpening } from './pool.ts';
 
 /** The time between two attempts to take a lock that another run holds. */
 const RETRY_SECONDS = 2;
+/** The same while that run is probably giving up. */
+const RIVAL_SECONDS = 0.3;
 
 /** A run whose playbook has a lock. */
 type Locking = Running & { readonly lockName: string };
@@ -49,8 +51,10 @@ export async function withLock(run: Running, work: () => Promise<unknown>): Prom
     // Runs that wait take the hosts one by one, all in the same order. Otherwise each could hold one and wait for the other's.
     const order = new PQueue({ concurrency: wait || follow ? 1 : forks });
     const sorted = locked.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+    const take = (host: InventoryHost) => queue.add(() => lockHost(host, order, running));
+    const taken = new Map(sorted.map((host) => [host, take(host)]));
     const locking = Promise.allSettled([
-      ...sorted.map((host) => queue.add(() => lockHost(host, order, running))),
+      ...[...taken].map(([host, first]) => withRetries(first, [...taken.values()], () => take(host))),
       ...[...otherHosts.values()].map((other) => queue.add(() => checkHost(other, running))),
     ]);
     const hosts = [...locked, ...[...otherHosts.values()].map(({ host }) => host)];
@@ -65,6 +69,31 @@ export async function withLock(run: Running, work: () => Promise<unknown>): Prom
   } finally {
     for (const release of releases) release();
   }
+}
+
+/**
+ * Runs that start together may each get some of the hosts. The run with the first reachable host tries the others again,
+ * while its rivals give up.
+ */
+async function withRetries(
+  first: Promise<Release | undefined>,
+  all: readonly Promise<Release | undefined>[],
+  again: () => Promise<Release | undefined>,
+): Promise<Release | undefined> {
+  let taking = first;
+  for await (const attempt of attempts({ within: RETRY_SECONDS, pause: RIVAL_SECONDS })) {
+    if (attempt > 1) taking = again();
+    if (
+      !(await taking.then(
+        () => false,
+        (thrown) => asPlayError(thrown, 'failed').code === 'locked',
+      ))
+    )
+      break;
+    const leader = (await Promise.allSettled(all)).find((each) => each.status === 'rejected' || each.value);
+    if (leader?.status === 'rejected') break;
+  }
+  return taking;
 }
 
 function refuse(refused: readonly unknown[], { lockName: name, emit }: Locking): void {

@@ -126,6 +126,25 @@ describe('the lock of a playbook @ci', () => {
     assert.deepEqual(written().sort(), ['h1', 'h2']);
   });
 
+  for (const [title, lockOf, rounds] of [
+    ['their lease', (word: string) => ({ name: word, hosts: 'h1' }), 10],
+    ['a lock on several hosts', () => ({ name: 'spec', hosts: 'web' }), 4],
+  ] as const)
+    it(`lets exactly one of two simultaneous runs proceed under ${title}`, async () => {
+      for (let round = 0; round < rounds; round += 1) {
+        writeFileSync(log, '');
+        // With a slow host, each run gets a part of the lock.
+        const slow = (host: string) => (rounds < 10 && round === 0 ? { slow: host } : {});
+        const runs = ['h1', 'h2'].map(
+          (word) => start(word, { lock: lockOf(word), holds: true, ...slow(word) }).result,
+        );
+        await Promise.race(runs);
+        release();
+        const outcomes = (await Promise.all(runs)).map(({ errors }) => errors[0]?.code ?? 'ok');
+        assert.deepEqual([outcomes.sort(), written().length], [['locked', 'ok'], 1], `round ${round}`);
+      }
+    });
+
   it('builds the tasks of a waiting run from the files that the previous holder has left', async () => {
     const version = join(folder, 'version');
     writeFileSync(version, 'old');
