@@ -1,4 +1,10 @@
-import { AFTER_FAILURE, type EventError, NOT_CHECKED, type RunEvent } from '../model/results/events.ts';
+import {
+  AFTER_FAILURE,
+  type EventError,
+  isRecordsUpdate,
+  NOT_CHECKED,
+  type RunEvent,
+} from '../model/results/events.ts';
 import { groupBy } from '../util/group-by.ts';
 import { FollowUps } from './follow-ups.ts';
 import type { Reporter, ReporterOptions } from './options.ts';
@@ -53,7 +59,11 @@ export function driftReporter(options: ReporterOptions): Reporter {
       waiting.take(event);
       // In the order of the inventory.
       if (event.type === 'run') for (const host of event.plays.flatMap((play) => play.hosts)) add(host, []);
-      if (event.type === 'task' && (options.verbosity > 0 || !followUps.hold(event)))
+      if (
+        event.type === 'task' &&
+        !isRecordsUpdate(event) &&
+        (options.verbosity > 0 || !followUps.hold(event))
+      )
         add(event.host, taskLines(event, options, paint));
       trackCoverage(event, coverage);
       if (event.type === 'unreachable')

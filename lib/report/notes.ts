@@ -1,3 +1,4 @@
+import { isRecordsUpdate } from '../model/results/events.ts';
 import { groupBy } from '../util/group-by.ts';
 import { plural } from '../util/text/plural.ts';
 import { someOf } from '../util/text/some-of.ts';
@@ -24,8 +25,9 @@ export function predictionNotes(tasks: readonly TaskEvent[]): readonly string[] 
 /** Explains why the recap counts more changes than the log lists. */
 export function unlistedNote(tasks: readonly TaskEvent[]): readonly string[] {
   let count = 0;
-  for (const { auxiliary, status } of tasks)
-    if (auxiliary && (status === 'changed' || status === 'would change')) count++;
+  for (const task of tasks)
+    if (task.auxiliary && ['changed', 'would change'].includes(task.status) && !isRecordsUpdate(task))
+      count++;
   return count === 0
     ? []
     : [`note: the recap includes ${plural(count, 'change')} that only a verbose log (-v) lists`];

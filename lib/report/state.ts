@@ -1,4 +1,5 @@
 import type { EventError, HostRecap, RunEvent, Status, TaskRef } from '../model/results/events.ts';
+import { isRecordsUpdate } from '../model/results/events.ts';
 
 export type TaskEvent = Extract<RunEvent, { type: 'task' }>;
 export type RecapEvent = Extract<RunEvent, { type: 'recap' }>;
@@ -51,7 +52,8 @@ export type Counts = Record<Exclude<Status, 'would change'>, number>;
 
 export function countTasks(tasks: readonly TaskEvent[]): Counts {
   const counts: Counts = { ok: 0, changed: 0, unknown: 0, failed: 0, ignored: 0, rescued: 0, skipped: 0 };
-  for (const { status } of tasks) counts[status === 'would change' ? 'changed' : status] += 1;
+  for (const task of tasks)
+    if (!isRecordsUpdate(task)) counts[task.status === 'would change' ? 'changed' : task.status] += 1;
   return counts;
 }
 

@@ -1,4 +1,10 @@
-import type { HostRecap, Listener, RunEvent, TaskRef } from '../model/results/events.ts';
+import {
+  type HostRecap,
+  isRecordsUpdate,
+  type Listener,
+  type RunEvent,
+  type TaskRef,
+} from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import { getOrInsert } from '../util/get-or-insert.ts';
 
@@ -24,7 +30,8 @@ export class Tally {
         this.#inProgress.delete(event.id);
         break;
       case 'task':
-        this.#of(event.host)[event.status === 'would change' ? 'changed' : event.status] += 1;
+        if (!isRecordsUpdate(event))
+          this.#of(event.host)[event.status === 'would change' ? 'changed' : event.status] += 1;
         this.#inProgress.delete(event.id);
         break;
       case 'unreachable':

@@ -15,9 +15,6 @@ export const BUILT_IN_REMOVAL = Symbol.for('ts-play.built-in-removal.1');
 
 export const ROOT_RECORDS = '/var/lib/ts-play-pruned';
 
-/** The title of the task that ends a step in which the records have changed. */
-export const RECORDS_UPDATE = 'update the list of managed resources';
-
 /** Sets `$records`. Hosts may share a home, so its directory names the machine. */
 export const setRecords = sh`records=${ROOT_RECORDS}
 [ -O /var/lib ] || {

@@ -286,3 +286,11 @@ export type RunEvent =
 
 /** Called with every event of a run, in order. The run waits until it returns. */
 export type Listener = (event: RunEvent) => void;
+
+/** The title of the task that ends a step in which the records of `pruned` have changed. */
+export const RECORDS_UPDATE = 'update the list of managed resources';
+
+/** Whether a task has only kept these records. That is no change of the user's, so nothing counts it. */
+export function isRecordsUpdate({ auxiliary, task }: Extract<RunEvent, { type: 'task' }>): boolean {
+  return auxiliary === true && task === RECORDS_UPDATE;
+}

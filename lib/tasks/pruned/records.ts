@@ -3,9 +3,10 @@
 
 import { defineTask } from '../../model/define-task.ts';
 import type { Fact } from '../../model/fact.ts';
-import { RECORDS_UPDATE, setRecords } from '../../model/flow/pruning.ts';
+import { setRecords } from '../../model/flow/pruning.ts';
 import { handlerTasks } from '../../model/flow/task-handler.ts';
 import { notified } from '../../model/handler.ts';
+import { RECORDS_UPDATE } from '../../model/results/events.ts';
 import { type StoredOptions, storedOptions } from '../../model/stored-handler.ts';
 import type { Task } from '../../model/task.ts';
 import { orUndefined } from '../../util/or-undefined.ts';

@@ -1,4 +1,5 @@
 // Orders the changes of a plan. Each path goes straight to its original state; values go through their states in reverse.
+import { RECORDS_UPDATE } from '../../model/results/events.ts';
 import type { Change } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import type { StoredHandler } from '../store/format.ts';
@@ -33,7 +34,7 @@ export function actionsOf(plan: Plan): readonly Action[] {
       handlerId,
     );
     return {
-      title: `undo ${title}${count > 1 ? ` and ${count - 1} more` : ''}`,
+      title: title === RECORDS_UPDATE ? title : `undo ${title}${count > 1 ? ` and ${count - 1} more` : ''}`,
       paths: [
         ...own.filter(({ original }) => !original).reverse(),
         ...own.filter(({ original }) => original),

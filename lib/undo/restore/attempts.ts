@@ -2,9 +2,8 @@
 
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import { RECORDS_UPDATE } from '../../model/flow/pruning.ts';
 import type { RecordPlace } from '../../model/resources/undo.ts';
-import type { TaskRef } from '../../model/results/events.ts';
+import { isRecordsUpdate, RECORDS_UPDATE, type TaskRef } from '../../model/results/events.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
 import type { RecordedRun } from '../../model/results/recorded-run.ts';
 
@@ -38,7 +37,10 @@ export function idsOf(places: readonly RecordPlace[]): readonly string[] {
 
 /** The tasks of a handler only finish the change that has notified it. */
 export function hasChangedTask({ events }: RecordedRun): boolean {
-  return events.some(({ event }) => event.type === 'task' && event.status === 'changed' && !event.inHandler);
+  return events.some(
+    ({ event }) =>
+      event.type === 'task' && event.status === 'changed' && !event.inHandler && !isRecordsUpdate(event),
+  );
 }
 
 /**

@@ -1,5 +1,6 @@
 // Derives from the records what a run did to each path and each value. It does not look at the current state.
 import { parentsOf } from '../../model/resources/resource.ts';
+import { RECORDS_UPDATE } from '../../model/results/events.ts';
 import { groupBy } from '../../util/group-by.ts';
 import type { StoredHandler, StoredValue } from '../store/format.ts';
 import { handlerId, inRunOrder } from '../store/handler-order.ts';
@@ -113,9 +114,18 @@ export function isValueChanged({ before, after }: ValueEdit): boolean {
   return before === undefined || before !== after;
 }
 
+/** Whether a task has only kept the records of `pruned`. Undo restores them too, but they are no change of the user's. */
+export function keepsRecords({ entry }: TaskRecord): boolean {
+  return entry.about.title === RECORDS_UPDATE;
+}
+
 /** Whether the run changed anything of the kinds that undo covers. */
 export function hasChanges({ paths, values, isComplete }: History): boolean {
-  return paths.length > 0 || [...values.values()].flat().some(isValueChanged) || !isComplete;
+  return (
+    paths.some(({ edits }) => !edits.every(({ task }) => keepsRecords(task))) ||
+    [...values.values()].flat().some(isValueChanged) ||
+    !isComplete
+  );
 }
 
 /** Whether the run removed a file of which the records have no copy. */

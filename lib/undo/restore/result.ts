@@ -4,8 +4,8 @@ import { groupBy } from '../../util/group-by.ts';
 import { isApart } from './actions.ts';
 import { failedCommands } from './commands.ts';
 import type { Current } from './current.ts';
-import { differencesOf } from './differences.ts';
-import { hasChanges } from './history.ts';
+import { type Difference, differencesOf } from './differences.ts';
+import { hasChanges, keepsRecords } from './history.ts';
 import type { Plan } from './plan.ts';
 import { handlersAfter } from './rules/consistent.ts';
 import { pathsIn } from './rules/rule.ts';
@@ -33,8 +33,10 @@ export interface UndoResult {
 export function resultOf(host: string, plan: Plan, after?: Current): UndoResult {
   const { history, kept, buildOutput } = plan;
   const reasons = new Map([...kept].map(([{ name }, reason]) => [name, reason]));
-  const left = new Set((after ? differencesOf(history, after) : [...kept.keys()]).map(({ name }) => name));
-  const restored = plan.restored.filter(({ name }) => !left.has(name));
+  const isCounted = ({ tasks }: Difference) => !tasks.every(keepsRecords);
+  const differing = after ? differencesOf(history, after) : [...kept.keys()];
+  const left = new Set(differing.filter(isCounted).map(({ name }) => name));
+  const restored = plan.restored.filter((each) => isCounted(each) && !left.has(each.name));
   const skipped = restored.flatMap((each) =>
     handlersAfter(each, history).filter(({ script }) => script === undefined),
   );

@@ -1,3 +1,4 @@
+import { RECORDS_UPDATE } from '../../model/results/events.ts';
 import type { Task } from '../../model/task.ts';
 import { check } from '../../tasks/commands/check.ts';
 import { fail } from '../../tasks/commands/messages.ts';
@@ -283,7 +284,7 @@ function proposalOf(host: string, { id, playbook, who, since }: StoredRun, plan:
   return {
     host,
     run: { id, playbook, who, since },
-    changes: actions.flatMap(changesOf),
+    changes: actions.filter(({ title }) => title !== RECORDS_UPDATE).flatMap(changesOf),
     handlers: [...new Set(actions.toReversed().flatMap(({ handlers }) => handlers.map(({ name }) => name)))],
     refused: remaining,
     lost: irreversible,

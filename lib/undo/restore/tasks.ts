@@ -5,6 +5,7 @@ import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
 import { block } from '../../model/flow/block.ts';
 import type { Confirmation } from '../../model/flow/confirmation.ts';
+import { RECORDS_UPDATE } from '../../model/results/events.ts';
 import { storedOptions } from '../../model/stored-handler.ts';
 import type { Handler, Task, TaskHandler } from '../../model/task.ts';
 import { action } from '../../tasks/commands/action.ts';
@@ -63,6 +64,7 @@ export function tasksOf(
       ...NO_CHANGE,
       always: true,
       title: () => action.title,
+      logStyle: { isAuxiliary: action.title === RECORDS_UPDATE },
       diff: () => changesOf(action),
       undo: () => footprintOfAction(action),
       apply: () => lines(actionScript(action, history, trash), action === final && noteRestored(history)),
