@@ -45,7 +45,8 @@ export async function openJob(wanted: RunRequest, opening: Opening): Promise<Job
     extraVars: withVars(extra, restoredVars(request, extra, origin, usage), playbook),
     ...(request.resume !== undefined && (await finishedBy(request.resume, given, request.journal))),
   };
-  const readFailed = async () => (await import('../journal/failed-hosts.ts')).failedHosts(request);
+  const readFailed = async (plays: readonly string[]) =>
+    (await import('../journal/failed-hosts.ts')).failedHosts(request, plays);
   const { results = new Map() } = earlierRuns(options);
   return { asked, request, playbook, options: withEarlierRuns(options, { readFailed, results }) };
 }

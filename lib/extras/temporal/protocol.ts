@@ -78,8 +78,8 @@ export interface Submission {
   readonly workerTimeout?: number | undefined;
   /** For a resumed run: its {@link Finished} roles, packed. */
   readonly finished?: string | undefined;
-  /** The hosts that failed in their last run, for plays with `serial`. */
-  readonly failedHosts?: readonly string[] | undefined;
+  /** For each play, the hosts that have failed in it. With `serial`, they go first. */
+  readonly failedInPlays?: readonly (readonly string[])[] | undefined;
 }
 
 /** The hosts on which an earlier run has finished a role, each as often as it did. */

@@ -163,7 +163,7 @@ const RULES = {
   'failed-host-later': {
     level: 3,
     cause:
-      'With `serial`, other hosts come before a host that failed in its last run. At this level, that host goes first.',
+      'With `serial`, other hosts come before a host that has failed in the same play. At this level, that host goes first.',
     declaration: "if the order must not change, give the play or role allow: ['failed-host-later']",
   },
   'unshared-result': {
@@ -250,6 +250,7 @@ export const WARNING_CODES = {
   deprecated: { cause: 'The project uses a deprecated variable or function.' },
   'gate-query': { cause: 'A failed gate could not read a fact of a host.' },
   'host-lease': { cause: 'The run waits for another run that is changing the host.' },
+  'host-order': { cause: 'A play with `serial` begins with a host that has failed in that play.' },
   'host-pattern': { cause: 'A part of a host pattern matches no host.' },
   'ignored-config': { cause: '`run` is called without `strict` in a project that has a configuration file.' },
   'incomplete-list': { cause: 'A list omits tasks or tags that are known only during a run.' },

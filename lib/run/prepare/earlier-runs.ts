@@ -18,9 +18,9 @@ interface EarlierRuns {
   readonly resumed?: Progress;
   /** The shared results of tasks with `once`. This run adds its own. */
   readonly results?: Map<string, ScriptResult>;
-  /** The hosts that failed in their last run of the playbook. */
-  readonly failed?: readonly string[] | undefined;
-  readonly readFailed?: () => Promise<readonly string[]>;
+  /** For each play of the playbook, the hosts that failed in it, and have not finished it since. */
+  readonly failed?: readonly (readonly string[])[] | undefined;
+  readonly readFailed?: (plays: readonly string[]) => Promise<EarlierRuns['failed']>;
 }
 
 /** The internal option that {@link withEarlierRuns} has set. */
@@ -53,7 +53,9 @@ export async function readEarlierRuns(
     );
   return failed || plays.every(keepsOrder)
     ? options
-    : withEarlierRuns(options, { failed: await readFailed?.() });
+    : withEarlierRuns(options, {
+        failed: await readFailed?.(plays.map(({ name }, at) => name || `play ${at + 1}`)),
+      });
 }
 
 /** Whether a host that has failed keeps its position in the play. */
@@ -70,25 +72,48 @@ export function failedFirst(
   return hosts.toSorted((one, other) => Number(names.has(other.name)) - Number(names.has(one.name)));
 }
 
-/** The hosts of a play in the order that earlier runs require. */
+/** Reports the hosts that no longer have their usual position. */
+export function reportOrder(
+  { name }: Pick<Play, 'name'>,
+  usual: readonly InventoryHost[],
+  hosts: readonly InventoryHost[],
+  why: string,
+  warn: CodedWarn,
+): readonly InventoryHost[] {
+  const early = movedAhead(usual, hosts);
+  if (early.length > 0)
+    warn(
+      withDeclaration(`play "${name}" changes its order, and begins with ${someOf(early, 3)}, ${why}`, RULE),
+      'host-order',
+    );
+  return hosts;
+}
+
+function movedAhead(usual: readonly InventoryHost[], hosts: readonly InventoryHost[]): readonly string[] {
+  const positions = new Map(usual.map((host, at) => [host, at]));
+  return hosts.flatMap((host, at) => (at < (positions.get(host) ?? 0) ? host.name : []));
+}
+
+/** The hosts of a play in the order that earlier runs require. @param index the play's position in the playbook */
 export function inEarlierOrder(
   hosts: readonly InventoryHost[],
   play: Play,
+  index: number,
   options: Pick<RunOptions, 'strict' | 'limit'>,
   warn: CodedWarn,
 ): readonly InventoryHost[] {
-  const { plan, resumed, failed = [] } = earlierRuns(options);
-  const recorded = play.order === 'shuffle' ? (plan ?? resumed) : !keepsOrder(play) && plan;
+  const { plan, resumed, failed } = earlierRuns(options);
+  const isShuffled = play.order === 'shuffle';
+  const recorded = isShuffled ? (plan ?? resumed) : !keepsOrder(play) && plan;
   const ranks = new Map(recorded ? recorded.hostsOf(play.name).map((host, at) => [host, at]) : []);
   const rank = ({ name }: InventoryHost) => ranks.get(name) ?? ranks.size;
   const kept = hosts.toSorted((one, other) => rank(one) - rank(other));
+  if (plan && !isShuffled) return reportOrder(play, hosts, kept, 'as in the plan', warn);
   if (plan || keepsOrder(play)) return kept;
-  const moved = failedFirst(kept, failed);
-  if (isFatal(RULE, options.strict)) return moved;
-  const late = moved.flatMap((host, at) =>
-    host !== kept[at] && failed.includes(host.name) ? host.name : [],
-  );
-  const text = `play "${play.name}" begins with other hosts than ${someOf(late, 3)}, where the last run failed: set strict: 3 to begin there`;
+  const moved = failedFirst(kept, failed?.[index] ?? []);
+  if (isFatal(RULE, options.strict)) return reportOrder(play, kept, moved, 'where it last failed', warn);
+  const late = movedAhead(kept, moved);
+  const text = `play "${play.name}" begins with other hosts than ${someOf(late, 3)}, where it last failed: set strict: 3 to begin there`;
   if (late.length > 0) warn(withDeclaration(text, RULE), RULE);
   return kept;
 }

@@ -131,7 +131,9 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
       playHosts(name, play.hosts, inventory, withCode(warn, 'host-pattern')),
     );
     const fixed = inventory.fixedPlayHosts?.[index]?.map((host) => externalHost(host, inventory));
-    return (matched && mistakes.attempt(() => planPlay(play, name, matched, views, planning, fixed))) ?? [];
+    return (
+      (matched && mistakes.attempt(() => planPlay(play, name, index, matched, views, planning, fixed))) ?? []
+    );
   });
   const { lock, formerParams = [] } = playbook;
   const locked =
@@ -203,6 +205,7 @@ interface Planning {
 function planPlay(
   play: Play,
   name: string,
+  index: number,
   { hosts: matched, names, none, isIntended }: MatchedHosts,
   views: HostViews,
   { inventory, extra, selection, warn, mistakes }: Planning,
@@ -228,7 +231,7 @@ function planPlay(
   const isSelected = (host: InventoryHost) =>
     isInLimit(host) && (wanted.length === 0 || selected.get(host.name)?.length);
   const ordered = (own: readonly InventoryHost[]) =>
-    play.serial || play.order ? inEarlierOrder(own, { ...play, name }, selection, warn) : own;
+    play.serial || play.order ? inEarlierOrder(own, { ...play, name }, index, selection, warn) : own;
   const hosts = (fixed ?? ordered(all.filter(isSelected))).map((host) =>
     withPlayLogin(host, play, withCode(warn, 'connection-setting')),
   );

@@ -3,13 +3,13 @@
 
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { isHandlerTask } from '../../model/handler.ts';
-import type { Turn } from '../../model/handler-turns.ts';
+import { type Turn, turnLine } from '../../model/handler-turns.ts';
 import { strictFailure } from '../../model/results/strict.ts';
 import { isFatal } from '../../model/results/warning-codes.ts';
 import type { Task } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
 import type { EarlierTurns, TurnRule } from '../converge/turns.ts';
-import { failedFirst, keepsOrder } from '../prepare/earlier-runs.ts';
+import { failedFirst, keepsOrder, reportOrder } from '../prepare/earlier-runs.ts';
 import { paceOf } from '../prepare/pace.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import type { PlannedStep } from '../prepare/steps/planned-step.ts';
@@ -31,23 +31,31 @@ export async function leadingHosts(all: readonly LaidOutStep[], batch: PlayBatch
   return failed.length > 0 ? [...firsts, ...failed] : [];
 }
 
-/** The play, with the hosts on which such a handler has failed in its first batches. A saved plan keeps its order. */
+/** The play, with the hosts on which one of its own such handlers has failed in its first batches. A saved plan keeps its order. */
 export async function withFailedTurnsFirst(planned: PlannedPlay, running: Running): Promise<PlannedPlay> {
   const { options, pool, steps, removed } = running;
-  const hasTurns = steps.some(
-    ({ plannedStep, hasTurns }) => hasTurns && plannedStep.planned.hosts === planned.hosts,
+  const own = steps.filter(
+    ({ plannedStep, turns }) => turns.size > 0 && plannedStep.planned.hosts === planned.hosts,
   );
   const isFixed = options.check || options.refuse || keepsOrder(planned.play);
-  if (!hasTurns || isFixed || !isFatal('failed-host-later', options.strict)) return planned;
+  if (own.length === 0 || isFixed || !isFatal('failed-host-later', options.strict)) return planned;
   const batch = new PlayBatch(
     planned,
     planned.hosts.filter(({ name }) => !removed?.has(name)),
     running,
   );
   await readMarkers(batch, true, (read) => batch.hosts.inTurn(read));
-  const hosts = failedFirst(
+  const failed = pool.failedTurns.open().filter((turn) => own.some(({ turns }) => turns.has(turnLine(turn))));
+  const moved = failedFirst(
     planned.hosts,
-    pool.failedTurns.open().map(({ host }) => host),
+    failed.map(({ host }) => host),
+  );
+  const hosts = reportOrder(
+    planned,
+    planned.hosts,
+    moved,
+    `where "${failed[0]?.title}" has failed`,
+    batch.warn,
   );
   return { ...planned, ...paceOf(hosts, planned.play) };
 }

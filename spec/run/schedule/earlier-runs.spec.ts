@@ -44,7 +44,49 @@ export default definePlaybook({ plays: [${plays}] });`,
       assert.equal(await run('site.mjs'), '2 b');
       repair();
       assert.equal(await run('site.mjs'), '0 b a c');
+      assert.match(output, /play "p" changes its order, and begins with b, where it last failed/);
       assert.equal(await run('site.mjs'), '0 a b c');
+      assert.doesNotMatch(output, /warning/);
+    });
+
+    for (const name of ['q', 'p']) {
+      const other = `{ name: '${name}', hosts: 'b', tasks: [log('other')] }`;
+      for (const [place, plays, expected] of [
+        ['later', `${rolling()}, ${other}`, '0 a b c other'],
+        ['earlier', `${other}, ${rolling()}`, '0 other a b c'],
+      ] as const)
+        it(`keeps the order after a failure in the ${place} play "${name}"`, async () => {
+          for (const strict of [2, 3]) {
+            write(plays, 'other', strict);
+            assert.match(await run('site.mjs'), /^2/);
+            repair();
+            assert.equal(await run('site.mjs'), expected);
+            assert.doesNotMatch(output, /warning/);
+          }
+        });
+    }
+
+    it('forgets a failure when the host finishes that play, and only then', async () => {
+      write(
+        `{ name: 'o', hosts: 'b', tasks: [log('o')] }, ${rolling()}, { name: 'q', hosts: 'b', tasks: [log('q')] }`,
+        'b',
+      );
+      assert.equal(await run('site.mjs'), '2 o a b');
+      place.write({ broken: 'o' });
+      assert.match(await run('site.mjs'), /^2 o/);
+      place.write({ broken: 'q' });
+      assert.equal(await run('site.mjs'), '2 o b a c q');
+      assert.equal(await run('site.mjs'), '2 o a b c q');
+    });
+
+    it('says that a plan begins with the failed host', async () => {
+      write(rolling(), 'b');
+      await run('site.mjs');
+      repair();
+      await run('plan', 'site.mjs', '-o', 'plan.json');
+      assert.match(output, /begins with b, where it last failed/);
+      assert.equal(await run('apply', 'plan.json'), '0 b a c');
+      assert.match(output, /begins with b, as in the plan/);
     });
 
     it('remembers the failed host after a run of other tags', async () => {

@@ -69,7 +69,19 @@ describe('the run after a handler with oneAtATime has failed on the second host 
 
   it('begins the batches with that host at level 3 @ci', async () => {
     assert.equal(await restarts({ ...set('bad'), serial: 1 }, { strict: 3 }), 'b 2');
-    assert.equal(await restarts({ ...set('good'), serial: 1 }, { strict: 3 }), 'ba 0');
+    const said: string[] = [];
+    const onEvent: RunOptions['onEvent'] = (event) => event.type === 'warning' && said.push(event.text);
+    assert.equal(await restarts({ ...set('good'), serial: 1 }, { strict: 3, onEvent }), 'ba 0');
+    assert.match(said.join(), /play "p" changes its order, and begins with b, where "restart .*" has failed/);
+  });
+
+  it('keeps the order of a play with another handler @ci', async () => {
+    const tasks: Play['tasks'] = ({ name }) => {
+      const script = sh`printf ${name} >>${place.path('restarts')}`;
+      const notify = { name: `reload ${name}`, script, oneAtATime: 'the proxy' };
+      return [file({ path: place.path(`proxy-${name}`), content: '' }, { notify })];
+    };
+    assert.equal(await restarts({ tasks, serial: 1 }, { strict: 3 }), 'ab 0');
   });
 
   it('holds the other host if that host fails before its handler @ci', async () => {

@@ -95,7 +95,7 @@ describe('a task with once that has succeeded before its role failed', () => {
 describe('a task with once, if a host goes first after its failure', () => {
   async function run(tasks: readonly Task[], more: Partial<Play> = {}, failed = 'h2', strict: 2 | 3 = 3) {
     const site = new Site();
-    const options = withEarlierRuns<Partial<RunOptions>>({ strict }, { failed: [failed] });
+    const options = withEarlierRuns<Partial<RunOptions>>({ strict }, { failed: [[failed]] });
     const { errors } = await site.run([{ serial: 1, tasks, ...more }], options);
     const said = [
       ...site.of('warning').map(({ text }) => text),

@@ -94,7 +94,7 @@ export async function submit(
     environment: digestOfEnvironment(),
     key: publicKeyOf(userKey()),
     finished: options.finished && pack(finishedIn(plays, options)),
-    failedHosts: prepared && earlierRuns(prepared.options).failed,
+    failedInPlays: prepared && earlierRuns(prepared.options).failed,
     slice,
     workerTimeout,
   };

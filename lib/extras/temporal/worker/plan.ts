@@ -38,7 +38,7 @@ export async function plan(
     values: ofClient,
     environment,
     finished,
-    failedHosts: failed = [],
+    failedInPlays: failed = [],
     isChecked = false,
     defaultQueue,
     slice,

@@ -5,6 +5,7 @@ import type { InventoryHost } from '../../../inventory/inventory.ts';
 import type { Fact } from '../../../model/fact.ts';
 import { isOnceBarrier } from '../../../model/flow/once.ts';
 import { isHandlerTask } from '../../../model/handler.ts';
+import { turnLine } from '../../../model/handler-turns.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { CodedWarn } from '../../../model/results/warning.ts';
 import type { StepContext } from '../../../model/step.ts';
@@ -55,8 +56,8 @@ export interface Preview {
   /** The `on` of each host's first selected task; an empty list if it has no task. See `isSameForAll`. */
   readonly firstTargets: Map<string, readonly (string | undefined)[]>;
   hasOnce?: boolean;
-  /** Whether it has a handler with `oneAtATime`. Only set in a play with `serial`. */
-  hasTurns?: boolean;
+  /** The `turnLine` of each handler with `oneAtATime` on each host. Only set in a play with `serial`. */
+  readonly turns: Set<string>;
   /** Whether a run has tasks that are missing here. */
   hasMore?: boolean;
   /** Whether the step itself needs a run, so that its tasks and errors may differ there. */
@@ -99,7 +100,7 @@ export async function previewOf(
   visitor: Visitor = {},
 ): Promise<Preview> {
   const rule: Rule = RULES[purpose];
-  const found: Preview = { plannedStep, titles: new Set(), firstTargets: new Map() };
+  const found: Preview = { plannedStep, titles: new Set(), firstTargets: new Map(), turns: new Set() };
   // The step of another program's role is our own code.
   const isPermitted = {
     always: true,
@@ -185,7 +186,9 @@ async function visitHost(
     found.hasMore ||= !selected?.every((task) => !task.continuation);
     found.hasOnce ||= selected?.some((task) => task.options.once || isOnceBarrier(task)) === true;
     if (plannedStep.planned.batches.length > 1)
-      found.hasTurns ||= tasks?.some((task) => isHandlerTask(task) && task.options.oneAtATime) === true;
+      for (const turn of tasks?.flatMap((task) => (isHandlerTask(task) && task.turnOn(host.name)) || []) ??
+        [])
+        found.turns.add(turnLine(turn));
     if (selected) found.firstTargets.set(host.name, selected[0] ? [selected[0].options.on] : []);
     if (rule.lists) for (const task of selected ?? []) if (!isOnceBarrier(task)) found.titles.add(task.title);
     visitor.onHost?.({ host, tasks, missing, isAsync, again: () => attempt().value }, found);
