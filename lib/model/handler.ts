@@ -207,7 +207,7 @@ function markedText(script: Script): string {
   return String(script)
     .replace(/# begin PartOf\n.*?# end PartOf\n/gs, '')
     .replace(
-      /if unless_code=0\n.*?(\(\n.*)then :; else unless_code=.*/s,
+      /(?:if )?unless_code=0\n.*?(\(\n.*>\/dev\/null; )(?:then :; else )?unless_code=.*/s,
       'if ! $1then echo unless; fi\necho asked',
     );
 }

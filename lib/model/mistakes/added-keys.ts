@@ -7,7 +7,7 @@ export const ADDED_KEYS: Readonly<Record<string, Readonly<Record<string, number>
   ansibleRole: { as: 1, become: 1, varsFiles: 1, when: 1 },
   archive: { decrypt: 1, headers: 1, merge: 1, password: 1, restore: 1, series: 1, user: 1 },
   block: { become: 1, env: 1, tags: 1 },
-  command: { secret: 1, unlessExitCodes: 3 },
+  command: { secret: 1, unlessAnswers: 4, unlessExitCodes: 3 },
   compose: { preStop: 4, rolling: 4, staleMounts: 2 },
   download: { decrypt: 1, headers: 1, password: 1, user: 1 },
   file: { backupDirectory: 1, decrypt: 1, follow: 1 },

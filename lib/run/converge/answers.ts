@@ -1,12 +1,10 @@
 import type { Answer } from '../../host/probe-set.ts';
 import type { Applied, ApplyOptions } from '../../host/session-options.ts';
-import { argumentsOf } from '../../model/arguments/arguments-of.ts';
-import type { Probe } from '../../model/fact.ts';
-import type { Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { sequenceCandidates } from './groups/members.ts';
-import { traced, withParts } from './guard-parts.ts';
+import { withTrace } from './guard-parts.ts';
+import { probeOf } from './guard-tracer.ts';
 import type { ConvergeOptions } from './options.ts';
 import type { Entry, TaskList } from './task-list.ts';
 
@@ -48,7 +46,7 @@ export class Answers {
         const changes = this.#hosts.changes(on);
         this.#keep(
           entries,
-          await this.#hosts.shell(on).ask(entries.map(({ task }) => this.#probeOf(task))),
+          await this.#hosts.shell(on).ask(entries.map(({ task }) => probeOf(task, this.#hosts))),
           changes,
         );
       }),
@@ -68,7 +66,7 @@ export class Answers {
 
   /** Reads the state of one task now, with its own script. */
   async alone(entry: Entry): Promise<Answer> {
-    const [probe, { options }] = [this.#probeOf(entry.task), entry.task];
+    const [probe, { options }] = [probeOf(entry.task, this.#hosts), entry.task];
     const changes = this.#hosts.changes(options.on);
     const answers = await this.#hosts
       .shell(options.on)
@@ -111,22 +109,16 @@ export class Answers {
     // Each change is counted twice: at its beginning and at its end.
     const changes = this.#hosts.changes(on) + 2;
     const own = options.apply.probe && { script: options.apply.probe, as: entry.task.probe.as };
-    const probes = asked.map((each) => (each === entry && own) || this.#probeOf(each.task));
+    const probes = asked.map((each) => (each === entry && own) || probeOf(each.task, this.#hosts));
     const applied = await this.#hosts.shell(on).apply(options, probes);
     this.#keep(asked, applied.answers, changes);
     return applied;
   }
 
-  /** From level 4, a guard runs in bash at once, so that a hidden error needs no repeat. */
-  #probeOf(task: Task): Probe {
-    const isGuard = hasTrait(task, 'hasGuard') && argumentsOf(task)['unless'];
-    return isGuard && this.#hosts.isFatal?.('failed-guard-part') ? traced(task.probe) : task.probe;
-  }
-
   #keep(entries: readonly Entry[], answers: readonly Answer[], changes: number): void {
     for (const [at, entry] of entries.entries()) {
       const given = answers[at];
-      const answer = typeof given === 'object' && given.stderr ? withParts(given) : given;
+      const answer = typeof given === 'object' && given.stderr ? withTrace(given) : given;
       if (answer === undefined) this.#known.delete(entry);
       else this.#known.set(entry, { answer, changes });
       if (typeof answer === 'object') entry.firstAnswer ??= answer;

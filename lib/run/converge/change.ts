@@ -2,15 +2,16 @@
 
 import type { Reply } from '../../model/fact.ts';
 import { isRepeatable } from '../../model/resources/reversible.ts';
-import { explainFailure } from '../../model/script-failure.ts';
+import { excerptOf, explainFailure } from '../../model/script-failure.ts';
 import { HIDDEN_OUTPUT, maskOutput } from '../../model/secret-output.ts';
 import type { Apply, Assessment } from '../../model/task.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 import { withConsequences } from '../predict/consequences.ts';
 import { foresee } from '../predict/foresee.ts';
 import { assess, checkRules, reassess } from './assess.ts';
 import { checkReversible, checkUntil, cutShort, exitFailure, failed, interruptedApply } from './failures.ts';
 import { sendChange } from './groups/changes.ts';
-import { checkGuard, guardErrors, guardNote } from './guards.ts';
+import { checkAnswers, checkGuard, guardErrors, guardNote } from './guards.ts';
 import { describeChange, NOT_CONFIRMED, OK, type Outcome, skipped } from './outcome.ts';
 import { notifyHandlers } from './pending-handlers.ts';
 import type { HostStep } from './step.ts';
@@ -64,8 +65,17 @@ export async function applyChange(entry: Entry, step: HostStep, finish?: Finish)
 /** Probes the task again. @throws PlayError `failed` if the host still differs */
 export async function verify(entry: Entry, step: HostStep): Promise<void> {
   const { changes } = await reassess(entry, step);
-  const why = [...changes.map(describeChange), ...guardErrors(entry, step)].join('\n');
-  if (changes.length > 0) throw failed('the change ran without error, but the host still differs', { why });
+  if (changes.length === 0) return void checkAnswers(entry, step);
+  const why = [...changes.map(describeChange), ...guardErrors(entry, step), ...printedBy(entry)].join('\n');
+  throw failed('the change ran without error, but the host still differs', { why });
+}
+
+/** The output of a user's script, which may report an error and still end with 0. */
+function printedBy({ task, reply }: Entry): readonly string[] {
+  const streams = reply && hasTrait(task, 'runsScript') ? [reply.stdout, reply.stderr].filter(Boolean) : [];
+  if (streams.length === 0) return [];
+  if (task.hasSecretOutput) return [HIDDEN_OUTPUT];
+  return ['the command printed:', ...streams.map((text) => excerptOf(text, 15))];
 }
 
 function dependsOnProbe(entry: Entry, step: HostStep): boolean {

@@ -1,53 +1,98 @@
-// A guard fails if a part of it could not run, or ends with a code above 1 and prints an error. Everything else is an answer.
+// A guard fails if a part of it could not run, or ends with a code above 1 and prints an error. Everything else is an answer,
+// unless the task declares its answers.
+import { argumentsOf } from '../../model/arguments/arguments-of.ts';
 import type { Reply } from '../../model/fact.ts';
 import { cannotRun, failureText } from '../../model/fact-failure.ts';
 import { declaredCodes } from '../../model/guard.ts';
 import { strictFailure } from '../../model/results/strict.ts';
 import { isStrictCode, type WarningCode } from '../../model/results/warning-codes.ts';
-import { type Part, type TracedReply, traced, withParts } from './guard-parts.ts';
+import { hasTrait } from '../../model/type-traits.ts';
+import { hasLevelOf } from '../../model/vars/read-rules.ts';
+import { failed } from './failures.ts';
+import { type Part, type TracedReply, withTrace } from './guard-parts.ts';
+import { guardOf, isCompound, traced } from './guard-tracer.ts';
 import type { HostStep } from './step.ts';
 import type { Entry } from './task-list.ts';
 
 type Warning = [text: string, code: WarningCode];
 
+/** By the guard's exit code, the syntax in which level 3 was released to look for failed parts. */
+const SEARCHED_AT_LEVEL_3 = [/! [^-]|(?:-z|!=) /, /[|;`\n]|\$\(|sudo /];
+
 /** The warning about the task's `unless` guard, if there is one. @throws PlayError `failed` if strict mode turns it into an error */
 export async function checkGuard(entry: Entry, step: HostStep): Promise<Warning | undefined> {
-  const warning = await judge(entry, step);
+  const warning = checkAnswers(entry, step) ? undefined : await judge(entry, step);
   if (warning && isStrictCode(warning[1]) && step.isFatal?.(warning[1]))
     throw strictFailure(warning[0], warning[1]);
   return warning;
 }
 
+/** Whether the guard has given one of its `unlessAnswers`. @throws PlayError `failed` if it has them, and has not */
+export function checkAnswers(entry: Entry, { answers }: HostStep): boolean {
+  const { task } = entry;
+  const reply = answers.known(entry);
+  const declared = typeof reply === 'object' && hasTrait(task, 'hasGuard') && declaredCodes(reply);
+  if (!declared || !argumentsOf(task)['unlessAnswers']) return false;
+  const { code, trace }: TracedReply = reply;
+  const error = (how: string, next: string) =>
+    failed(failureText(`the guard of ${task.title} ${how}`, reply, task.probe), { next });
+  const other = [...(trace?.parts ?? []), { code }].find((part) => ![0, ...declared].includes(part.code));
+  if (other)
+    throw error(
+      `failed with exit code ${other.code}, which is not in unlessAnswers`,
+      'correct the cause; list the code only if it always means that the command must run',
+    );
+  const lost = trace?.parts.find(({ kind }) => kind === 'piped' || kind === 'untested');
+  if (lost)
+    throw error(
+      `has a part that failed with exit code ${lost.code}, which the shell discards`,
+      'correct the cause; if that part may fail, write { PART || true; }',
+    );
+  if (trace?.code === code || !isCompound(task)) return true;
+  throw trace
+    ? error('gave another answer when bash repeated it', 'run it again, and write the guard in POSIX sh')
+    : error(
+        'has parts that unlessAnswers cannot check without bash and a temporary directory',
+        'install bash on the host, or make the guard a single command',
+      );
+}
+
 async function judge(entry: Entry, step: HostStep): Promise<Warning | undefined> {
   const reply = step.answers.known(entry);
-  if (typeof reply !== 'object') return undefined;
-  const { code, stderr, parts: known }: TracedReply = reply;
-  const declared = (code !== 0 || stderr || known) && declaredCodes(reply);
+  const declared = typeof reply === 'object' && hasTrait(entry.task, 'hasGuard') && declaredCodes(reply);
   if (!declared) return undefined;
+  const { code, stderr, trace: known }: TracedReply = reply;
   const { title, probe, options } = entry.task;
   const isRepeated =
     !known && stderr && step.isFatal?.('failed-probe') && (!cannotRun(code) || declared.includes(code));
-  const [again] = isRepeated ? await step.shell(options.on).ask([traced(probe)], { fresh: true }) : [];
-  const repeat = typeof again === 'object' ? withParts(again) : undefined;
-  const found = known ?? repeat?.parts ?? [];
+  const [again] = isRepeated ? await step.shell(options.on).ask([traced(probe, true)], { fresh: true }) : [];
+  const trace = typeof again === 'object' ? withTrace(again).trace : known;
   // A repeat with another result says nothing about the first.
-  const isExplained = found.some((part) => part.code === code);
-  const parts = [...found, ...(isExplained ? [] : [{ code, hasPrinted: stderr !== '' }])];
-  const failed = parts.filter(
+  const parts = trace?.code === code ? trace.parts : [{ code, hasPrinted: stderr !== '' }];
+  const faulty = [...parts, { code, hasPrinted: false }].filter(
     (part) => !declared.includes(part.code) && (cannotRun(part.code) || (part.code > 1 && part.hasPrinted)),
   );
   const say = (how: string) => failureText(`the guard of ${title} ${how}`, reply, probe);
-  if (failed.length > 0) {
-    const codes = [...new Set(failed.map((part) => part.code))];
-    const text = `${say(`failed with exit code ${codes.join(' and ')}`)}, and lacks unlessExitCodes: [${[...declared, ...codes].join(', ')}]`;
-    return [text, failed.some((part) => isOverlooked(part, reply)) ? 'failed-probe' : 'failed-guard-part'];
-  }
-  if (repeat && (repeat.code === 0) !== (code === 0))
+  const lacking = (codes: readonly number[]) =>
+    `${say(`failed with exit code ${codes.join(' and ')}`)}, and lacks unlessExitCodes: [${[...declared, ...codes].join(', ')}]`;
+  const isUnlisted = code > 1 && !declared.includes(code) && argumentsOf(entry.task)['unlessExitCodes'];
+  // Level 4 was released with a list that is not exhaustive.
+  if (isUnlisted && !hasLevelOf('failed-guard-part')) return [lacking([code]), 'failed-probe'];
+  if (faulty.length > 0) {
+    const first = parts.find(({ kind = '' }: Part) => ['piped', 'assigned', 'missing'].includes(kind));
+    const isSearched = SEARCHED_AT_LEVEL_3[code]?.test(guardOf(entry.task)) ?? true;
+    const cause = code > 1 ? code : first?.code;
+    const isLevel3 = isSearched && cause && !declared.includes(cause);
+    const rule = isLevel3 && faulty.some((part) => isOverlooked(part, reply));
     return [
-      `${say('printed an error')}, and gave the other answer when bash repeated it`,
-      'failed-guard-part',
+      lacking([...new Set(faulty.map((part) => part.code))]),
+      rule ? 'failed-probe' : 'failed-guard-part',
     ];
-  if (code === 0 && stderr && !found.some((part) => part.hasPrinted && declared.includes(part.code)))
+  }
+  if (isUnlisted) return [lacking([code]), 'task'];
+  if (trace && (trace.code === 0) !== (code === 0) && (code === 0 || stderr))
+    return [`${say('gave the other answer when bash repeated it')}; the answer of sh counts`, 'task'];
+  if (code === 0 && stderr && !hasLevelOf('failed-probe'))
     return [
       `${say('holds, but printed an error')}; if that is expected, add 2>/dev/null to the guard`,
       'task',
@@ -56,9 +101,10 @@ async function judge(entry: Entry, step: HostStep): Promise<Warning | undefined>
 }
 
 /** Level 3 was released with guards that handle a failure, such as `a || b`, or succeed with the output of a failed part. */
-function isOverlooked({ code, lostIn, isMasked, isTakenForEmpty }: Part, guard: Reply): boolean {
-  if (guard.code === 0) return lostIn !== undefined && !!(isTakenForEmpty || (cannotRun(code) && isMasked));
-  return code === guard.code || cannotRun(code) || lostIn === 'substitution' || lostIn === 'pipeline';
+function isOverlooked({ code, kind = '', isMasked, isTakenForEmpty }: Part, guard: Reply): boolean {
+  const isLost = kind === 'piped' || kind === 'assigned';
+  if (guard.code !== 0) return code === guard.code || cannotRun(code) || isLost;
+  return (isLost || kind === 'negated') && !!(isTakenForEmpty || (cannotRun(code) && isMasked));
 }
 
 /** The last lines that the task's guard has written to standard error. */

@@ -17,8 +17,10 @@ import { inContext, type ScriptContext, validateContext } from './script-context
 interface CommandBase extends ScriptContext, ResultRules {
   /** The script, which runs with `set -eu`. */
   readonly run: Script;
-  /** The exit codes of `unless`, or of a command in it, that are an answer although they are 126 or 127, or come with an error. */
+  /** The exit codes of `unless`, or of a command in it, that are an answer although they are 126 or 127, or come with an error. If `unless` ends with another code above 1, strict level 3 fails the task, and the other levels warn. */
   readonly unlessExitCodes?: readonly number[] | undefined;
+  /** The only exit codes of `unless` that mean "not done", such as `[1]`. At every strict level, any other code but 0 fails the task, and so does a failed part whose code the shell discards. */
+  readonly unlessAnswers?: readonly number[] | undefined;
 }
 
 interface Guards {
@@ -67,10 +69,11 @@ export const commandType: TaskType<CommandWant, CommandState> = {
   title: ({ run }) => `command ${firstLine(run)}`,
   validate(want) {
     validateContext(want);
-    if (
-      want.unlessExitCodes?.some((code) => !want.unless || !Number.isInteger(code) || code < 1 || code > 255)
-    )
-      throw new Error('unlessExitCodes needs unless, and integers from 1 to 255, such as [2]');
+    for (const key of ['unlessExitCodes', 'unlessAnswers'] as const)
+      if (want[key]?.some((code) => !want.unless || !Number.isInteger(code) || code < 1 || code > 255))
+        throw new Error(`${key} needs unless, and integers from 1 to 255, such as [2]`);
+    if (want.unlessAnswers && (want.unlessExitCodes || want.unlessAnswers.length === 0))
+      throw new Error('unlessAnswers needs all codes that mean "not done", and replaces unlessExitCodes');
     if (!hasGuard(want) && (want.changedWhen ?? want.failedWhen) === undefined) {
       throw new Error(
         'command needs unless, creates or removes; for a command without a guard, use action() or changedWhen',
@@ -93,7 +96,7 @@ export const commandType: TaskType<CommandWant, CommandState> = {
         unless && removes !== undefined && sh`[ ! -e ${removes} ] && [ ! -L ${removes} ] || exit 0`,
         // Without its directory, the command can't run. In check mode, an earlier task may create the directory.
         unless && cwd !== undefined && sh`[ -d ${cwd} ] || exit 0`,
-        unless && endOfGuard(want.unlessExitCodes),
+        unless && endOfGuard(want.unlessAnswers ?? want.unlessExitCodes),
       ),
       isPrivate: want.secret,
       parse({ stdout, stderr }) {
@@ -176,11 +179,11 @@ function openAfter(
 }
 
 /**
- * Runs the guard in a subshell: it may call `exit`, and its output does not matter. `markedText` depends on this text. In dash,
+ * Runs the guard in a subshell: it may call `exit` or `set -e`, and its output does not matter. `markedText` depends on this text. In dash,
  * a search for a program ends with 127 instead of 1, as if the search could not run.
  */
 function unlessProbe(unless: Script): Script {
-  return sh`if unless_code=0
+  return sh`unless_code=0
 ts_play_wrap() {
   command() {
     case $1 in -[vV]) (unset -f command; command "$@") || return 1; return ;; esac
@@ -189,7 +192,7 @@ ts_play_wrap() {
 }; ts_play_wrap
 type() { (unset -f type; type "$@") || return 1; }; (
 ${unless}
-) </dev/null >/dev/null; then :; else unless_code=$?; echo unless; fi`;
+) </dev/null >/dev/null; unless_code=$?; [ "$unless_code" = 0 ] || echo unless`;
 }
 
 /** The first line of a script, shortened, with secrets as `***`. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { command, type Script, secret, sh, type Task } from '../../../lib/index.ts';
+import { command, type Script, type Strictness, secret, sh, type Task } from '../../../lib/index.ts';
 import { eachWorld, rewriting } from '../../undo/world.ts';
 
 describe('the guard of a command @ci', () => {
@@ -12,7 +12,7 @@ ${guard}`,
       ...more,
     });
   /** The exit code, whether the command has run, and the messages. */
-  async function outcome(task: Task, strict: 2 | 3 | 4): Promise<string> {
+  async function outcome(task: Task, strict: Strictness): Promise<string> {
     world().sh('rm -f ran');
     const { exitCode, said } = await world().play([task], { strict });
     return `${exitCode} ${world().sh('[ -e ran ] && echo ran || echo -')} ${said}`.trim();
@@ -23,21 +23,21 @@ ${guard}`,
   /** A guard, its failed code, and the first level that stops it. */
   const FAULTY: readonly (readonly [Script, number, 3 | 4])[] = [
     [sh`zz-cause`, 127, 3],
-    [sh`/etc/passwd zz-cause || ${failing(1)}`, 126, 3],
+    [sh`/etc/passwd zz-cause || ${failing(1)}`, 126, 4],
     [down, 2, 3],
     [sh`echo zz-cause >&2; exit 2`, 2, 3],
     [sh`zz-cause | grep -q x`, 127, 3],
-    [sh`zz-cause | head -n 1`, 127, 3],
+    [sh`zz-cause | head -n 1`, 127, 4],
     [sh`zz-cause || false`, 127, 3],
     [sh`! zz-cause`, 127, 3],
     [sh`! zz-cause && true`, 127, 3],
     [sh`echo zz-cause >&2; zz-cause 2>&1 | grep -q zz-no`, 127, 3],
     [sh`[ "$(zz-cause)" = 1 ]`, 127, 3],
-    [sh`[ "$(zz-cause)" = "" ]`, 127, 3],
+    [sh`[ "$(zz-cause)" = "" ]`, 127, 4],
     [sh`[ -z "$(zz-cause)" ]`, 127, 3],
-    [sh`[ ! -n "$(zz-cause)" ]`, 127, 3],
-    [sh`[ "$(zz-cause pending | wc -l)" -eq 0 ]`, 127, 3],
-    [sh`count=$(zz-cause | wc -l); [ "$count" -eq 0 ]`, 127, 3],
+    [sh`[ ! -n "$(zz-cause)" ]`, 127, 4],
+    [sh`[ "$(zz-cause pending | wc -l)" -eq 0 ]`, 127, 4],
+    [sh`count=$(zz-cause | wc -l); [ "$count" -eq 0 ]`, 127, 4],
     [sh`set -eu; IFS=:; exec 3>/dev/null 9>/dev/null; zz-cause | grep -q x`, 127, 3],
     [sh`(echo zz-cause ${secret("it's a secret")} >&2; exit 2) | grep -q x && true`, 2, 3],
     [sh`${down} | grep -q x || false`, 2, 3],
@@ -97,6 +97,11 @@ ${guard}`,
     sh`command -v zz-missing >/dev/null && zz-missing --version`,
     sh`command -v sh && command cd /etc && [ "$PWD" != /etc ]`,
     sh`type zz-missing`,
+    sh`${failing(0)} && sh -c 'exit 3'`,
+    sh`${failing(0)} | sh -c 'exit 3'`,
+    sh`PATH=/zz-missing; command -v sudo`,
+    sh`PATH=/zz-missing; command -v time`,
+    sh`set -e; false; true`,
   ])
     it(`takes ${guard} for "no"`, async () => {
       for (const level of [3, 4] as const) assert.equal(await outcome(guarded(guard), level), '0 ran');
@@ -145,13 +150,13 @@ ${guard}`,
     assert.equal((await world().change([task], { strict: 4, check: true })).said, '');
   });
 
-  it('is repeated only at level 3, and only after an error', async () => {
+  it('is repeated at level 3 after an error, and always at level 4', async () => {
     const calls = async (guard: Script, strict: 2 | 3 | 4) => {
       await outcome(guarded(sh`echo >>${world().at('calls')}; ${guard}`), strict);
       return world().sh('wc -l <calls; rm calls');
     };
     const noisy = sh`${failing(1)} | grep -q x`;
-    assert.deepEqual([await calls(noisy, 2), await calls(noisy, 3), await calls(noisy, 4)], ['1', '2', '1']);
+    assert.deepEqual([await calls(noisy, 2), await calls(noisy, 3), await calls(noisy, 4)], ['1', '2', '2']);
     for (const guard of [sh`echo y | grep -q x`, sh`! [ -z "$(echo y)" ]`, sh`zz-cause`])
       assert.equal(await calls(guard, 3), '1');
   });
@@ -161,7 +166,7 @@ ${guard}`,
     world().sh('touch down');
     assert.match(await outcome(once(down), 3), /^2 - .* exit code 2/);
     world().sh('touch down');
-    assert.match(await outcome(once(sh`${down} | grep -q x`), 3), /^0 ran .*zz-cause.* the other answer/);
+    assert.match(await outcome(once(sh`${down} | grep -q x`), 3), /^0 ran .* the other answer.*zz-cause/);
   });
 
   it('is judged by its exit code on a host without bash', async () => {
@@ -181,12 +186,117 @@ ${guard}`,
     }
   });
 
-  it('does not skip the command in silence after an error', async () => {
-    const warning = /^0 - the guard .* holds, but printed an error \(.*zz-cause/;
-    assert.match(await outcome(guarded(sh`[ -z "$(zz-cause)" ]`), 2), warning);
-    assert.match(await outcome(guarded(sh`[ -z "$(${failing(1)})" ]`), 4), warning);
-    assert.match(await outcome(guarded(sh`sh -c '[ -z "$(zz-cause)" ]'`), 4), warning);
-    assert.equal(await outcome(guarded(sh`! ${failing(1)}`, { unlessExitCodes: [1] }), 4), '0 -');
+  it('warns below level 3 if it holds and prints something', async () => {
+    const task = guarded(failing(0));
+    assert.match(await outcome(task, 2), /^0 - the guard .* holds, but printed an error \(zz-cause/);
+    for (const level of [3, 4] as const) assert.equal(await outcome(task, level), '0 -');
+  });
+
+  it('may use the syntax of bash at level 4', async () => {
+    assert.equal(await outcome(guarded(sh`[[ -e /etc/passwd ]]`), 4), '0 -');
+    assert.equal(await outcome(guarded(sh`grep -q x <<<y`), 4), '0 ran');
+    assert.equal(await outcome(guarded(sh`false &>/dev/null`), 4), '0 ran');
+  });
+
+  it('passes no descriptor of the tracer to its programs, and leaves no file', async () => {
+    const list = sh`ls /proc/self/fd | wc -l >>${world().at('count')}; echo "\${ts_play_dir-}" >${world().at('dir')}`;
+    await outcome(guarded(list), 4);
+    const [inSh = 0, inBash] = world().sh('cat count').split('\n').map(Number);
+    assert.ok(inBash !== undefined && inBash <= inSh, `${inBash} descriptors instead of ${inSh}`);
+    assert.match(world().sh('[ ! -e "$(cat dir)" ] && cat dir'), /^\//);
+  });
+
+  it('finds a missing program behind sudo', async () => {
+    world().sh(String.raw`printf '#!/bin/sh\nexit 1\n' >sudo; chmod +x sudo`);
+    const task = guarded(sh`sudo -u app zz-missing | grep -q x`, { env: { PATH: `${world().root}:$PATH` } });
+    assert.match(await outcome(task, 4), /^2 - .* exit code 127/);
+  });
+
+  it('has an exhaustive unlessExitCodes at level 3, and warns at the other levels', async () => {
+    const ending = (code: number) => guarded(sh`exit ${code}`, { unlessExitCodes: [22] });
+    assert.match(await outcome(ending(7), 3), /^2 - .*unlessExitCodes: \[22, 7]/);
+    for (const level of [2, 4] as const)
+      assert.match(await outcome(ending(7), level), /^0 ran .*unlessExitCodes: \[22, 7]/);
+    for (const code of [1, 22]) assert.equal(await outcome(ending(code), 3), '0 ran');
+  });
+
+  describe('with unlessAnswers', () => {
+    const exact = (guard: Script, more = {}) => guarded(guard, { unlessAnswers: [1], ...more });
+
+    it('fails at every level, also in check mode', async () => {
+      for (const strict of [false, 1, 2, 3, 4] as const) {
+        assert.match(await outcome(exact(sh`exit 7`), strict), /^2 - .* exit code 7, which is not in/);
+        const task = exact(sh`${failing(1)} | grep -q x`);
+        assert.match(await outcome(task, strict), /^2 - .* exit code 1, which the shell discards \(zz-cause/);
+        assert.equal((await world().play([task], { strict, check: true })).exitCode, 2);
+      }
+    });
+
+    for (const guard of [
+      sh`[ "$(false)" = 1 ]`,
+      sh`list=$(false)$(true) && [ -n "$list" ]`,
+      sh`list=$(false); echo "$list" | grep -q x`,
+      sh`false >/dev/null; grep -q zz-no /etc/passwd`,
+      sh`! false | grep -q x`,
+    ])
+      it(`fails at ${guard}`, async () => {
+        assert.match(await outcome(exact(guard), false), /^2 - .* which the shell discards/);
+      });
+
+    for (const guard of [
+      sh`echo y | grep -q x`,
+      sh`list=$(false) && [ -n "$list" ]`,
+      sh`false; exit $?`,
+      sh`ask() { false; }; ask`,
+      sh`(cd /; false)`,
+      sh`{ false || true; } | grep -q x`,
+      sh`[ -n "$(command -v zz-missing || true)" ]`,
+      sh`yes | grep -q y && false`,
+    ])
+      it(`takes ${guard} for "no"`, async () => assert.equal(await outcome(exact(guard), 4), '0 ran'));
+
+    it('takes 1 for a failure unless it is listed', async () => {
+      assert.match(await outcome(exact(sh`false`, { unlessAnswers: [3] }), 2), /^2 - .* exit code 1, /);
+    });
+
+    it('fails if a part fails in the verification', async () => {
+      const unless = sh`[ -e ${world().at('ran')} ] && [ -z "$(false)" ]`;
+      const task = command({ run: sh`touch ${world().at('ran')}`, unless, unlessAnswers: [1] });
+      assert.match(await outcome(task, 2), /^2 ran .* which the shell discards/);
+    });
+
+    it('fails if the repeat gives another answer', async () => {
+      world().sh('touch down');
+      const task = exact(sh`! rm ${world().at('down')} 2>/dev/null`);
+      assert.match(await outcome(task, 2), /^2 - .* another answer/);
+    });
+
+    it('accepts only a single command on a host without bash', async () => {
+      const connect = async () => rewriting(world(), [['command -v bash', 'false']]);
+      const play = (unless: Script) =>
+        world().play([command({ run: sh`:`, unless, unlessAnswers: [1] })], { connect, check: true });
+      assert.equal((await play(sh`test -e /zz-missing`)).exitCode, 0);
+      assert.match((await play(sh`false | grep -q x`)).said, /cannot check without bash/);
+    });
+
+    it('hides secret output', async () => {
+      const said = await outcome(exact(sh`${down} | grep -q x`, { secret: true }), 2);
+      assert.match(said, /^2 - .* exit code 2/);
+      assert.doesNotMatch(said, /zz-cause/);
+    });
+
+    it('rejects an empty list, and a second list', () => {
+      for (const more of [{ unlessAnswers: [] }, { unlessExitCodes: [2] }, { unlessAnswers: [256] }])
+        assert.throws(() => exact(sh`false`, more), /unlessAnswers needs/);
+    });
+  });
+
+  it('shows what the command has printed if it stays false, without secrets', async () => {
+    const want = { run: sh`echo "zz-out $KEY"; echo zz-error >&2`, unless: sh`false` };
+    const env = { KEY: secret('zz-Pa55word-9') };
+    const said = await outcome(command({ ...want, env }, { title: 't' }), false);
+    assert.match(said, /still differs.*the command printed:\nzz-out \*\*\*\nzz-error/s);
+    assert.doesNotMatch(await outcome(command({ ...want, env, secret: true }, { title: 't' }), 4), /zz-/);
   });
 
   it('shows its standard error if it stays false, unless it is secret', async () => {
