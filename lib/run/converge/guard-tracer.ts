@@ -44,6 +44,7 @@ ts_play_exit() {
   local kind=exit; [[ ! -p /dev/fd/1 || /dev/fd/1 -ef /proc/$ts_play_parent/fd/1 ]] || kind=$ts_play_capture
   ts_play_log "$kind" "$1" "$1"
 }
+ts_play_return() { case \${FUNCNAME[1]-} in ts_play_* | test | sudo | command_not_found_handle) ;; *) ts_play_count=$ts_play_previous ;; esac; }
 ts_play_next() {
   case $* in *[1-9]*) ts_play_report "$@" ;; esac
   if [[ $BASHPID != "$ts_play_pid" ]]; then
@@ -52,7 +53,8 @@ ts_play_next() {
     ts_play_capture=piped; [[ ! $ts_play_command =~ $ts_play_assignment || $ts_play_command = *')'*'$('* ]] || ts_play_capture=assigned
     ts_play_pid=$BASHPID ts_play_count=0; trap 'ts_play_exit $?' EXIT
   fi
-  ts_play_untested= ts_play_depth=\${#FUNCNAME[@]} ts_play_command=$BASH_COMMAND
+  [[ -z \${FUNCNAME[1]-} ]] || trap ts_play_return RETURN
+  ts_play_previous=$ts_play_count ts_play_untested= ts_play_depth=\${#FUNCNAME[@]} ts_play_command=$BASH_COMMAND
   [[ -z $ts_play_has_sudo ]] || { unset -f sudo; ts_play_has_sudo=; }
   case $1:$BASH_COMMAND in
     0:exit\ * | 0:return\ *) return 0 ;; # The previous command has printed their message.
@@ -62,9 +64,9 @@ ts_play_next() {
   if [[ /dev/fd/2 -ef $ts_play_file ]]; then ts_play_file=$ts_play_dir/$BASHPID-$ts_play_count.err; exec 2>>"$ts_play_file"; fi
 }
 ts_play_dir=$1 ts_play_file=$1/0.err ts_play_pid= ts_play_parent= ts_play_count=0 ts_play_depth= ts_play_untested= ts_play_command=
-ts_play_has_sudo= ts_play_assignment='^[[:alnum:]_]+="?[$][(].*[)]"?$'; set --
+ts_play_has_sudo= ts_play_previous=0 ts_play_assignment='^[[:alnum:]_]+="?[$][(].*[)]"?$'; set --
 # Bash also calls ts_play_next before the command of a trap, which must not count.
-set -ET; trap 'ts_play_untested=1 ts_play_count=$((ts_play_count - 1))' ERR
+set -ET; trap 'ts_play_untested=1 ts_play_count=$ts_play_previous' ERR
 trap 'case $BASH_SUBSHELL:\${FUNCNAME-} in 0:* | *:ts_play_* | *:test | *:sudo | *:command_not_found_handle) ;; *) ts_play_next $? "\${PIPESTATUS[@]}" ;; esac' DEBUG`;
 
 /** Where sh is dash, a guard must take the same path in bash. UID and EUID are writable only if bash has inherited them. */

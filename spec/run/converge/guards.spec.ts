@@ -62,6 +62,8 @@ ${guard}`,
     [sh`(zz-cause) | grep -q x || true`, 127, 4],
     [sh`zz-cause || exit 0`, 127, 4],
     [sh`${down} || false`, 2, 4],
+    [sh`ask() { if ${down}; then :; fi; }; ask`, 2, 4],
+    [sh`ask() { echo zz-cause >&2; return 2; }; ask || false`, 2, 4],
     [sh`${down} | head -n 1`, 2, 4],
     [sh`! grep -q x /zz-cause`, 2, 4],
   ];
