@@ -68,8 +68,10 @@ async function judge(entry: Entry, step: HostStep): Promise<Warning | undefined>
   const [again] = isRepeated ? await step.shell(options.on).ask([traced(probe, true)], { fresh: true }) : [];
   const trace = typeof again === 'object' ? withTrace(again).trace : known;
   // A repeat with another result says nothing about the first.
-  const parts = trace?.code === code ? trace.parts : [{ code, hasPrinted: stderr !== '' }];
-  const faulty = [...parts, { code, hasPrinted: false }].filter(
+  const parts = trace?.code === code ? trace.parts : [];
+  // Bash logs nothing for a guard that is a single program.
+  const isExplained = parts.some((part) => part.code === code);
+  const faulty = [...parts, { code, hasPrinted: !isExplained && stderr !== '' }].filter(
     (part) => !declared.includes(part.code) && (cannotRun(part.code) || (part.code > 1 && part.hasPrinted)),
   );
   const say = (how: string) => failureText(`the guard of ${title} ${how}`, reply, probe);
@@ -79,7 +81,7 @@ async function judge(entry: Entry, step: HostStep): Promise<Warning | undefined>
   // Level 4 was released with a list that is not exhaustive.
   if (isUnlisted && !hasLevelOf('failed-guard-part')) return [lacking([code]), 'failed-probe'];
   if (faulty.length > 0) {
-    const first = parts.find(({ kind = '' }: Part) => ['piped', 'assigned', 'missing'].includes(kind));
+    const first = parts.find(({ kind = '' }) => ['piped', 'assigned', 'missing'].includes(kind));
     const isSearched = SEARCHED_AT_LEVEL_3[code]?.test(guardOf(entry.task)) ?? true;
     const cause = code > 1 ? code : first?.code;
     const isLevel3 = isSearched && cause && !declared.includes(cause);

@@ -109,6 +109,12 @@ ${guard}`,
       for (const level of [3, 4] as const) assert.equal(await outcome(guarded(guard), level), '0 ran');
     });
 
+  it('fails if it is a single program that fails with an error', async () => {
+    for (const unless of [sh`ls /zz-cause`, down])
+      for (const level of [3, 4] as const)
+        assert.match(await outcome(command({ run: sh`:`, unless }), level), /^2 - the guard .* exit code 2/);
+  });
+
   it('fails without a message if it cannot run', async () => {
     assert.match(await outcome(guarded(sh`zz-cause >/dev/null 2>&1`), 3), /^2 - .* exit code 127, /);
   });
