@@ -103,7 +103,7 @@ export const OPTIONS: { readonly [Name in OptionName]: Row<Name> } = {
     'request run',
     someFilled,
     '--confirm-removal <block>',
-    'let this pruned block remove all of its resources; repeatable',
+    'let this pruned block exceed maxRemoved, or remove all of its resources; repeatable',
   ],
   extraVars: [
     'request run',

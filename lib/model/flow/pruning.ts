@@ -29,11 +29,13 @@ export const ORIGIN = '.origin_';
 export interface BlockOrigin {
   readonly version: 1;
   readonly host: string;
-  /** Its file name and its `name`, which are the same in every checkout. */
+  /** Its file name and its `name`, which are the same in every checkout. Empty if it has no identity. */
   readonly playbook: string;
   /** The name of its package, and its path in that package. */
   readonly project?: string | undefined;
   readonly file?: string | undefined;
+  /** If there is no package name: a hash of the directory on the controller. */
+  readonly location?: string | undefined;
   /** For a block that `withResult` returns: the title of these follow-up tasks. */
   readonly follows?: string | undefined;
 }
@@ -42,6 +44,7 @@ export interface PrunedBlock {
   readonly name: string;
   readonly adopt: boolean;
   readonly force?: boolean;
+  readonly maxRemoved?: number | undefined;
   readonly handlers: readonly Handler[];
   open(context: PruneContext): Pruner;
 }
@@ -74,8 +77,8 @@ export interface PruneContext {
   /** The names of the resources that finished tasks of this run manage. */
   managed(): Iterable<string>;
   query<T>(fact: Fact<T>): Promise<T>;
-  /** What follows if this block's removal looks like an accident. @param end the block's last task */
-  onAccident(end: Task): 'nothing' | 'warning' | 'error';
+  /** What follows if this block's removal needs consent. @param end the block's last task */
+  onAccident(end: Task, exceedsLimit?: boolean): 'nothing' | 'warning' | 'error';
   warn(text: string, code?: WarningCode): void;
   /** Warns about resources that stay although they have left the block, and counts them as drift from level 4. */
   keeps(block: string, text: string): void;

@@ -25,7 +25,7 @@ export const ADDED_KEYS: Readonly<Record<string, Readonly<Record<string, number>
   play: { allow: 2, env: 1, ignoreUnreachable: 1, preTasks: 1, remoteUser: 1, reverts: 3, varsFiles: 1 },
   playbook: { description: 1, examples: 1 },
   playSteps: { allow: 1 },
-  pruned: { force: 4 },
+  pruned: { force: 4, maxRemoved: 4 },
   replace: { backupDirectory: 1 },
   role: { allow: 1, runsWith: 1, selfContained: 1, source: 1, tasks: 1, varsFiles: 1 },
   service: { scope: 1, user: 1 },

@@ -36,7 +36,7 @@ export interface RunRequest {
   readonly diffScripts?: boolean;
   /** In a dry run, check each new content with its `validate` command, in a temporary directory. */
   readonly runValidators?: boolean;
-  /** The `pruned` blocks that may remove all of their resources, or those of another inventory host. */
+  /** The `pruned` blocks that may exceed `maxRemoved`, and remove all of their resources, or those of another inventory host. */
   readonly confirmRemoval?: string | readonly string[];
   /** Emit the scripts that ran, like `-vvv`. */
   readonly scripts?: boolean;

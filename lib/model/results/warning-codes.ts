@@ -217,7 +217,8 @@ const RULES = {
   },
   'unconfirmed-removal': {
     level: 4,
-    cause: 'A `pruned` block would remove all of its resources, or resources of another inventory host.',
+    cause:
+      'A `pruned` block would remove resources of another inventory host, or has no `maxRemoved` and would remove all of its resources. If only all of one kind leave, it is a warning at every level.',
     declaration:
       "if that is intended, add --confirm-removal with the block's name, apply a plan that shows it, or give the play or role allow: ['unconfirmed-removal']",
   },

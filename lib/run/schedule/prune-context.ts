@@ -24,9 +24,11 @@ export function pruneContext(
   const { name } = host;
   const reading = batch.reading(host, shells, plannedStep);
   const blocks = running.pool.blocks.of(name);
+  const hasPlan = options.basis || options.refuse;
   return {
     host: name,
-    origin: { version: 1, host: name, ...originOf(running) },
+    // A plan has a hash of the records, and must be valid in every checkout.
+    origin: { version: 1, host: name, ...originOf(running), ...(hasPlan && { location: undefined }) },
     user: shells.targetOf(name, { options: {} }).user,
     loginUser: running.connections.route(host).user,
     predicted: options.check
@@ -38,14 +40,16 @@ export function pruneContext(
     isInInventory: (other) => options.inventory.hosts.has(other),
     managed: () => running.histories.get(name)?.dynamic ?? [],
     query: reading.query,
-    onAccident(end) {
+    onAccident(end, exceedsLimit = false) {
       const code = 'unconfirmed-removal';
       // A plan may not show the follow-up tasks of `withResult`.
       const isPlanned = options.refuse !== undefined && !end.follows;
       const isConfirmed = [options.confirmRemoval].flat().includes(prunedBlockOf(end)?.name);
-      if (isPlanned || isConfirmed || plannedStep.allow?.includes(code)) return 'nothing';
+      if (isPlanned || isConfirmed || (!exceedsLimit && plannedStep.allow?.includes(code))) return 'nothing';
       // `plan` and `drift` must show the removals.
-      return isFatal(code, options.strict) && !options.basis && !options.drift ? 'error' : 'warning';
+      return (exceedsLimit || isFatal(code, options.strict)) && !options.basis && !options.drift
+        ? 'error'
+        : 'warning';
     },
     warn: (text, code = 'task') => running.emit({ type: 'warning', code, host: name, text }),
     keeps: (block, text) => reportKept(running, name, block, text, 'task'),

@@ -71,8 +71,9 @@ async function beginBlocks(
   for (const end of step.list.entries.filter((each) => each.isSelected && isEnd(each))) {
     if (!parts.some(({ block }) => block === end.task.blocks?.at(-1)?.block)) continue;
     if (!end.firstAnswer) await step.answers.of(entry);
-    const answer =
-      end.firstAnswer ?? (step.isFatal?.('unconfirmed-removal') && (await step.answers.alone(end)));
+    const mayStop =
+      prunedBlockOf(end.task)?.maxRemoved !== undefined || step.isFatal?.('unconfirmed-removal');
+    const answer = end.firstAnswer ?? (mayStop && (await step.answers.alone(end)));
     if (answer)
       await pruner.begin?.(end.task, assessAnswer(answer, end, step).state, step.list.tasks, step.selected);
   }

@@ -71,22 +71,6 @@ export function settle(
   return found;
 }
 
-/**
- * Why the removals look like an accident, if they do.
- * @param staying the records of earlier runs that the block still lists
- */
-export function accidentOf(
-  { removed, taken }: Departures,
-  staying: readonly Recorded[],
-  host: string,
-): string | undefined {
-  const foreign = removed.filter(([, record]) => record.host !== host && record.label);
-  if (foreign[0])
-    return `the resources of the inventory host ${foreign[0][1].host} on this machine: ${labelsOf(foreign)}`;
-  const isAll = labelsOf([...staying, ...taken]) === '' && labelsOf(removed) !== '';
-  return isAll ? `all of its resources: ${labelsOf(removed)}` : undefined;
-}
-
 export function labelsOf(some: readonly Recorded[]): string {
   return someOf(
     some.flatMap(([, { label }]) => label || []),

@@ -2,6 +2,7 @@
 
 import type { PruneContext } from '../../model/flow/pruning.ts';
 import type { Task } from '../../model/task.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 import { labelsOf, type Recorded } from './departures.ts';
 import { removalTask } from './removal.ts';
 import { usesOf } from './uses.ts';
@@ -29,16 +30,20 @@ export function reportPartialRun(
 export async function reportUnowned(
   block: string,
   unowned: readonly Recorded[],
+  tasks: readonly Task[],
   { query, keeps, warn }: PruneContext,
 ): Promise<readonly Recorded[]> {
   const obsolete: Recorded[] = [];
   for (const [file, record] of unowned) {
     const { type, want, label } = record;
     const text = `pruned "${block}" keeps ${label}${type === 'user' ? ' with its groups' : ''}, which it has not created`;
-    if (type === 'user' || type === 'key' || String(want['path']).startsWith('/etc/sudoers')) {
-      const { probe, assess } = removalTask(record, { name: block }, [], true);
+    if (['user', 'key', 'firewall'].includes(type) || String(want['path']).startsWith('/etc/sudoers')) {
+      const { probe, assess } = removalTask(record, { name: block }, [], true, tasks);
       const reply = await query({ ...probe, name: label, parse: (whole) => whole });
-      if (label && assess(reply, []).changes.length > 0) {
+      // The removal of the SSH port's rule would be rejected.
+      const { changes, warnings = [] } = orUndefined(() => assess(reply, [])) ?? {};
+      if (type === 'firewall') for (const each of warnings) warn(each);
+      if (label && changes?.length !== 0) {
         keeps(block, `${text}: set adopt: true to remove it, or move its task outside the block to keep it`);
         continue;
       }

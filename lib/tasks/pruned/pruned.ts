@@ -1,4 +1,5 @@
 import { checkShape } from '../../model/arguments/check.ts';
+import type { NonNegativeInteger } from '../../model/arguments/scalars.ts';
 import type { ObjectShape } from '../../model/arguments/shape.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { type PrunedBlock, prunedBlockOf } from '../../model/flow/pruning.ts';
@@ -21,6 +22,11 @@ export interface Pruned {
   readonly tasks: TaskList;
   /** Also remove what existed before the block listed it. */
   readonly adopt?: boolean | undefined;
+  /**
+   * The most resources of each kind, such as accounts or files, that a run may remove from a host without `--confirm-removal`.
+   * The keys of a removed account do not count. It applies at every `strict` level.
+   */
+  readonly maxRemoved?: NonNegativeInteger | undefined;
   /** Terminate the sessions and processes of each user that the block removes. */
   readonly force?: boolean | undefined;
   /** Handlers that a removal needs after the last task that notified them has left. Only a handler with `tasks` must be listed. */
@@ -32,6 +38,7 @@ const SHAPE: ObjectShape = {
     name: ['string'],
     tasks: ['unknown'],
     adopt: ['boolean'],
+    maxRemoved: ['NonNegativeInteger'],
     force: ['boolean'],
     handlers: [{ items: ['object'] }],
   },
@@ -56,11 +63,12 @@ const end = defineTask<{ readonly name: string; readonly list: string }, Records
  */
 export function pruned(given: Pruned): readonly Task[] {
   const { value, warnings } = checkShape(given, SHAPE, { subject: 'pruned', owner: 'pruned' });
-  const { name, adopt = false, force = false, handlers = [] } = value;
+  const { name, adopt = false, force = false, maxRemoved, handlers = [] } = value;
   const block: PrunedBlock = {
     name,
     adopt,
     force,
+    maxRemoved,
     handlers: handlers.map(asHandler),
     open: (context) => new StepPruner(context),
   };

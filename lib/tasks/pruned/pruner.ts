@@ -3,12 +3,11 @@ import type { Postponed, PruneContext, PrunedBlock, Pruner } from '../../model/f
 import { isOnRequest, knownHandlers, prunedBlockOf } from '../../model/flow/pruning.ts';
 import { continuationTitle } from '../../model/flow/with-result.ts';
 import { isHandlerTask } from '../../model/handler.ts';
-import { strictFailure } from '../../model/results/strict.ts';
-import { withDeclaration } from '../../model/results/warning-codes.ts';
 import type { Assessment, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import type { Script } from '../../util/sh.ts';
-import { accidentOf, type BlockRecords, type Departures, type Recorded, settle } from './departures.ts';
+import { checkConsent, type Proposal } from './consent.ts';
+import { type BlockRecords, type Departures, type Recorded, settle } from './departures.ts';
 import { hashName, type Item, itemsOf, requireRemovable } from './items.ts';
 import { reportPartialRun, reportUnowned } from './kept.ts';
 import { Notes, staleOrigins } from './notes.ts';
@@ -71,10 +70,13 @@ export class StepPruner implements Pruner {
     const block = prunedBlockOf(end) as PrunedBlock;
     const view = this.#view(end, state as Records, false);
     this.#found.set(block, new Map(view.files));
-    if (view.left.length === 0 || this.#context.onAccident(end) !== 'error') return;
+    if (view.left.length === 0 || this.#context.onAccident(end, block.maxRemoved !== undefined) !== 'error')
+      return;
     const isWhole = this.#tasksOf(end).every((task) => isSelected(task) || isOnRequest(task));
     const others = isWhole && (await this.#context.otherTasks());
-    if (others) this.#checkConsent(end, view, this.#settle(view, [...all, ...others]));
+    // The end of the block shows the warnings.
+    const silent = { ...this.#context, warn: () => {} };
+    if (others) checkConsent(end, this.#proposal(end, view, this.#settle(view, [...all, ...others])), silent);
   }
 
   done(task: Task, status: string): void {
@@ -87,6 +89,10 @@ export class StepPruner implements Pruner {
       files.set(file, JSON.stringify(record));
       if (item.isCreated(assessment.changes, assessment.state)) files.set(file + CREATED, 'true');
     }
+    // A removal may add a narrower rule for a task that has had no rule of its own.
+    if (hasTrait(task, 'changesFirewall') && !this.#members.has(task))
+      for (const [file, { type }, item] of this.#tasksOf(task).flatMap((each) => this.#listed(each)))
+        if (type === 'firewall' && item.isCreated([], assessment.state)) files.set(file + CREATED, 'true');
     for (const [file, text] of files) this.#context.predicted?.set(file, text);
     const { name = '' } = prunedBlockOf(task) ?? {};
     return files.size > 0 ? writeRecords(files, this.#notes.before(name, task)) : undefined;
@@ -107,13 +113,16 @@ export class StepPruner implements Pruner {
       reportPartialRun(block.name, view.left, all, this.#context);
       return [];
     }
-    const departures = this.#settle(view, [...all, ...others]);
-    this.#checkConsent(end, view, departures);
+    const known = [...all, ...others];
+    const departures = this.#settle(view, known);
+    checkConsent(end, this.#proposal(end, view, departures), this.#context);
     await this.#notes.reportGroups(noted, all, [...departures.removed, ...departures.unowned]);
-    for (const [file] of await reportUnowned(block.name, departures.unowned, this.#context)) view.set(file);
+    for (const [file] of await reportUnowned(block.name, departures.unowned, known, this.#context))
+      view.set(file);
     for (const file of staleOrigins(block.name, view.files)) view.set(file);
-    const tasks = await removalTasks(departures.removed, block, all.flatMap(knownHandlers), this.#context);
-    const later = this.#laterBlocks(this.#context.postponed ? [...all, ...others] : all, view);
+    const handlers = all.flatMap(knownHandlers);
+    const tasks = await removalTasks(departures.removed, block, handlers, known, this.#context);
+    const later = this.#laterBlocks(this.#context.postponed ? known : all, view);
     for (const [file, task] of later.length > 0 ? tasks : [])
       this.#retriable.set(task.title, { file, task, blocks: new Set(later) });
     return tasks.map(([, task]) => task);
@@ -235,15 +244,10 @@ export class StepPruner implements Pruner {
     return settle(view, host, tasks, new Set([...managed()].map(hashName)));
   }
 
-  #checkConsent(end: Task, { own, left }: BlockRecords, departures: Departures): void {
-    const block = prunedBlockOf(end) as PrunedBlock;
-    const [found, gone] = [this.#found.get(block), new Map(left)];
+  #proposal(end: Task, { own, left }: BlockRecords, { removed, taken }: Departures): Proposal {
+    const [found, gone] = [this.#found.get(prunedBlockOf(end) as PrunedBlock), new Map(left)];
     const staying = own.filter(([file]) => !gone.has(file) && (!found || found.get(file)));
-    const what = accidentOf(departures, staying, this.#context.host);
-    const [code, effect] = ['unconfirmed-removal', what && this.#context.onAccident(end)] as const;
-    if (effect === 'error') throw strictFailure(`pruned "${block.name}" would remove ${what}`, code);
-    if (effect === 'warning')
-      this.#context.warn(withDeclaration(`pruned "${block.name}" removes ${what}`, code), code);
+    return { removed, kept: [...staying, ...taken], hasItems: this.#filesOf(end).size > 0 };
   }
 
   /** The names of the blocks that are still to come, and have records that their tasks do not list. */

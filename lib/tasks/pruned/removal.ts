@@ -1,3 +1,4 @@
+import { argumentsOf } from '../../model/arguments/arguments-of.ts';
 import { defineTask } from '../../model/define-task.ts';
 import type { PruneContext, PrunedBlock } from '../../model/flow/pruning.ts';
 import { storedOptions } from '../../model/stored-handler.ts';
@@ -11,7 +12,9 @@ import { textBlock } from '../edits/text-block.ts';
 import { reload, restart } from '../services/handlers.ts';
 import { service } from '../services/service.ts';
 import { NO_STATE } from '../support/no-state.ts';
+import { ruleRemovalType } from '../system/firewall.ts';
 import type { Recorded } from './departures.ts';
+import { itemsOf } from './items.ts';
 import type { PrunedRecord } from './records.ts';
 import { removeGroup, removeUser } from './remove-account.ts';
 import { isOnlyUnitFile, removePath, unitOf } from './remove-path.ts';
@@ -19,12 +22,14 @@ import { isOnlyUnitFile, removePath, unitOf } from './remove-path.ts';
 /**
  * The tasks that remove these resources, with the files of their records.
  * @param known the handlers of the step, which replace stored handlers with the same name
+ * @param tasks all tasks of the host
  * @throws Error if the run would remove its login user, or a handler with tasks is no longer known
  */
 export async function removalTasks(
   removed: readonly Recorded[],
   block: PrunedBlock,
   known: readonly Handler[],
+  tasks: readonly Task[],
   { query, predicted, loginUser }: PruneContext,
 ): Promise<readonly (readonly [file: string, task: Task])[]> {
   const records = removed.map(([, record]) => record);
@@ -53,7 +58,7 @@ export async function removalTasks(
     if (isUserGone && !record.want['path']) return [];
     const notify = record.handlers.filter(isNeeded).map((each) => handlerOf(each, record, known));
     const own = isUserGone ? { ...record, as: undefined } : record;
-    return [[file, removalTask(own, block, notify, predicted !== undefined)] as const];
+    return [[file, removalTask(own, block, notify, predicted !== undefined, tasks)] as const];
   });
 }
 
@@ -63,9 +68,14 @@ export function removalTask(
   block: Pick<PrunedBlock, 'name' | 'force'>,
   notify: readonly Handler[],
   isCheck: boolean,
+  tasks: readonly Task[],
 ): Task {
   const { type, label, as, want: stored } = record;
   const options = { ...(notify.length > 0 && { notify }), ...(as !== undefined && { as }) };
+  if (type === 'firewall') {
+    const listed = tasks.filter((task) => !task.options.on && itemsOf(task)?.[0]?.type === type);
+    return defineTask(ruleRemovalType)({ label, rule: stored, listed: listed.map(argumentsOf) }, options);
+  }
   if (type === 'script')
     return defineTask({
       name: 'removal',

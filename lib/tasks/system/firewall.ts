@@ -1,9 +1,10 @@
 import { defineTask } from '../../model/define-task.ts';
 import type { Resource } from '../../model/resources/resource.ts';
-import type { Change, TaskType } from '../../model/task.ts';
+import type { BuiltInType, Change, TaskType } from '../../model/task.ts';
 import { lines } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { type Plan, planOf } from './firewall/plan.ts';
+import { type RuleRemoval, remainingAccess, removableRules, removalPlan } from './firewall/removal.ts';
 import { parseRichRule } from './firewall/rich-rule.ts';
 import { type Edit, trafficText } from './firewall/rules.ts';
 import { BACKENDS, type Firewall, firewallsFact } from './firewall/state.ts';
@@ -17,8 +18,27 @@ export type { FirewallWant };
 /** The task of a resource. */
 const wants = new WeakMap<Resource, FirewallWant>();
 
-export const firewallType: TaskType<FirewallWant, readonly Firewall[]> = {
+/** The part of a task type that carries out a plan. */
+const planned = <Want>(
+  plan: (installed: readonly Firewall[], want: Want) => Plan,
+): Omit<TaskType<Want, readonly Firewall[]>, 'title'> => ({
   name: 'firewall',
+  undo: (want, installed) => undoOf(plan(installed, want)),
+  fact: () => firewallsFact,
+  diff: (installed, want) => changesOf(plan(installed, want)),
+  after(installed, want) {
+    const { before, after } = plan(installed, want);
+    return installed.map((each) => (each === before ? after : each));
+  },
+  apply(want, _changes, installed) {
+    const { before, after, edits, turns } = plan(installed, want);
+    const backend = BACKENDS[before.backend];
+    return lines(backend.edit(edits, before.isRunning), turns && backend.turn(after.isRunning));
+  },
+});
+
+export const firewallType: BuiltInType<FirewallWant, readonly Firewall[]> = {
+  ...planned(planOf),
   argumentShape: SHAPES.FirewallWant,
   title,
   resources,
@@ -27,18 +47,14 @@ export const firewallType: TaskType<FirewallWant, readonly Firewall[]> = {
     return together(installed, want, new Map(all.map((each) => [each, title(each)])));
   },
   validate,
-  undo: (want, installed) => undoOf(planOf(installed, want)),
-  fact: () => firewallsFact,
-  diff: (installed, want) => changesOf(planOf(installed, want)),
-  after(installed, want) {
-    const { before, after } = planOf(installed, want);
-    return installed.map((each) => (each === before ? after : each));
-  },
-  apply(want, _changes, installed) {
-    const { before, after, edits, turns } = planOf(installed, want);
-    const backend = BACKENDS[before.backend];
-    return lines(backend.edit(edits, before.isRunning), turns && backend.turn(after.isRunning));
-  },
+  builtInRemoval: removableRules,
+};
+
+/** Removes a rule that has left a `pruned` block. */
+export const ruleRemovalType: TaskType<RuleRemoval, readonly Firewall[]> = {
+  ...planned(removalPlan),
+  title: ({ label }) => `${label} absent`,
+  warnings: remainingAccess,
 };
 
 /**

@@ -64,6 +64,7 @@ const baseline = definePlay({
     // A person who leaves the list loses the account, the keys and the sudo rule. The home directory stays.
     pruned({
       name: 'team',
+      maxRemoved: 1, // More people at once need --confirm-removal team.
       adopt: true, // Also for a listed person whose account existed before.
       tasks: Object.entries(vars.team).map(([name, key]) => [
         user({ name, shell: '/bin/bash', force: true }),
@@ -91,7 +92,12 @@ const baseline = definePlay({
           },
           { notify: reload('ssh') },
         ),
-        firewall({ backend: 'ufw', port: vars.open_ports, policy: 'closed', enabled: true }),
+        // A port that leaves the list is closed.
+        pruned({
+          name: 'open-ports',
+          adopt: true,
+          tasks: [firewall({ backend: 'ufw', port: vars.open_ports, policy: 'closed', enabled: true })],
+        }),
       ],
     }),
   ],

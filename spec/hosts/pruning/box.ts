@@ -24,7 +24,7 @@ import { saidIn } from '../../undo/world.ts';
 import { LAB, on } from '../support/lab.ts';
 
 const HOST = 'hadoop001';
-const KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAICAgICAgICAgICAgICAgICAgICAgICAgICAgICAgIC';
+export const KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAICAgICAgICAgICAgICAgICAgICAgICAgICAgICAgIC';
 
 export const host = (script: string) => on(HOST, script);
 

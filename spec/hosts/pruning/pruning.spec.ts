@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { undoPlaybook } from '../../../lib/adhoc/index.ts';
 import { resolveBlock } from '../../../lib/adhoc/pruned-blocks.ts';
-import { file, group, restart, user } from '../../../lib/index.ts';
+import { authorizedKey, file, group, restart, user } from '../../../lib/index.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { lab } from '../support/lab.ts';
 import {
@@ -10,12 +10,14 @@ import {
   accounts,
   block,
   host,
+  KEY,
   perform,
   play,
   reset,
   serviceOf,
   succeeds,
 } from './box.ts';
+import { describeFirewallRules } from './firewall.ts';
 
 const BOTH = ['zza', 'zzb'];
 const undo = () => perform(undoPlaybook('all'));
@@ -46,6 +48,17 @@ describe('pruned on a host @full', function () {
     await succeeds(play(customers(BOTH), { drift: true }));
     await succeeds(play(customers(['zza'])));
     assert.equal(await access(), accessOf(['zza']));
+  });
+
+  it('counts a leaver with two keys and a unit as one removal, and stops for two leavers @ci', async () => {
+    const second = (user: string) => authorizedKey({ user, key: KEY.replace(/C$/, 'D') });
+    const unit = (name: string) => [accountOf(name).slice(0, 2), second(name), serviceOf(name)];
+    const team = (people: readonly string[]) => block('team', people, unit, { maxRemoved: 1 });
+    await succeeds(play(team(BOTH)));
+    const before = await access();
+    assert.deepEqual([(await play(team([]), { strict: false })).exitCode, await access()], [2, before]);
+    await succeeds(play(team(['zza'])));
+    assert.equal(await host('grep -o ^zz. /etc/passwd'), 'zza');
   });
 
   it('gives a returning name its ids, but no password or group, and says so', async () => {
@@ -222,4 +235,6 @@ describe('pruned on a host @full', function () {
         '',
       );
     });
+
+  describeFirewallRules();
 });

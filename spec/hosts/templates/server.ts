@@ -36,7 +36,7 @@ systemd-run python3 -m http.server -d /srv 8080`,
     itExcludesTheClusterFromUpdates(HOST);
 
     it('removes the proxy when its variable is unset', async () => {
-      await workstation.ok(`sed -i 's,ssh/other,ssh/id_ed25519,; s/, 8080//; /^proxy_url/d' ${SETTINGS}`);
+      await workstation.ok(`sed -i 's,ssh/other,ssh/id_ed25519,; /^proxy_url/d' ${SETTINGS}`);
       await workstation.tsPlay('site.ts');
       assert.doesNotMatch(await on(HOST, 'apt-config dump'), new RegExp(NEIGHBOR));
     });
@@ -77,10 +77,9 @@ export function itSetsUpAServer(workstation: Workstation, isPortOpen: () => Prom
     await workstation.ok(`echo "team: { dev.one: [$(cat ~/.ssh/id_ed25519.pub)] }" >team.yml`);
     await workstation.tsPlay('site.ts -e @team.yml');
     assert.equal(await on(HOST, 'runuser -u dev.one -- sudo -n whoami'), 'root');
-    const { code, stdout, stderr } = await workstation.shell('ts-play drift site.ts');
+    const { code, stdout } = await workstation.shell('ts-play drift site.ts');
     assert.deepEqual([code, /user dev.one absent/.test(stdout)], [2, true]);
-    assert.match(stdout + stderr, /pruned "team" removes all of its resources/);
-    await workstation.tsPlay('site.ts --confirm-removal team');
+    await workstation.tsPlay('site.ts');
     const left =
       'id dev.one 2>/dev/null; grep -rl dev.one /etc/sudoers.d; wc -l </home/dev.one/.ssh/authorized_keys';
     assert.equal(await on(HOST, `set +e; ${left}`), '0');
@@ -88,6 +87,7 @@ export function itSetsUpAServer(workstation: Workstation, isPortOpen: () => Prom
     // useradd warns that the home of the returning person exists.
     assert.equal((await workstation.shell('ts-play site.ts -e @team.yml')).code, 0);
     assert.equal(await on(HOST, 'stat -c %U:%G /home/dev.*'), 'dev.one:dev.one\ndev.two:dev.two');
+    assert.match((await workstation.ok('ts-play site.ts 2>&1', 2)).stdout, /--confirm-removal team/);
     await workstation.tsPlay('site.ts --confirm-removal team');
   });
 
@@ -104,6 +104,15 @@ export function itSetsUpAServer(workstation: Workstation, isPortOpen: () => Prom
     await until(isPortOpen, Boolean, 30);
     await workstation.tsPlay('undo --yes');
     assert.equal(await isPortOpen(), false);
+  });
+
+  it('closes a port that leaves the list, also through a plan', async () => {
+    await workstation.tsPlay('site.ts');
+    await until(isPortOpen, Boolean, 30);
+    await workstation.ok(`sed -i 's/, 8080//' ${SETTINGS}; ts-play plan site.ts -o plan.json`);
+    await workstation.tsPlay('apply plan.json');
+    assert.equal(await isPortOpen(), false);
+    await workstation.assertConverged();
   });
 
   it('rolls back a key that would lock the administrator out', async () => {

@@ -9,6 +9,7 @@ import {
   defineTask,
   directory,
   file,
+  link,
   type Play,
   parseInventory,
   pruned,
@@ -82,6 +83,57 @@ describe('a pruned block @ci', () => {
     });
   });
 
+  it('replaces its only resource without consent, but does not lose it', async () => {
+    for (const names of 'ab') await quiet(list(names));
+    assert.deepEqual([(await run(list(''))).exitCode, ls()], [2, 'b']);
+  });
+
+  it('warns if all of two or more resources of one kind leave', async () => {
+    const block = (names: string) =>
+      pruned({ name: 'list', tasks: [directory({ path: at('d') }), [...names].map((each) => write(each))] });
+    for (const names of ['abc', 'a', '', 'ab']) await quiet(block(names));
+    await quiet(block(''), { check: true, confirmRemoval: 'list' });
+    const { exitCode, said } = await run(block(''));
+    assert.match(said, /^pruned "list" removes all of its resources of one kind.*\/b, \S+\/a;[^\n]*$/);
+    assert.deepEqual([exitCode, ls()], [0, 'd']);
+  });
+
+  describe('with maxRemoved', () => {
+    const limited = (names: string, maxRemoved = 1) =>
+      pruned({
+        name: 'list',
+        maxRemoved,
+        tasks: [...names].map((each) => [write(each), link({ path: at(`.${each}`), to: each })]),
+      });
+    beforeEach(() => quiet(limited('abc')));
+
+    it('removes that many of each kind, even the last', async () => {
+      for (const names of ['ab', 'ax', 'x', '']) await quiet(limited(names));
+      assert.equal(world().sh('ls -A'), '');
+    });
+
+    it('fails beyond it before any change, at every level and despite allow @quick', async () => {
+      for (const options of [{ strict: false }, { check: true }, {}]) {
+        const { exitCode, events } = await run(limited('ax'), options, { allow: ['unconfirmed-removal'] });
+        assert.match(JSON.stringify(events), /more than maxRemoved: 1 allows.*add --confirm-removal list/);
+        assert.deepEqual([exitCode, ls()], [2, 'a b c']);
+      }
+      assert.equal((await run(limited('ab', 0))).exitCode, 2);
+    });
+
+    it('shows the removals in drift, and makes them with consent', async () => {
+      const { said, events } = await run(limited('a'), { drift: true });
+      assert.match(said, /^pruned "list" removes more than maxRemoved[^\n]*$/);
+      assert.match(JSON.stringify(events), /b absent","status":"would change/);
+      await quiet(limited('a'), { confirmRemoval: 'list' });
+      assert.equal(ls(), 'a');
+    });
+
+    it('rejects a limit that is no count', () => {
+      assert.throws(() => limited('a', -1), /maxRemoved/);
+    });
+  });
+
   it("needs consent for another inventory host's resources, but not for a renamed host", async () => {
     await quiet(list('ab'), { inventory: await inventoryOf('production') });
     const { said } = await run(list('ac'), { inventory: await inventoryOf('staging') });
@@ -141,6 +193,27 @@ describe('a pruned block @ci', () => {
       await quiet(list(''), { confirmRemoval: 'list' });
       await quiet([write('c')]);
     });
+
+    it('is not named by a playbook without a file or a name', async () => {
+      await quiet(list('ab'), { playbookName: '' });
+      await quiet([write('a')], { playbookName: '', drift: true });
+      await quiet(list('c', 'other'));
+      world().sh('rm ../pruned/list/.origin*');
+      await quiet(list('c', 'other'), { playbookName: '' });
+    });
+
+    for (const manifest of ['', '{}', '{ "name": "box" }'])
+      it(`is named only by its own file, with the package.json '${manifest}'`, async () => {
+        const files = ['one/site.ts', 'one/web/site.ts', 'one/apps.ts', 'two/site.ts', 'two/other.ts'];
+        world().sh(`mkdir -p one/web two; touch ${files.join(' ')}`);
+        if (manifest) world().sh(`echo '${manifest}' >one/package.json; echo {} >two/package.json`);
+        const [own = '', ...others] = files.map(at);
+        await quiet(list('ab'), { playbookName: own });
+        for (const playbookName of others) await quiet([write('a')], { playbookName, drift: true });
+        assert.match((await run([write('a')], { playbookName: own })).said, /pruned "list"/);
+        world().sh(`sed -i 's/,"location":"[^"]*"//' ../pruned/list/.origin*`);
+        for (const playbookName of others) await quiet([write('a')], { playbookName, drift: true });
+      });
 
     it('belongs to the playbook that has last run it', async () => {
       await quiet(list('ab'));

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import { closedPorts, type FirewallWant, firewall } from '../../../lib/index.ts';
+import { defineTask } from '../../../lib/model/define-task.ts';
+import { itemsOf } from '../../../lib/tasks/pruned/items.ts';
+import { ruleRemovalType } from '../../../lib/tasks/system/firewall.ts';
 
 const NETWORK = `== routes
 default via 192.0.2.1 dev eth0
@@ -266,5 +269,67 @@ describe('closedPorts', () => {
       [firewalld('ports: 80/tcp\n\trule family="ipv4" source address="192.0.2.9" drop'), [web, vrrp]],
     ] as const)
       assert.deepEqual(fact.parse(reply(host)), closed, host);
+  });
+});
+
+describe('the removal of a firewall rule that has left a pruned block', () => {
+  /** Uses the first resource of the task as a record stores it. */
+  function removal(host: string, want: FirewallWant, ...listed: readonly FirewallWant[]) {
+    const rule = JSON.parse(JSON.stringify(itemsOf(firewall(want))?.[0]?.want));
+    const { apply, warnings = [] } = defineTask(ruleRemovalType)({ label: 'rule', rule, listed }).assess(
+      reply(host),
+      [],
+    );
+    return [...String(apply().script).split('\n').filter(Boolean), ...warnings].join('\n');
+  }
+
+  it('has one resource for each rule, and none for a setting', () => {
+    const labels = (want: FirewallWant) => itemsOf(firewall(want))?.map(({ label }) => label);
+    assert.deepEqual(labels({ port: 80, service: 'ssh', from: '10.0.0.1', zone: 'dmz' }), [
+      'firewall rule 80/tcp from 10.0.0.1 in the zone dmz',
+      'firewall rule ssh from 10.0.0.1 in the zone dmz',
+    ]);
+    assert.deepEqual(labels({ policy: 'closed', enabled: true }), []);
+  });
+
+  it('first gives a listed port a rule of its own, and opens no other port', () => {
+    assert.match(
+      removal(ufw([tuple('allow', '70:90')]), { port: '70-90' }, { port: 80 }, { port: 443 }),
+      /^ufw allow .* port 80\nufw delete allow .* port 70:90$/,
+    );
+  });
+
+  it('removes a range of firewalld before it adds one of its ports', () => {
+    const script = removal(firewalld('ports: 70-90/tcp', null), { port: '70-90' }, { port: 80 });
+    assert.match(script, /^.*--remove-port=70-90.*\n.*--add-port=80\/tcp$/);
+  });
+
+  it('keeps a rule that a task lists in other words', () => {
+    assert.equal(removal(firewalld('ports: 80/tcp'), { service: 'http' }, { port: 80 }), '');
+  });
+
+  it('removes a deny rule, an outgoing rule, a rich rule and a source', () => {
+    const ban = { port: 80, from: '10.0.0.1', state: 'closed' } as const;
+    assert.match(removal(ufw([tuple('deny', '80', ban.from)]), ban), /^ufw delete deny .*10.0.0.1/);
+    const out = ufw(['allow udp 53 10.0.0.1 any 0.0.0.0/0 out']);
+    assert.match(
+      removal(out, { port: 53, protocol: 'udp', direction: 'out', to: '10.0.0.1' }),
+      /delete allow out/,
+    );
+    const richRule = 'rule service name="http" drop';
+    assert.match(removal(firewalld(`rich rules:\n\t${richRule}`), { richRule }), /--remove-rich-rule/);
+    assert.match(removal(firewalld(''), { zone: 'trusted', sources: '172.16.0.0/12' }), /--remove-source/);
+  });
+
+  it('warns if a rule that no task lists keeps the port open', () => {
+    const host = ufw([tuple('allow', '80'), tuple('allow', '70:90')]);
+    assert.match(removal(host, { port: 80 }), /80\/tcp stays open/);
+    assert.doesNotMatch(removal(host, { port: 80 }, { port: '70-90' }), /stays open/);
+  });
+
+  it("rejects the SSH port's rule, unless a listed task still opens the port", () => {
+    const host = ufw([tuple('allow', '2000:3000')]);
+    assert.throws(() => removal(host, { port: '2000-3000' }), /would close the SSH port/);
+    assert.match(removal(host, { port: '2000-3000' }, { port: 2222 }), /^ufw allow .* 2222\n/);
   });
 });

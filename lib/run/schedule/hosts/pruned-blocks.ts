@@ -11,7 +11,7 @@ import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
 import { lines, quote, sh } from '../../../util/sh.ts';
 import type { RunOptions } from '../../options.ts';
-import { isOwnOrigin, type Named } from './block-origin.ts';
+import { isOwnOrigin, type Named, originOf } from './block-origin.ts';
 
 /** Reports each block that has records, with each of its origins. It starts no program. */
 const reportBlocks = sh`${setRecords}
@@ -120,11 +120,11 @@ function warnOfOrphans(host: string, { found, names, continuations }: HostBlocks
       (origin.host === host || !run.options.inventory.hosts.has(origin.host)) &&
       !continuations.has(origin.follows ?? '');
     // The records of 0.3.0 have no origin. From level 4, the next run of their playbook adds it.
-    const mayBeOwn = !origin && names.size > 0 && isThorough(run.options);
+    const mayBeOwn = !origin && names.size > 0 && isThorough(run.options) && originOf(run).playbook !== '';
     if (reported.has(name) || !(isOwn || mayBeOwn)) continue;
     reported.add(name);
     const command = `ts-play pruned-blocks ${quote(host)}${isRoot ? ' -b' : ''}`;
-    const text = `the host has resources of pruned "${name}", but the playbook does not have that block for it. List them with ${command}, and add --remove ${name} or --forget ${name}. If another playbook has the block, run that one with strict: 4`;
+    const text = `the host has resources of pruned "${name}", but the playbook does not have that block for it. If another playbook has the block, run that one with strict: 4. Otherwise list them with ${command}, and add --remove ${name} or --forget ${name}`;
     if (isOwn) reportKept(run, host, name, text, 'orphaned-block');
     else run.emit({ type: 'warning', code: 'orphaned-block', host, text });
   }

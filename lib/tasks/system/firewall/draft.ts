@@ -81,9 +81,9 @@ export class Draft {
     this.#comment(traffic);
   }
 
-  /** Removes the rule that allows exactly this traffic. */
-  withdraw(traffic: Traffic): void {
-    this.#remove((rule) => rule.allows && !rule.isConditional && isSame(rule, traffic));
+  /** Removes the rule that allows, or denies, exactly this traffic. */
+  withdraw(traffic: Traffic, allows = true): void {
+    this.#remove((rule) => rule.allows === allows && !rule.isConditional && isSame(rule, traffic));
   }
 
   /** Closes the traffic to all but these senders, who may need {@link open} again afterwards. */

@@ -22,8 +22,11 @@ export interface Plan {
   readonly turns: boolean;
 }
 
-/** @throws Error if the wanted state is impossible, or would lock the run out */
-export function planOf(installed: readonly Firewall[], want: FirewallWant): Plan {
+/**
+ * @param allows false if `absent` is for a deny rule
+ * @throws Error if the wanted state is impossible, or would lock the run out
+ */
+export function planOf(installed: readonly Firewall[], want: FirewallWant, allows = true): Plan {
   const { enabled, policy } = want;
   const before = choose(installed, want);
   refuseUnsupported(before, want);
@@ -45,7 +48,7 @@ export function planOf(installed: readonly Firewall[], want: FirewallWant): Plan
   const lookup = (name: string) => serviceOf(before, name);
   if (policy) each([{}], (draft) => draft.setPolicy(policy === 'open'));
   const how = want.state === 'closed' ? 'close' : want.state === 'absent' ? 'withdraw' : 'open';
-  each(trafficOf(want, lookup), (draft, traffic) => draft[how](traffic));
+  each(trafficOf(want, lookup), (draft, traffic) => draft[how](traffic, allows));
   if (want.exclusive) {
     const senders = [want.from ?? []].flat();
     each(portsOf(want, lookup), (draft, traffic) => draft.closeToOthers(traffic, senders));
@@ -130,7 +133,7 @@ function decisionsOf(text: string, firewall: Firewall): readonly Rule[] {
 }
 
 /** The open connection would survive, so nobody would notice before the next login. */
-function refuseLockout({ before, after, edits, turns }: Plan): void {
+export function refuseLockout({ before, after, edits, turns }: Plan): void {
   const { ssh } = after;
   if (ssh === undefined) return;
   const admits = (firewall: Firewall) => {
