@@ -143,6 +143,18 @@ describe('a pruned block @ci', () => {
     assert.equal(world().sh('ls -A ../pruned/list | grep -c origin'), '1');
   });
 
+  it('has the same plan in each checkout of a package without a name', async () => {
+    world().sh('for each in one two; do mkdir $each; echo {} >$each/package.json; touch $each/site.ts; done');
+    async function hashes(checkout: string) {
+      const options = { playbookName: at(`${checkout}/site.ts`), check: true, basis: true };
+      const { events } = await quiet(list('a'), options);
+      return events.flatMap((event) => (event.type === 'task' && event.basis?.script) || []);
+    }
+    await quiet(list('ab'));
+    const first = await hashes('one');
+    assert.deepEqual([first.length, await hashes('two')], [2, first]);
+  });
+
   describe('that its playbook has lost', () => {
     const renamed = () => list('a', 'new');
 
@@ -211,7 +223,7 @@ describe('a pruned block @ci', () => {
         await quiet(list('ab'), { playbookName: own });
         for (const playbookName of others) await quiet([write('a')], { playbookName, drift: true });
         assert.match((await run([write('a')], { playbookName: own })).said, /pruned "list"/);
-        world().sh(`sed -i 's/,"location":"[^"]*"//' ../pruned/list/.origin*`);
+        if (manifest) world().sh(`sed -i 's/,"location":"[^"]*"//' ../pruned/list/.origin*`);
         for (const playbookName of others) await quiet([write('a')], { playbookName, drift: true });
       });
 

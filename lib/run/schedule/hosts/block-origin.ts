@@ -25,7 +25,9 @@ export function originOf({
 /** Whether it names the run's playbook, or a playbook that was renamed or deleted in the same package. */
 export function isOwnOrigin({ playbook, project, file, location }: BlockOrigin, run: Named): boolean {
   const own = originOf(run);
-  if (playbook === '' || own.project !== project || own.location !== location) return false;
+  // 0.4.0 has stored no location. Outside a package, the name of the file then decides.
+  const isElsewhere = own.location !== location && (location ?? project) !== undefined;
+  if (playbook === '' || own.project !== project || isElsewhere) return false;
   const root = packageOf(run.options.playbookName ?? '')?.root;
   return (
     (playbook === own.playbook && file === own.file) || !!(root && file && !existsSync(join(root, file)))
