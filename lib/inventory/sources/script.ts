@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { inputError, PlayError, type Trouble } from '../../util/errors.ts';
 import { endingWithRun } from '../../util/interrupt.ts';
@@ -27,6 +28,8 @@ export interface Call {
   readonly program: string;
   readonly args: readonly string[];
   readonly env?: NodeJS.ProcessEnv;
+  /** The file to which it writes the inventory instead. */
+  readonly outputFile?: string;
   /** What a user types to try it. */
   readonly command: string;
   /** The part of its stderr that explains a failure. Default: the end. */
@@ -64,8 +67,9 @@ export async function runScript(file: string, seconds: number): Promise<ScriptDa
 
 /** Runs a program, and reads its JSON. @throws PlayError `input` */
 export async function answer(call: Call, seconds: number): Promise<Answer> {
-  const { file, subject, args, command } = call;
-  const { stdout, stderr } = await output(call, seconds);
+  const { file, subject, args, command, outputFile } = call;
+  const { stdout: printed, stderr } = await output(call, seconds);
+  const stdout = outputFile ? await readFile(outputFile, 'utf8') : printed;
   // An older script prints nothing for a host without variables.
   if (args[0] === '--host' && stdout.trim() === '') return { data: {}, stderr };
   try {

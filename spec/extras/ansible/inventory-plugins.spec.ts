@@ -22,6 +22,7 @@ class InventoryModule(BaseInventoryPlugin):
         Display().warning('the token has %d letters' % len(token))
         inventory.add_host('cloud1')
         inventory.set_variable('cloud1', 'labels', {'name': wrap_var('{{ 6 * 7 }}')})
+        inventory.set_variable('cloud1', 'folder', '/srv/hidden/sesame')
 `;
 
 describe('inventory plugins @ci', function () {
@@ -79,6 +80,8 @@ keyed_groups: [{ key: zone, prefix: zone }, { key: tier, prefix: tier }]
       loadInventory('own.yml', { vault: { passwordFiles: ['password'] } }),
     );
     assert.deepEqual(hosts.get('cloud1')?.vars['labels'], { name: '{{ 6 * 7 }}' });
+    // Ansible 2.22 masks the token and the vault password in what it prints.
+    assert.equal(hosts.get('cloud1')?.vars['folder'], '/srv/hidden/sesame');
     assert.ok(
       warnings.includes('the inventory plugin own (own.yml): the token has 6 letters'),
       warnings.join(),

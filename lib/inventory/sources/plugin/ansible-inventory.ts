@@ -47,14 +47,18 @@ export async function listWithAnsible(
   try {
     await writeFile(join(folder, 'earlier'), earlier, { mode: 0o600 });
     const vault = await vaultPasswords(file, folder);
+    // Since ansible-core 2.22, printed data has a mask wherever it contains a secret, such as the vault password.
+    const outputFile = join(folder, 'output');
     const { data, stderr } = await answer(
       {
         file,
         subject,
         program,
+        outputFile,
         args: [
           '--list',
           '--export',
+          `--output=${outputFile}`,
           ...base,
           ...vault.args,
           '-i',
