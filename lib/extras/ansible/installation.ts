@@ -16,7 +16,7 @@ export interface Installation {
 }
 
 const OLDEST_MINOR = 14;
-const NEWEST_TESTED_MINOR = 20;
+const NEWEST_TESTED_MINOR = 22;
 /** With these, one program on PATH can stand for several installations. */
 const SELECTING_VARIABLES = ['PYTHONPATH', 'PYENV_VERSION', 'ASDF_PYTHON_VERSION', 'VIRTUAL_ENV'];
 const SELECTING_FILES = ['.python-version', '.tool-versions'];

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { missingAnsible } from '../../oracle/ansible.ts';
 import { AnsibleProject } from './project.ts';
 
@@ -64,12 +64,6 @@ describe('the no_log values of ansibleModule @full', function () {
   });
   after(() => project?.dispose());
 
-  const textsIn = (folder: string) =>
-    readdirSync(project.path(folder), { recursive: true, encoding: 'utf8' })
-      .map((name) => project.path(`${folder}/${name}`))
-      .filter((path) => statSync(path).isFile())
-      .map((path) => readFileSync(path, 'utf8'));
-
   /** Runs the tasks, and requires that no output, journal, report or plan has a value. */
   async function output(tasks: string, ...args: readonly string[]): Promise<string> {
     project.write({ 'site.mjs': playbook(tasks) });
@@ -83,7 +77,7 @@ describe('the no_log values of ansibleModule @full', function () {
       ...reports,
     );
     assert.equal(code, 0, stdout + stderr);
-    for (const text of [stdout, stderr, ...textsIn('state'), ...textsIn('out')])
+    for (const text of [stdout, stderr, ...project.textsIn('state'), ...project.textsIn('out')])
       assert.doesNotMatch(text, LEAK);
     return stdout + stderr;
   }

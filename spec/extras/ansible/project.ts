@@ -1,4 +1,4 @@
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { inNewScope } from '../../../lib/util/run-scope.ts';
 import { Workplace } from '../../cli/command.ts';
@@ -70,6 +70,14 @@ export class AnsibleProject extends Workplace {
   override write(files: Readonly<Record<string, string>>): void {
     for (const name of Object.keys(files)) mkdirSync(dirname(this.path(name)), { recursive: true });
     super.write(files);
+  }
+
+  /** The contents of all files in a folder, at any depth. */
+  textsIn(folder: string): readonly string[] {
+    return readdirSync(this.path(folder), { recursive: true, encoding: 'utf8' })
+      .map((name) => this.path(`${folder}/${name}`))
+      .filter((path) => statSync(path).isFile())
+      .map((path) => readFileSync(path, 'utf8'));
   }
 
   /** Calls `work` as a run of its own in this folder, with these variables in the environment. */

@@ -35,7 +35,7 @@ export interface Item extends Separated {
 /** The program for hosts. @throws Error in a program's bundle */
 export const hostProgram: () => readonly string[] = perRun(() => {
   refuseBundled();
-  return ['runner.py', 'cache.py', 'no_log.py', 'arguments.py'].map((name) =>
+  return ['runner.py', 'cache.py', 'arguments.py'].map((name) =>
     readFileSync(join(packageRoot, 'lib/extras/ansible/module/host', name), 'utf8'),
   );
 });
@@ -64,9 +64,8 @@ export function modulesScript(items: readonly Item[], mode: CallMode): Script {
   };
   const secrets = items.flatMap((item) => item.secrets.map(({ secret }) => secret));
   const [python, ...words] = interpreterOf(items[0]?.python, mode.host);
-  const [runner = '', cache = '', withNoLog = '', withArguments = ''] = hostProgram();
-  const program =
-    runner + (mode.host ? withNoLog : '') + (mode.isCheck && mode.hasDiffs ? withArguments : '');
+  const [runner = '', cache = '', withArguments = ''] = hostProgram();
+  const program = mode.host ? runner + withArguments : runner;
   const start = inContext(sh`exec "$python" ${words} -c ${START}`, { env: items[0]?.startEnv });
   return sh`unset LC_ALL
 for python in ${python === undefined ? PYTHONS : [python]}; do

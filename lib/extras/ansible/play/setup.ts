@@ -7,6 +7,7 @@ import type { ExternalContext } from '../../../model/external.ts';
 import { defaultCacheDir } from '../../../run/options.ts';
 import { type AnsibleCommand, ansibleTerminal, ansibleVerbosity } from '../../../util/ansible-program.ts';
 import { isLinuxController } from '../../../util/linux-controller.ts';
+import { runRedactor } from '../../../util/secrets/redact.ts';
 import { versionWarning } from '../installation.ts';
 import { RECAP_MARK } from './masking.ts';
 import { mapOf, type YamlWriter } from './yaml.ts';
@@ -85,6 +86,7 @@ export async function setupOf(
     }),
     extraFiles: context.extraFiles,
     vaultPasswords: (await context.vaultPasswords()).map((password) => password.toString('base64')),
+    secrets: runRedactor().values(),
     password: options.password?.reveal(),
     passwordVars: [...NAMES.password, ...NAMES.becomePassword],
     becomePassword: options.becomePassword?.reveal(),

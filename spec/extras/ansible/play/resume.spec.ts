@@ -149,6 +149,17 @@ export default { plays: [{ name: 'p', hosts: 'one', roles: [ansibleRole('app', {
     assert.match(said, /pending handlers .*"app : reload"/);
   });
 
+  it('runs the handler of a role once, if include_role loads the role again @ci', async () => {
+    project.write({
+      'roles/app/tasks/main.yml': JSON.stringify([change('reload')]),
+      'roles/app/handlers/main.yml': JSON.stringify([handler('reload')]),
+    });
+    site({ roles: ['app'], tasks: [{ include_role: { name: 'app' } }, needs('repaired')] });
+    await start();
+    repair();
+    assert.deepEqual((await command(0, 'resume')).ran, ['reload one']);
+  });
+
   it('runs the handler of a loop that has failed after a change', async () => {
     const loop = {
       ...change('reload'),

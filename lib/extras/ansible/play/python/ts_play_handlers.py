@@ -51,7 +51,12 @@ class Batch:
         for each in (each for each in handlers if self._are_due and '{' in (each.name or '')):
             with suppress(AnsibleError):
                 each.name = Templar(each._loader, variables=self.play._variable_manager.get_vars(self.play, task=each)).template(each.name)
-        return list({each.get_name() if each.name else each._uuid: each for each in handlers}.values())
+        last = {each.get_name() if each.name else each._uuid: each for each in handlers}
+        # include_role loads a role's handlers again. The new copy takes over what `notify` has given the earlier one.
+        for each in (each for each in handlers if each._uuid in self._labels and each.name and each is not last[each.get_name()]):
+            while each.notified_hosts:
+                last[each.get_name()].notify_host(each.notified_hosts.pop())
+        return list(last.values())
 
     def find(self, names: Any) -> list[Any]:
         handlers = self.handlers() if names else []

@@ -5,6 +5,7 @@ from contextlib import contextmanager
 from typing import Any, Callable, Dict, Iterator
 
 from ansible import template
+from ansible.utils import display
 
 Function = Callable[..., Any]
 # The result of `setupOf` in setup.ts.
@@ -12,6 +13,7 @@ Setup = Dict[str, Any]
 
 # Since 2.19, only marked strings are templates.
 HAS_DATA_TAGS = hasattr(template, 'trust_as_template')
+HAS_MASKING = hasattr(display, 'register_secret')
 
 
 def wrap(owner: object, name: str) -> Callable[[Function], None]:
@@ -35,6 +37,10 @@ def replaced(owner: object, name: str, value: object) -> Iterator[None]:
 
 def trusted(text: str) -> Any:
     return template.trust_as_template(text) if HAS_DATA_TAGS else text
+
+
+def hidden(secret: str) -> str:
+    return str(display.register_secret(secret)) if HAS_MASKING else secret
 
 
 def load_file(loader: Any, path: str) -> Any:

@@ -8,7 +8,7 @@ from ansible import context
 from ansible.cli import CLI
 from ansible.module_utils.common.text.converters import to_text
 from ansible.parsing import vault
-from ts_play_hooks import HAS_DATA_TAGS, trusted, wrap
+from ts_play_hooks import HAS_DATA_TAGS, HAS_MASKING, trusted, wrap
 from ts_play_socket import require
 
 # Unless they are YAML, larger files are payloads, for which Ansible shows no diff. In characters.
@@ -112,7 +112,23 @@ def accept_secret_tags():
     AnsibleLoader.add_multi_constructor('!secret', construct)
 
 
+def share_secrets(known: list) -> None:
+    """Since 2.22, Ansible masks secrets too, such as the `no_log` values of modules. Each side needs those of the other."""
+    from ansible.module_utils.secrets import _secret_masker as masker
+    require(type='hide', values=list(masker._secrets))
+    masker.register_secret_texts(known)
+    tracker = masker.track_new_secrets()
+
+    @wrap(masker, 'register_secret_texts')
+    def register(original, values):
+        original(values)
+        if added := tracker.flush():
+            require(type='hide', values=list(added))
+
+
 def install(setup):
+    if HAS_MASKING:
+        share_secrets(setup['secrets'])
     use_passwords(setup)
     report_decryptions()
     accept_secret_tags()

@@ -16,12 +16,13 @@ from ansible.plugins import callback
 from ansible.plugins.loader import action_loader
 from ansible.plugins.strategy import Debugger
 from ansible.utils import display
-from ts_play_hooks import Function, Setup, replaced, wrap
+from ts_play_hooks import Function, Setup, hidden, replaced, wrap
 from ts_play_socket import require
 
 
 def prompt(msg: str = '', private: bool = False) -> str:
-    return str(require(type='prompt', question=msg, isPrivate=private)['answer'])
+    answer = str(require(type='prompt', question=msg, isPrivate=private)['answer'])
+    return hidden(answer) if private else answer
 
 
 def with_stdout(original: Function, *args: Any, **kwargs: Any) -> Any:

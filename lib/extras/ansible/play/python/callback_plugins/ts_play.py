@@ -1,9 +1,11 @@
 """Tells ts-play about tasks and their results."""
 import json
+from contextlib import nullcontext
 
+from ansible.executor import task_result
 from ansible.plugins.callback import CallbackBase
 from ts_play_handlers import batch
-from ts_play_hooks import action_of, part
+from ts_play_hooks import HAS_MASKING, action_of, part, replaced
 from ts_play_outline import locate
 from ts_play_socket import ask, to_json
 
@@ -51,7 +53,9 @@ class CallbackModule(CallbackBase):
         self._result('unreachable' if is_lost else 'ignored', result)
 
     def _result(self, status, result):
-        host, task, data = part(result, 'host'), part(result, 'task'), part(result, 'result')
+        # Since 2.22, Ansible would also mask keys such as `ansible_loop_var`. ts-play masks what it shows.
+        with replaced(task_result._secrets_object, 'mask_object', lambda data, **_: data) if HAS_MASKING else nullcontext():
+            host, task, data = part(result, 'host'), part(result, 'task'), part(result, 'result')
         # A handler may not report its change.
         is_changed = data.get('changed') or (status, type(task).__name__) == ('ok', 'Handler')
         # The task of a loop's item has the connection of ts-play, so only its delegate counts.
