@@ -10,7 +10,7 @@ import { condaAnsible, testingAnsible } from './ansible-versions.mjs';
 
 const ALL = specFiles().filter((file) => file.startsWith('spec/extras/ansible/'));
 const PLAYBOOKS = ['command', 'playbook', 'ssh'].map((name) => `spec/extras/ansible/play/${name}.spec.ts`);
-const WORKERS = 3;
+const WORKERS = 4;
 
 getPrograms(ALL);
 const [testing, conda] = [await testingAnsible(), condaAnsible()];

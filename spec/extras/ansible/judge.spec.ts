@@ -7,7 +7,7 @@ import { missingAnsible, PYTHON } from '../../oracle/ansible.ts';
 import { AnsibleProject } from './project.ts';
 
 /** What `ansible-playbook` adds to a result or takes from it. */
-const OF_CONTROLLER = ['diff', 'invocation', 'exception', 'warnings', 'deprecations'];
+const OF_CONTROLLER = ['diff', 'invocation', 'exception', 'warnings', 'deprecations', 'ansible_parsed'];
 
 const casesIn = (folder: string): readonly (readonly [module: string, args: Record<string, unknown>])[] => [
   ['file', { path: folder, state: 'directory', mode: '0750' }],

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { chmodSync, readFileSync } from 'node:fs';
 import { missingAnsible } from '../../oracle/ansible.ts';
 import { AnsibleProject } from './project.ts';
 
@@ -118,6 +119,22 @@ describe('the no_log values of ansibleModule @full', function () {
     const { code, stdout, stderr } = await project.run('apply', 'out/plan.json', '--wait');
     assert.equal(code, 0, stdout + stderr);
     assert.doesNotMatch(stdout + stderr, LEAK);
+  });
+
+  it('may be masked differently by an untested series, so a module warns once @ci', async () => {
+    const program = execFileSync('sh', ['-c', 'command -v ansible'], { encoding: 'utf8' }).trim();
+    project.write({
+      'bin/ansible': `#!/bin/sh\n${program} "$@" | sed '1s/core [^]]*/core 2.99.0/'\n`,
+      'site.mjs': playbook(`client('exit'), ansibleModule('issuer', {})`),
+    });
+    chmodSync(project.path('bin/ansible'), 0o755);
+    const env = { PATH: `${project.path('bin')}:${process.env['PATH']}`, TS_PLAY_STRICT: '4' };
+    const { code, stdout, stderr } = await project.within(
+      () => project.run('site.mjs', '-i', 'hosts', '--check'),
+      env,
+    );
+    assert.equal(code, 0, stdout + stderr);
+    assert.equal((stdout + stderr).match(/ansible-core 2\.99\.0 is newer/g)?.length, 1, stdout + stderr);
   });
 
   it('are not in the error about an invalid value', async () => {

@@ -355,6 +355,7 @@ module.exit_json()
 
   it('warns only of a version that is newer than the tested versions', () => {
     assert.equal(versionWarning({ version: '2.14.18' }), undefined);
+    assert.equal(versionWarning({ version: '2.22.0b2' }), undefined);
     assert.match(versionWarning({ version: '2.99.0b1' }) ?? '', /2\.99\.0b1 is newer/);
   });
 

@@ -20,7 +20,7 @@ import { prepareRun } from '../../../../lib/run/prepare/prepare.ts';
 import { PlayError } from '../../../../lib/util/errors.ts';
 import { encrypt } from '../../../../lib/vault/cipher.ts';
 import { formatEnvelope } from '../../../../lib/vault/envelope.ts';
-import { missingAnsible } from '../../../oracle/ansible.ts';
+import { missingAnsible, PYTHON } from '../../../oracle/ansible.ts';
 import { until } from '../../../support/polling.ts';
 import { seededBytes } from '../../../support/seeded-bytes.ts';
 import { AnsibleProject } from '../project.ts';
@@ -190,12 +190,15 @@ describe('a role of Ansible @full', function () {
     project.write({
       'roles/restart/tasks/main.yml': `- raw: "true"
 - wait_for_connection: { timeout: 300 }
-  vars: { ansible_python_interpreter: "/bin/sh {{ out }}/cut planned {{ ansible_playbook_python }}" }
+  vars: { ansible_python_interpreter: "{{ out }}/python" }
 - raw: sh {{ out }}/cut unplanned true
 `,
       cut: `cd ${project.folder}; mkdir "$1" && printf %s "$1" >log; shift
 for i in $(seq 600); do [ -s log ] || exec "$@"; sleep 0.1; done`,
     });
+    // Newer versions of Ansible quote the interpreter, so it can't have arguments.
+    const python = `#!/bin/sh\nexec sh ${project.path('cut')} planned ${PYTHON} "$@"\n`;
+    writeFileSync(project.path('python'), python, { mode: 0o755 });
     let latest: NodeJS.Timeout | undefined;
     const losses: string[] = [];
     const connect: RunOptions['connect'] = async () => {

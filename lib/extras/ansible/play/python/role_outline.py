@@ -14,7 +14,7 @@ from ts_play_ported import files_in, load_includes, watch_roles
 
 
 def as_list(value):
-    return [str(each) for each in (value if isinstance(value, list) else [value]) if each]
+    return [str(each) for each in (value if isinstance(value, (list, dict)) else [value]) if each]
 
 
 def files_of(role):

@@ -56,6 +56,8 @@ def native_feature(task: Any, connection: Any) -> str | None:
 
 def install(setup: Setup) -> None:
     current = SimpleNamespace(host=None, native_feature=None, connection=None, resets_native=False)
+    # Ansible 2.22 would put the name of our plugin into each finished task, from which the login test reads the connection.
+    TaskExecutor._update_task_connection = lambda *args, **kwargs: None
 
     @wrap(connection_loader, 'get_with_context')
     def load(original: Function, name: str, *args: Any, **kwargs: Any) -> Any:

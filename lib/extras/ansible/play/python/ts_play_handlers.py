@@ -45,9 +45,12 @@ class Batch:
         self.play, self._iterator = play, play_iterator.PlayIterator(play=play, **options)
         return self._iterator
 
+    def loaded(self) -> list[Any]:
+        return [each for block in self.play.handlers for each in block.block if isinstance(each, Handler)]
+
     def handlers(self) -> list[Any]:
         """Of handlers with one name, the last one counts."""
-        handlers = [each for block in self.play.handlers for each in block.block if isinstance(each, Handler)]
+        handlers = self.loaded()
         for each in (each for each in handlers if self._are_due and '{' in (each.name or '')):
             with suppress(AnsibleError):
                 each.name = Templar(each._loader, variables=self.play._variable_manager.get_vars(self.play, task=each)).template(each.name)
@@ -86,7 +89,7 @@ class Batch:
             self.notify(host, self.find(task.notify))
         # Since 2.15, Ansible keeps notifications as names until it runs the handlers.
         saved = self.find(getattr(self._iterator.get_state_for_host(host.name), 'handler_notifications', []))
-        notified = {label(each) for each in self.handlers() if (each in saved or each.is_host_notified(host)) and each._uuid != task._uuid}
+        notified = {label(each) for each in self.loaded() if (each in saved or each.is_host_notified(host)) and each._uuid != task._uuid}
         return sorted(notified | failed | resumed | (own if root is not task or action_of(task) == 'include_tasks' else set()))
 
 

@@ -115,7 +115,8 @@ def accept_secret_tags():
 def share_secrets(known: list) -> None:
     """Since 2.22, Ansible masks secrets too, such as the `no_log` values of modules. Each side needs those of the other."""
     from ansible.module_utils.secrets import _secret_masker as masker
-    require(type='hide', values=list(masker._secrets))
+    # Ansible's mask becomes ours in the output.
+    require(type='hide', values=['$REDACTED$', *masker._secrets])
     masker.register_secret_texts(known)
     tracker = masker.track_new_secrets()
 
