@@ -1,15 +1,28 @@
 import { posix } from 'node:path';
-import { newPath, relabel } from '../../model/new-path.ts';
+import { labelling, newPath, relabel } from '../../model/new-path.ts';
 import type { Program } from '../../model/programs.ts';
 import { reveal, Secret, secret } from '../../util/secrets/secret.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { listMounts } from '../files/support/mounts.ts';
 import { hostPath } from '../support/paths.ts';
+import { forChanges } from '../support/programs.ts';
 import type { UserWant } from './user-state.ts';
 
 /** A program of the shadow suite. BusyBox has other ones. */
 export function accountProgram(name: string, isFor: Program['isFor']): Program {
   return { name, from: 'passwd', isFor };
+}
+
+/** The programs that `user` needs. Only the probe of an existing user reports that it can't compare a password. */
+export function userPrograms(want: UserWant): readonly Program[] {
+  if (want.state === 'absent') return [accountProgram('userdel', forChanges('user'))];
+  const crypt = { name: 'perl or python3', from: 'python3', test: sh`command -v perl || command -v python3` };
+  return [
+    accountProgram('useradd', forChanges('user')),
+    accountProgram('usermod', forChanges('uid', 'group', 'groups', 'home', 'shell', 'comment', 'expires')),
+    ...(setPassword(want) ? [accountProgram('chpasswd', forChanges('user', 'password'))] : []),
+    ...(plainPassword(want) ? [{ ...crypt, isFor: forChanges('user') }] : []),
+  ];
 }
 
 /** Throws if it is not what /etc/shadow can hold. A password itself would be stored there as it is. */
@@ -56,13 +69,22 @@ fi) || echo password incomparable
 [ -n "$hash" ] && [ "$again" = "$hash" ] || echo password other`;
 }
 
-/** Every user of the host could read an argument of `usermod -p`. */
+/** Every user of the host could read an argument of `usermod -p`. It gets only locks, which chpasswd may reject since shadow 4.19. */
 export function setPassword(want: UserWant): Script | false {
   const { name, passwordHash } = want;
   const password = plainPassword(want);
   if (password !== undefined) return sh`printf '%s:%s\n' ${name} ${password} | chpasswd`;
-  return passwordHash !== undefined && sh`printf '%s:%s\n' ${name} ${hidden(passwordHash)} | chpasswd -e`;
+  if (passwordHash === undefined) return false;
+  const set = sh`printf '%s:%s\n' ${name} ${hidden(passwordHash)} | chpasswd -e`;
+  return reveal(passwordHash).includes('$') ? set : labelling(set, sh`usermod -p ${passwordHash} ${name}`);
 }
+
+/** Gives `$user` these variables' fields of /etc/shadow, the expiry last. No hash is shorter than 13 characters. */
+export const restorePassword = sh`[ "$(getent shadow "$user" | cut -d: -f2)" = "$hash" ] || case $hash in
+  ?????????????*) printf '%s:%s\n' "$user" "$hash" | chpasswd -e ;;
+  *) usermod -p "$hash" "$user" ;;
+esac
+chage -d "\${changed:--1}" -M "\${max:--1}" -W "\${warn:--1}" -I "\${inactive:--1}" -E "\${expires:--1}" "$user"`;
 
 /** `!` and `*` are no secrets. */
 function hidden(hash: string | Secret): string | Secret {

@@ -7,8 +7,8 @@ import { type Script, sh } from '../../util/sh.ts';
 const DIRECTORY = '/var/lib/ts-play/former-users.1';
 
 /** Prints the lines for an account from a file in /etc. */
-export function rowsOf(name: string, file: string): Script {
-  return sh`name=${name} awk -F: '$1 == ENVIRON["name"]' /etc/${file}`;
+export function rowsOf(name: string, file: string | Script): Script {
+  return sh`sed -n ${`/^${name.replaceAll(/[.\\^$]/g, '\\$&')}:/p`} /etc/${file}`;
 }
 
 /** The subordinate ids stay in their files, where all programs see them. @param remove runs userdel */
@@ -33,15 +33,29 @@ export function isFormerUser(name: string): Script {
   return sh`[ -e ${DIRECTORY}/${name} ]`;
 }
 
-/** Prints the first id above the reserved ones. */
-const NEXT_ID = sh`awk 'BEGIN { low = 1000; high = 60000 } $1 == "UID_MIN" { low = $2 } $1 == "UID_MAX" { high = $2 }
-    /^[0-9]+$/ && $1 >= low && $1 < high { low = $1 + 1 } END { print low }' /etc/login.defs ${DIRECTORY}/*`;
+/** Runs useradd, and takes back the subordinate ids that it adds. Before shadow 4.9, it fails with `-K SUB_UID_COUNT=0`. */
+export function withoutNewSubids(name: string, add: Script): Script {
+  return sh`earlier=$(for kind in uid gid; do ${rowsOf(name, sh`sub"$kind"`)} 2>/dev/null | sed "s/^/$kind:/"; done)
+${add}
+for kind in uid gid; do ${rowsOf(name, sh`sub"$kind"`)} 2>/dev/null | while IFS=: read -r owner first count; do
+  case $earlier in *"$kind:$owner:$first:"*) ;; *) usermod --del-sub"$kind"s "$first-$((first + count - 1))" ${name} ;; esac
+done; done`;
+}
 
-/** Prints the highest free id of the system's range, if one of that range is reserved. */
-const NEXT_SYSTEM_ID = sh`awk 'BEGIN { low = 1000 } $1 == "UID_MIN" { low = $2 } $1 == "SYS_UID_MAX" { high = $2 }
-    FILENAME ~ /(passwd|group)$/ && split($0, field, ":") > 3 { used[field[3]] }
-    /^[0-9]+$/ { used[$1]; if ($1 < low) any = 1 }
-    END { id = high ? high : low - 1; while (id in used) id--; if (any) print id }' /etc/login.defs /etc/passwd /etc/group ${DIRECTORY}/*`;
+/** Prints a number from login.defs. */
+function setting(key: string): Script {
+  return sh`sed -n ${`s/^[[:space:]]*${key}[[:space:]]*\\([0-9]*\\).*/\\1/p`} /etc/login.defs 2>/dev/null | tail -n 1`;
+}
+
+/** Sets `$next` to the first id above the reserved ones. */
+const NEXT_ID = sh`high=$(${setting('UID_MAX')}) next=$low
+  for id in $reserved; do [ "$id" -lt "$next" ] || [ "$id" -ge "\${high:-60000}" ] || next=$((id + 1)); done`;
+
+/** Sets `$next` to the highest free id of the system's range, if one of that range is reserved. */
+const NEXT_SYSTEM_ID = sh`high=$(${setting('SYS_UID_MAX')}) next=
+  for id in $reserved; do [ "$id" -ge "$low" ] || next=\${high:-$((low - 1))}; done
+  used=$(printf '%s\n' "$reserved"; cut -d: -f3 /etc/passwd /etc/group)
+  while [ -n "$next" ] && printf '%s\n' "$used" | grep -qx "$next"; do next=$((next - 1)); done`;
 
 /** Makes the program give a returning account its old ids, and any other account ids that are not reserved. */
 export function withReservedIds(program: 'useradd' | 'groupadd', name: string, isSystem = false): Script {
@@ -56,11 +70,12 @@ export function withReservedIds(program: 'useradd' | 'groupadd', name: string, i
   uid= gid=
   { read -r uid; read -r gid; } 2>/dev/null <${DIRECTORY}/${name} || :
   read -r gid 2>/dev/null <${DIRECTORY}/${name}:group || :
-  next=$(${isSystem ? NEXT_SYSTEM_ID : NEXT_ID}) || next=
+  reserved=$(grep -rhx '[0-9][0-9]*' ${DIRECTORY} || :) low=$(${setting('UID_MIN')}); low=\${low:-1000}
+  ${isSystem ? NEXT_SYSTEM_ID : NEXT_ID}
   ${choose('UID', 'passwd', sh`"$uid"`)}
   ${choose('GID', 'group', sh`"$gid"`)}
-  [ -z "$uid" ] || [ -z "$(${rowsOf(name, 'subuid')} 2>/dev/null)" ] || set -- -K SUB_UID_COUNT=0 -K SUB_GID_COUNT=0 "$@"
-  command ${program} "$@"
+  [ -n "$uid" ] && [ -n "$(${rowsOf(name, 'subuid')} 2>/dev/null)" ] || { command ${program} "$@"; return; }
+  ${withoutNewSubids(name, sh`command ${program} "$@" || return`)}
 }
 `);
 }

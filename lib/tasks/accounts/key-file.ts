@@ -27,7 +27,8 @@ export interface KeyFile extends HostText {
 const FUNCTIONS = sh`as_user() {
   if [ "$(id -u)" != 0 ] || [ "$uid" = 0 ]; then sh -euc 'eval "$(cat)"'
   elif command -v runuser >/dev/null; then runuser -u "$user" -- /bin/sh -euc 'eval "$(cat)"'
-  else su -s /bin/sh -c 'set -eu; eval "$(cat)"' -- "$user"; fi
+  elif command -v su >/dev/null; then su -s /bin/sh -c 'set -eu; eval "$(cat)"' -- "$user"
+  else chroot --userspec="$user" / /bin/sh -euc 'eval "$(cat)"'; fi
 }
 enter() { cd -P "$home" && above=\${PWD%/} && cd -P .ssh && [ "$PWD" = "$above/.ssh" ]; }`;
 

@@ -1,5 +1,6 @@
+import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
-import { newPath } from '../../model/new-path.ts';
+import { addition, newPath } from '../../model/new-path.ts';
 import { willHaveAccount } from '../../model/resources/accounts.ts';
 import { unmarked } from '../../model/results/warning.ts';
 import type { BuiltInType, Change, Pending } from '../../model/task.ts';
@@ -9,9 +10,8 @@ import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
 import { hostPath } from '../support/paths.ts';
-import { forChanges } from '../support/programs.ts';
 import { isNew } from '../support/removable.ts';
-import { accountProgram, makeHome, passwordProblem, setPassword, validatePasswordHash } from './account.ts';
+import { makeHome, passwordProblem, setPassword, userPrograms, validatePasswordHash } from './account.ts';
 import { expiryOf, expiryOption, expiryWarnings } from './expiry.ts';
 import { withReservedIds } from './former-users.ts';
 import { groupsOf, userFact } from './user-fact.ts';
@@ -37,13 +37,7 @@ export const userType: BuiltInType<UserWant, UserState> = {
         ],
   predict: userAfter,
   validate,
-  programs: ({ state, password, passwordHash }) => [
-    accountProgram(state === 'absent' ? 'userdel' : 'useradd', forChanges('user')),
-    accountProgram('usermod', forChanges('uid', 'group', 'groups', 'home', 'shell', 'comment', 'expires')),
-    ...((password ?? passwordHash) === undefined || state === 'absent'
-      ? []
-      : [accountProgram('chpasswd', forChanges('user', 'password'))]),
-  ],
+  programs: userPrograms,
   fact: userFact,
   builtInRemoval: ({ name, force }, id) => [
     { type: 'user', names: [id], want: { name, force }, isCreated: isNew },
@@ -148,7 +142,10 @@ function apply(want: UserWant, changes: readonly Change[], { account }: UserStat
   if (want.state === 'absent') return removeUser(want, want.removeHome && account?.hasHome ? ['-r'] : []);
   const password = setPassword(want);
   const reserved = want.uid === undefined ? withReservedIds('useradd', name, want.system) : sh``;
-  if (!account) return lines(sh`${reserved}${create(want)}`, password);
+  // useradd ignores the expiry of a system account.
+  const expiry = (want.system && expiryOf(want)) || 'never';
+  const expire = expiry !== 'never' && sh`usermod ${expiryOption(expiry)} ${name}`;
+  if (!account) return lines(sh`${reserved}${create(want)}`, expire, password);
   const flags: Readonly<Record<string, string>> = {
     uid: '-u',
     group: '-g',
@@ -194,6 +191,7 @@ function create(want: UserWant): Script {
       ? sh`useradd ${args} ${name}`
       : sh`if getent group ${name} >/dev/null; then set -- -g ${name}; else set --; fi
 useradd "$@" ${args} ${name}`;
-  // It gives new parents the label of the home.
-  return makesHome && home !== undefined ? newPath(home, add) : add;
+  if (!makesHome || home === undefined) return add;
+  // Before shadow 4.7, useradd creates no parents. Later, it gives them the label of the home.
+  return newPath(home, sh`${addition(sh`(umask 022; mkdir -p -- ${posix.dirname(home)}); `)}${add}`);
 }

@@ -3,7 +3,8 @@
 import { defineTask } from '../../model/define-task.ts';
 import type { Restorable } from '../../model/resources/undo.ts';
 import { type Script, sh } from '../../util/sh.ts';
-import { rowsOf, withGidReserved, withIdsReserved } from '../accounts/former-users.ts';
+import { restorePassword } from '../accounts/account.ts';
+import { rowsOf, withGidReserved, withIdsReserved, withoutNewSubids } from '../accounts/former-users.ts';
 import { groupType } from '../accounts/group.ts';
 import { userType } from '../accounts/user.ts';
 import { BUSY } from '../accounts/user-removal.ts';
@@ -39,28 +40,30 @@ ${members ? sh`gpasswd -M ${members} ${name}` : sh``}`,
   apply: (want, ...rest) => withGidReserved(want.name, groupType.apply(want, ...rest) as Script),
 });
 
-/** The restore fails if another account has taken the uid or gid. A hash must not be an argument, and chpasswd rejects other values. */
+/** The restore fails if another account has taken the uid or gid. The account is expired until it is complete, because its home may have keys. */
 function account(name: string): Restorable {
+  const add = sh`useradd -M -N \${shadow:+-e 1} -u "$uid" -g "$gid" -c "$comment" -d "$home" -s "$shell" "$user"`;
   return {
     name: `user ${name}`,
-    read: sh`row=$(${rowsOf(name, 'passwd')})
+    read: sh`row=$(${rowsOf(name, 'passwd')}) shadow=$(${rowsOf(name, 'shadow')})
 [ -n "$row" ] || exit 0
-groups=$(name=${name} awk -F: 'index("," $4 ",", "," ENVIRON["name"] ",") { print $1 }' /etc/group | sort | tr '\n' ' ')
+chage -m 0 --help >/dev/null 2>&1 || shadow=$(printf %s "$shadow" | sed 's/:[^:]*/:/3')
+groups=$(while IFS=: read -r group _ _ members; do case ,$members, in *,${name},*) printf '%s\n' "$group" ;; esac; done </etc/group | sort | tr '\n' ' ')
 linger=; [ ! -e /var/lib/systemd/linger/${name} ] || linger=yes
-printf '%s\n' "$row" "$(${rowsOf(name, 'shadow')})" "$(id -gn ${name})" "$groups" "$linger"`,
-    restore: sh`IFS=: read -r name _ uid gid comment home shell
+printf '%s\n' "$row" "$shadow" "$(id -gn ${name})" "$groups" "$linger"`,
+    restore: sh`IFS=: read -r user _ uid gid comment home shell
 IFS=: read -r shadow hash changed min max warn inactive expires _
 read -r primary; read -r groups; read -r linger
 [ "$(getent group "$gid" | cut -d: -f1)" = "$primary" ] || groupadd -g "$gid" "$primary"
-[ "$(id -u "$name" 2>/dev/null)" = "$uid" ] ||
-  useradd -M -N -K SUB_UID_COUNT=0 -K SUB_GID_COUNT=0 -u "$uid" -g "$gid" -c "$comment" -d "$home" -s "$shell" "$name"
-if [ -n "$shadow" ]; then
-  case $hash in *[!!*]*) printf '%s:%s\n' "$name" "$hash" | chpasswd -e ;; *) usermod -p "$hash" "$name" ;; esac
-  chage -d "\${changed:--1}" -m "\${min:--1}" -M "\${max:--1}" -W "\${warn:--1}" -I "\${inactive:--1}" -E "\${expires:--1}" "$name"
-fi
-[ -z "$linger" ] || loginctl enable-linger "$name"
+if [ "$(id -u "$user" 2>/dev/null)" != "$uid" ]; then ${withoutNewSubids(name, add)}
+elif [ -n "$shadow" ]; then chage -E 1 "$user"; fi
 result=0
-for group in $(printf %s "$groups" | tr ' ' '\n'); do usermod -a -G "$group" "$name" || result=1; done
+if [ -n "$shadow" ]; then
+  ${restorePassword}
+  [ "$(getent shadow "$user" | cut -d: -f4)" = "$min" ] || chage -m "\${min:--1}" "$user" || result=1
+fi
+[ -z "$linger" ] || loginctl enable-linger "$user"
+for group in $(printf %s "$groups" | tr ' ' '\n'); do usermod -a -G "$group" "$user" || result=1; done
 exit "$result"`,
   };
 }

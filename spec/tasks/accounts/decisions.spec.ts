@@ -125,13 +125,13 @@ describe('what user decides', () => {
   ]);
 
   const USERADD = `${withReservedIds('useradd', 'ann').reveal().replaceAll("'", '')}useradd -m -g adm ann`;
-  const CHPASSWD = String.raw`printf %s:%s\n ann ! | chpasswd -e`;
+  const LOCK = 'usermod -p ! ann';
   const COMMANDS: readonly (readonly [Partial<UserWant>, string, string | RegExp])[] = [
     [{ state: 'absent' }, host(), /^userdel ann \|\|/],
     [purge, host(), /^userdel -r ann \|\|/],
     [purge, host('homeless'), /^userdel ann \|\|/],
     [{ group: 'adm' }, 'absent', USERADD],
-    [{ group: 'adm', passwordHash }, 'absent', `${USERADD}\n${CHPASSWD}`],
+    [{ group: 'adm', passwordHash }, 'absent', `${USERADD}\n${LOCK}`],
     [
       { uid: 6, group: 'adm', home: '/h', shell: '/s', comment: 'A' },
       host(),
@@ -147,8 +147,8 @@ describe('what user decides', () => {
       host(),
       'usermod -g adm -G sudo,users ann',
     ],
-    [{ passwordHash }, host('home\npassword other'), CHPASSWD],
-    [{ passwordHash, uid: 6 }, host('home\npassword other'), `usermod -u 6 ann\n${CHPASSWD}`],
+    [{ passwordHash }, host('home\npassword other'), LOCK],
+    [{ passwordHash, uid: 6 }, host('home\npassword other'), `usermod -u 6 ann\n${LOCK}`],
     [{ passwordHash, uid: 6 }, host('home\npassword same'), 'usermod -u 6 ann'],
     [{ createHome: true }, host('homeless'), /^rm -rf -- \/home\/ann\.ts-play\n/],
     [{ createHome: true, home: '/h' }, host('homeless'), /^usermod -d \/h ann\n.*mv -- \/h\.ts-play \/h\n/s],
