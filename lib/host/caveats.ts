@@ -6,6 +6,7 @@ import { sh } from '../util/sh.ts';
  */
 export const findCaveats = sh`if [ -r /proc/self/stat ]; then
   [ -r /proc/1/stat ] || echo hidepid
+  command -v find >/dev/null || echo no-find
   own "$log" && [ -s "$log/shell" ] || echo no-log
   while read -r line; do
     case $line in */user-*.slice/session-*.scope) ;; *) continue ;; esac
@@ -25,6 +26,8 @@ export function readCaveats(printed: string): readonly string[] {
       "/proc hides the processes of other users (hidepid), so this run can't see whether their runs are changing the host; use become, or give the playbooks a lock",
     found.includes('no-log') &&
       '/dev/shm is missing, full or read-only, so a lost connection fails the running change and ends the lease',
+    found.includes('no-find') &&
+      "the host has no find, so undo, confirmed and the lockout test can't restore all files; install findutils",
     isKilledAtLogout(printed) &&
       'logind ends the processes of a login with its connection (KillUserProcesses), so a lost connection stops a change half done; add the login user to KillExcludeUsers in logind.conf',
   ].filter((text) => text !== false);

@@ -163,12 +163,12 @@ describe('undo and confirmed on a real host @full', function () {
   it('restore the login at level 3 after a configuration of an earlier run, also if only tasks become root @ci', async () => {
     for (const become of [true, false]) {
       const options = { strict: 3, become } as const;
-      await on(HOST, 'systemctl reset-failed ssh; systemctl restart ssh; rm -rf /run/ts-play-login.1');
+      await on(HOST, 'systemctl reset-failed ssh; systemctl restart ssh; rm -rf /run/ts-play-login.2');
       await play([file({ path: SSHD, content: 'AllowUsers nobody\n' }, { as: 'root' })], options);
       const { said } = await play([service({ name: 'ssh', state: 'restarted' }, { as: 'root' })], options);
       assert.match(said, /the changes to the login were rolled back/);
       assert.equal(
-        await on(HOST, `tar -xOf ${/tar archive (\S+)/.exec(said)?.[1]} ${SSHD.slice(1)}`),
+        await on(HOST, `cat ${/replaced files are in (\S+)/.exec(said)?.[1]}${SSHD}`),
         'AllowUsers nobody',
       );
       await isOpen();

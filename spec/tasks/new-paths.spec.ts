@@ -7,6 +7,7 @@ import { eachWorld, rewriting } from '../undo/world.ts';
 /** Notes the paths that the real one would label. */
 const RESTORECON = `#!/bin/sh
 depth='-maxdepth 0'
+case "$*" in *' -0 -f -') exec xargs -0 -r "$0" -R ;; esac
 for each; do case $each in
   -nv) cat "\${0%/*}/would-relabel" 2>/dev/null; exit 0 ;;
   -R) depth= ;;

@@ -1,5 +1,6 @@
 // Compose's hash of a service omits the top-level networks, volumes, configs and secrets. These scripts read their state on the host.
 import { lines, type Script, sh } from '../../util/sh.ts';
+import { requireProgram } from '../support/programs.ts';
 import { printRecord, readRow } from './docker.ts';
 
 /**
@@ -41,7 +42,8 @@ export function inspectDefinitions(): Script {
     defineVariables,
     defineTargets,
     defineIsReplaced,
-    sh`for kind in network volume; do
+    sh`! { section configs; section secrets; } | grep -qE '^      "(content|environment)":' || ${requireProgram('tar')}
+for kind in network volume; do
   names=$(docker "$kind" ls --quiet 2>/dev/null | grep -vxE '[0-9a-f]{64}')
   # shellcheck disable=SC2086
   [ -z "$names" ] || tagged "existing-$kind" "$(docker "$kind" inspect --format '{{json .}}' $names 2>/dev/null)"

@@ -187,7 +187,7 @@ fi`,
 const LABEL_WRITTEN = sh`restorecon -R .git
   [ -n "$old" ] || old=$(git hash-object -t tree /dev/null)
   changed() { git diff-tree -r -z --name-only "$@" "$old" "$commit"; }
-  { changed -t --diff-filter=A; changed --diff-filter=MT; } | xargs -0 -r restorecon -R -i --`;
+  { changed -t --diff-filter=A; changed --diff-filter=MT; } | restorecon -R -i -0 -f -`;
 
 /** With `submodule.recurse`, git would check out the submodules without the first. */
 const KEEP_FILES = ['--no-overwrite-ignore', '--no-recurse-submodules'];

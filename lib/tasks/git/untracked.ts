@@ -18,5 +18,6 @@ unset GIT_DIR GIT_WORK_TREE GIT_INDEX_FILE
 set -- sh -c ${WITH_SUBMODULES.quoted()}
 if [ -O . ] || [ "$(id -u)" != 0 ]; then "$@"
 elif command -v runuser >/dev/null; then runuser -u "$(stat -c %U .)" -- "$@"
-else su -s /bin/sh -c "$3" "$(stat -c %U .)"; fi`;
+elif command -v su >/dev/null; then su -s /bin/sh -c "$3" "$(stat -c %U .)"
+else HOME=/ chroot --userspec="$(stat -c %U .)" --skip-chdir / "$@"; fi`;
 }

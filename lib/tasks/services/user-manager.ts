@@ -1,6 +1,7 @@
 // systemd user units. Their scripts are the scripts of system units, with a `systemctl` function for the user's manager.
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { ACCOUNT, UNIT, validateName } from '../support/names.ts';
+import { requireProgram } from '../support/programs.ts';
 
 /** The service manager to which a systemd unit belongs. */
 export interface UnitScope {
@@ -49,7 +50,8 @@ export function inScope({ scope, user }: ScopedUnit, script: Script): Script {
 XDG_RUNTIME_DIR=/run/user/$(id -u "$unit_user") || exit
 export XDG_RUNTIME_DIR; unset DBUS_SESSION_BUS_ADDRESS
 if [ "$unit_user" = "$(id -un)" ]; then systemctl() { env systemctl --user "$@"; }
-elif [ "$(id -u)" = 0 ]; then systemctl() { runuser -u "$unit_user" -- env XDG_RUNTIME_DIR="$XDG_RUNTIME_DIR" systemctl --user "$@"; }
+elif [ "$(id -u)" = 0 ]; then ${requireProgram('runuser', 'util-linux')}
+  systemctl() { runuser -u "$unit_user" -- env XDG_RUNTIME_DIR="$XDG_RUNTIME_DIR" systemctl --user "$@"; }
 else echo "only root can manage the units of $unit_user: set become: true in the play" >&2; exit 1; fi
 tries=0
 until [ -e "$XDG_RUNTIME_DIR/systemd/private" ]; do

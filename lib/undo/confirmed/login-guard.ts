@@ -17,6 +17,8 @@ import { afterChange, beforeChange, decide, discard, type Timer, VERDICT_SECONDS
 /** Longer than the 30 seconds for which `ufw limit` counts connections. */
 const RETRY_SECONDS = 40;
 
+const NO_ANSWER = { stdout: '', stderr: '' };
+
 const silent = (script: Script) => lines(sh`(`, script, sh`) >/dev/null 2>&1 || :`);
 
 const replacedLogins = perRun(() => new Map<string, Login | 'closed'>());
@@ -109,11 +111,12 @@ export class LoginGuard {
   }
 
   async #rollBack(failure: PlayError, after: string): Promise<PlayError> {
-    const answer = await this.#ask(decide(this.#timer, 'reverted'));
+    const { stdout: answer } = await this.#ask(decide(this.#timer, 'reverted'));
     const second = await this.#logIn();
-    const copies =
-      second && !controllerFault(second) ? await this.#ask(this.#privileged(restoreLoginFiles)) : '';
-    const [archive] = copies.split('\n');
+    const restore = this.#privileged(restoreLoginFiles(this.#step.host(this.#on).loginUser));
+    const { stdout: copies, stderr } =
+      second && !controllerFault(second) ? await this.#ask(restore) : NO_ANSWER;
+    const [replaced] = copies.split('\n');
     this.#step.shell(this.#on).outdate();
     const isLost = second && (controllerFault(second) || (await this.#logIn()));
     await this.close();
@@ -127,7 +130,8 @@ export class LoginGuard {
         failure.why,
         /^failed$.*?^log\n(.*)/ms.exec(answer)?.[1],
         ...restoredKeysIn(`${answer}\n${copies}`.split('\n')),
-        archive && `the replaced files are in the tar archive ${archive}`,
+        isLost && stderr,
+        replaced && `the replaced files are in ${replaced}`,
       ]
         .filter(Boolean)
         .join('\n'),
@@ -147,11 +151,11 @@ export class LoginGuard {
     if (last && !this.#step.isLockOutAllowed) this.#step.host(this.#on).verifyAtEnd(last.task.title);
   }
 
-  async #ask(script: Script): Promise<string> {
+  async #ask(script: Script): Promise<typeof NO_ANSWER> {
     const [answer] = await this.#step
       .shell(this.#on)
       .ask([{ script }], { fresh: true, seconds: VERDICT_SECONDS });
-    return typeof answer === 'object' ? answer.stdout : '';
+    return typeof answer === 'object' ? answer : NO_ANSWER;
   }
 
   #logIn(): Promise<PlayError | undefined> {

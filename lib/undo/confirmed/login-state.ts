@@ -1,4 +1,5 @@
 // What a rollback after a lockout restores in addition to the records of the tasks.
+import { restorePassword } from '../../tasks/accounts/account.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import type { EntryHandler } from '../record/entry.ts';
 import type { RecordedValue } from '../record/footprint.ts';
@@ -12,15 +13,14 @@ export function accountValue(user: string): RecordedValue {
     read: sh`grep -h ${`^${user.replaceAll('.', '[.]')}:`} /etc/passwd /etc/shadow || exit 0
 while IFS=: read -r name _ id members; do case ,$members, in *,${user},*) echo "$name $id" ;; esac; done </etc/group`,
     restore: sh`IFS=: read -r user _ _ gid _ _ shell
-IFS=: read -r _ hash changed _ max _ inactive expires _
+IFS=: read -r _ hash changed _ max warn inactive expires _
 groups=
 while read -r name id; do
   getent group "$name" >/dev/null || groupadd -g "$id" "$name"
   groups=$groups,$name
 done
 usermod -g "$gid" -G "\${groups#,}" -s "$shell" "$user"
-printf '%s:%s\n' "$user" "$hash" | chpasswd -e
-chage -d "\${changed:--1}" -M "\${max:--1}" -I "\${inactive:--1}" -E "\${expires:--1}" "$user"`,
+${restorePassword}`,
   };
 }
 
@@ -32,34 +32,57 @@ export const reloadSshd: EntryHandler = {
 esac; done`,
 };
 
-/** Enters the private directory of the copies, format 1. Nothing in it survives a boot. */
-const enterCopies = sh`umask 077
-[ "$(id -u)" != 0 ] || XDG_RUNTIME_DIR=/run
-copies=\${XDG_RUNTIME_DIR:?}/ts-play-login.1
-mkdir -p "$copies" && cd / || exit`;
+/**
+ * Enters the private directory of the copies, format 2, and sets `$keys`. Nothing in it survives a boot. Defines `copy FROM TO PATH...`,
+ * which skips missing paths. Only root can restore the files in /etc.
+ */
+function enterCopies(user: string): Script {
+  return sh`[ "$(id -u)" != 0 ] || XDG_RUNTIME_DIR=/run
+copies=\${XDG_RUNTIME_DIR:?the login has no directory for copies}/ts-play-login.2
+umask 022; mkdir -p -m 700 "$copies" && cd / || exit
+keys=$(getent passwd ${user} | cut -d : -f 6)/.ssh/authorized_keys
+copy() (
+  from=$1 to=$2 code=0; shift 2
+  for p; do
+    case $p in /etc/s*) [ "$(id -u)" = 0 ] || continue ;; esac
+    [ -e "$from$p" ] || [ -L "$from$p" ] || continue
+    mkdir -p "$to\${p%/*}" && cp -a --remove-destination "$from$p" "$to\${p%/*}/" || code=1
+  done
+  exit "$code"
+)`;
+}
 
-const SSHD_FILES = ['etc/ssh/sshd_config', 'etc/ssh/sshd_config.d'];
+const SSHD_FILES = ['/etc/ssh/sshd_config', '/etc/ssh/sshd_config.d'];
+const LOGIN_FILES = sh`"$keys" /etc/sudoers /etc/sudoers.d`;
 
 /**
  * Copies the files of a login, for changes that no record of the step has: those of a script, and a configuration that an earlier
- * step or run wrote and this step activates. sshd rewrites its PID file whenever it loads its configuration.
+ * step or run wrote and this step activates. sshd rewrites its PID file whenever it loads its configuration. Format 1 was a tar archive.
  */
 export function copyLoginFiles(user: string): Script {
-  return sh`${enterCopies}
-home=$(getent passwd ${user} | cut -d : -f 6)
-rm -f "$copies/keys"
-tar -cf "$copies/keys" "\${home#/}/.ssh/authorized_keys" etc/sudoers etc/sudoers.d || :
-[ -n "$(find "$copies/sshd" -newer /run/sshd.pid)" ] || rm -f "$copies/sshd"
-[ ! -e /run/sshd.pid ] || [ -n "$(find ${SSHD_FILES} -cnewer /run/sshd.pid)" ] || tar -cf "$copies/sshd" ${SSHD_FILES}`;
+  return sh`${enterCopies(user)}
+keep() { name=$copies/$1; shift; rm -rf "$name" "$name.new"; copy '' "$name.new" "$@" && mv "$name.new" "$name"; }
+is_loaded() { [ -n "$(find "$1" -prune -newer /run/sshd.pid)" ]; }
+keep keys ${LOGIN_FILES}
+if [ -e /run/sshd.pid ] && [ -z "$(find ${SSHD_FILES} -cnewer /run/sshd.pid)" ]; then keep sshd ${SSHD_FILES}
+elif ! is_loaded "$copies/sshd"; then
+  rm -rf "$copies/sshd"
+  ! is_loaded "\${copies%2}1/sshd" || { mkdir "$copies/sshd" && tar -xpf "\${copies%2}1/sshd" -C "$copies/sshd" || rm -rf "$copies/sshd"; }
+fi`;
 }
 
-/** Restores these copies, and prints the archive that keeps the replaced files, and then the restored keys. */
-export const restoreLoginFiles = sh`set +e
-${enterCopies}
-replaced=$(mktemp /var/tmp/ts-play-replaced.XXXXXX) || exit
-{ tar -tf "$copies/keys"; printf '%s\n' ${SSHD_FILES}; } | tar -cf "$replaced" -T -
-echo "$replaced"
-${printingRestoredKeys(sh`tar -tf "$copies/keys" | sed 's|^|/|'`, sh`tar -xpf "$copies/keys"`)}
-tar -xpf "$copies/sshd" || exit
-for file in etc/ssh/sshd_config.d/*; do tar -tf "$copies/sshd" "$file" >/dev/null || rm -f "$file"; done
+/** Restores these copies, and prints the directory that keeps the replaced files, and then the restored keys. Problems go to stderr. */
+export function restoreLoginFiles(user: string): Script {
+  return sh`set +e
+${enterCopies(user)}
+replaced=$(mktemp -d /var/tmp/ts-play-replaced.XXXXXX) || exit
+echo "$replaced"; copy '' "$replaced" ${LOGIN_FILES} ${SSHD_FILES}
+[ -d "$copies/keys" ] || echo "the host has no copy of $keys and the sudo rules" >&2
+${printingRestoredKeys(sh`printf '%s\n' "$keys"`, sh`copy "$copies/keys" '' ${LOGIN_FILES}`)}
+[ -d "$copies/sshd" ] || { echo 'the host has no copy of the configuration that sshd had loaded' >&2; exit; }
+copy "$copies/sshd" '' ${SSHD_FILES} || exit
+[ -L /etc/ssh/sshd_config.d ] || for file in /etc/ssh/sshd_config.d/*; do
+  [ -e "$copies/sshd$file" ] || [ -L "$copies/sshd$file" ] || rm -f "$file"
+done
 ${reloadSshd.script}`;
+}

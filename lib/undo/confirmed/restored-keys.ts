@@ -3,7 +3,7 @@ import { type Script, sh } from '../../util/sh.ts';
 
 /** Runs a rollback, and prints `key PATH:LINE` for each key that it has restored. @param paths prints the files, one in a line */
 export function printingRestoredKeys(paths: Script, rollback: Script): Script {
-  return sh`list_keys() { ${paths} | sort -u | tr '\n' '\0' | xargs -0 grep -HIsE '^[^#]*(ssh|ecdsa)-[^ ]+ AAAA' /dev/null; }
+  return sh`list_keys() { ${paths} | sort -u | while IFS= read -r p; do [ ! -f "$p" ] || grep -HIsE '^[^#]*(ssh|ecdsa)-[^ ]+ AAAA' "$p"; done; }
 old_keys=$(list_keys)
 ${rollback}
 list_keys | while IFS= read -r key; do case $old_keys in *"$key"*) ;; *) printf 'key %s\n' "$key" ;; esac; done`;

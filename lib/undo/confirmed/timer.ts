@@ -74,6 +74,8 @@ if [ -d /run/systemd/system ] && [ -w ${UNITS} ]; then
   sync ${`${UNITS}/${unit}`} ${UNITS} ${UNITS}/multi-user.target.wants 2>/dev/null
 else
   true >"$run/unguarded"
+  # timeout has its own process group, which the end of the run spares.
+  command -v setsid >/dev/null || setsid() { exec timeout 0 nohup "$@"; }
   setsid sh "$run/revert" </dev/null >/dev/null 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- &
 fi
 n=0

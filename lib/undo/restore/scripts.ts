@@ -49,7 +49,7 @@ needs_same_inode() {
 replace() {
   ! is_directory || rmdir "$name" || return
   if [ -f "$1" ] && [ ! -L "$1" ] && [ -f "$name" ] && [ ! -L "$name" ]; then
-    [ -n "\${apart-}" ] || ! cmp -s "$1" "$name" 2>/dev/null || return 0
+    [ -n "\${apart-}" ] || ! { sum=$(sha256sum <"$1") && [ "$sum" = "$(sha256sum <"$name")" ]; } 2>/dev/null || return 0
     if needs_same_inode "$@"; then
       save || return
       # The old content may be more private than the current content.

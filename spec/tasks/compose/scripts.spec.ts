@@ -171,6 +171,23 @@ describe('the scripts of compose @ci', function () {
     assert.doesNotMatch(read('calls'), /--volumes/);
   });
 
+  it('name tar before the first release of a project whose configs are copied', async () => {
+    const configs = '  "configs": {\\n    "a": {\\n      "content": "x"\\n    }\\n  },\\n';
+    install('docker', DOCKER.replace('  "services": {', `${configs}$&`));
+    const { said } = await world().play(
+      [file({ path: world().at('compose.yaml'), content: 'v1' }), compose({ path: world().root })],
+      {
+        connect: async () =>
+          rewriting(world(), [
+            [PATH, `PATH=${world().top}/bin:/usr/bin:/bin`],
+            ['command -v tar', 'false'],
+          ]),
+      },
+    );
+    assert.match(said, /the host has no tar: add packages/);
+    assert.doesNotMatch(read('calls'), / up /);
+  });
+
   it('reject a host with only Compose v1', async () => {
     install('docker', '#!/bin/sh\nexit 1');
     install('docker-compose', '#!/bin/sh');

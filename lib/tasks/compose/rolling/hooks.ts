@@ -16,7 +16,7 @@ const defineDeclared = sh`declared_hooks() {
 s/^          "command":/"Cmd":/; s/^          "working_dir":/"WorkingDir":/
 /^          "environment": {$/,/^          }/{
   s/^          "environment": {$/"Env":[/; s/^          }/]/; s/^\( *"[^"]*\)": "/\1=/; s/^\( *"[^"=]*"\): null/\1/
-}' | awk '{ printf "%s", $0 } /^        }/ { print "" }'
+}' | sed -n 'H; /^        }/{s/.*//; x; s/\n//g; p;}'
 }`;
 
 /**

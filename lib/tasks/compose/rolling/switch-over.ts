@@ -47,19 +47,19 @@ const defineAttach = sh`attach() {
  */
 const defineFindStale = sh`attempts() {
   for client in $clients; do
-    grep -hE "($pattern):[0-9A-F]{4} 02 " /proc/"\${client#*=}"/net/tcp* 2>/dev/null | awk -v name="\${client%=*}" '{ print name, $2 }'
+    grep -hE "($pattern):[0-9A-F]{4} 02 " /proc/"\${client#*=}"/net/tcp* 2>/dev/null | while read -r _ own _; do echo "\${client%=*} $own"; done
   done
 }
 # shellcheck disable=SC2046,SC2086
 find_stale_client() {
   stale= clients=$(among "$(names_of "$services" running)" "$others")
-  pattern=$(printf '%s\n' $1 | awk -F . 'NF == 4 { printf "%s%02X%02X%02X%02X", bar, $4, $3, $2, $1; bar = "|" }')
+  pattern=$(printf '%s\n' $1 | while IFS=. read -r a b c d; do [ -z "$d" ] || printf '%02X%02X%02X%02X\n' "$d" "$c" "$b" "$a"; done | paste -s -d '|' -)
   [ -n "$clients" ] && [ -n "$pattern" ] || { sleep ${OVERLAP}; return 0; }
   clients=$(docker container inspect --format '{{.Name}}={{.State.Pid}}' $clients)
   sleep 2
   for _ in 1 2 3 4 5; do
     earlier=$(attempts); sleep 2
-    stale=$(attempts | grep -vxF "\${earlier:-none}" | cut -d ' ' -f 1 | sort -u | tr -d / | xargs)
+    stale=$(attempts | grep -vxF "\${earlier:-none}" | cut -d ' ' -f 1 | sort -u | tr -d / | paste -s -d ' ' -)
     [ -n "$stale" ] || break
   done
 }`;

@@ -19,7 +19,7 @@ refuse() { give_up outage "$1"; }
 # shellcheck disable=SC2086
 renew_drained() {
   [ -n "$drained" ] && cd "$home/$previous" 2>/dev/null || return 0
-  lost=$(docker container inspect --format '{{.Id}}' $drained | xargs)
+  lost=$(docker container inspect --format '{{.Id}}' $drained | paste -s -d ' ' -)
   ${createLost}
   cd "$temporary"
   for container in $drained; do

@@ -13,7 +13,7 @@ doubled= outdated=$(labelled | while ${readRow}; do
   docker container inspect --format ${BINDS} "\${name#/}" | while read -r pid target && read -r file; do
     ! is_replaced || [ "$(stat -L -c %Z "$file")" -lt "$(stat -c %Y tags)" ] || docker container inspect --format '{{.Id}}' "\${name#/}"
   done
-done | xargs)
+done | paste -s -d ' ' -)
 must_double() {
   has "$outdated" "$id" && [ "$role" = start ] || return 1
   renewed="$renewed $service"
