@@ -37,6 +37,7 @@ export const HOST_SPECS = {
   'spec/hosts/tasks/task-types.spec.ts': {},
   'spec/hosts/lock-outs.spec.ts': {},
   'spec/hosts/pruning/pruning.spec.ts': {},
+  'spec/hosts/platform/minimal-host.spec.ts': {},
   'spec/hosts/interrupt.spec.ts': {},
   'spec/hosts/handlers.spec.ts': {},
   'spec/hosts/check-mode/check-mode.spec.ts': {},
@@ -103,6 +104,7 @@ export const HOST_SPECS = {
   'spec/hosts/new-release/rejections.spec.ts': { isLong: true },
   'spec/hosts/releases.spec.ts': { isLong: true },
   'spec/hosts/platform/rust-tools.spec.ts': { isLong: true },
+  'spec/hosts/platform/shadow-tools.spec.ts': { isLong: true },
   'spec/hosts/platform/proxy-sources.spec.ts': { isLong: true },
   'spec/hosts/platform/selinux-policy.spec.ts': { isLong: true },
 };

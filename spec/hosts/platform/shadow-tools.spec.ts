@@ -1,0 +1,33 @@
+// Not part of CI: node spec/run.mjs shadow-tools
+import assert from 'node:assert/strict';
+import { packageRoot } from '../../../lib/util/package.ts';
+import { lab, on } from '../support/lab.ts';
+import { openHost, PREPARE } from '../tasks/world.ts';
+import { HOST } from '../undo/host.ts';
+import { describeAccounts } from './accounts.ts';
+import { CASES, keepsContracts } from './contracts.ts';
+
+const [system, resetSystem] = CASES.system;
+const accountCases = system.filter(({ title }) => /^(?:user|group) /.test(title));
+
+// Ubuntu 22.04 has the version of Debian 11.
+for (const [image, version, subjects] of [
+  ['bullseye', /^1:4\.8\.1-/, [[accountCases, resetSystem] as const]],
+  ['forky', /^1:4\.(?:19|[2-9]\d)\./, Object.values(CASES)],
+] as const)
+  describe(`the shadow tools of ${image} @full`, function () {
+    this.timeout('15m');
+    before(async () => {
+      const profile = `${packageRoot}/spec/hosts/tasks/tasks.profile.yml`;
+      await lab('down');
+      await lab('up', '--hosts', '1', '--image', image, '--profile', profile);
+      await on(HOST, PREPARE.reveal());
+      assert.match(await on(HOST, 'dpkg-query -W passwd | cut -f2'), version);
+    });
+    after(() => lab('down'));
+
+    describeAccounts();
+    describe('task types', () => {
+      for (const cases of subjects) keepsContracts(cases, () => openHost(HOST));
+    });
+  });
