@@ -36,17 +36,19 @@ export function checkAnswers(entry: Entry, { answers }: HostStep): boolean {
   const { code, trace }: TracedReply = reply;
   const error = (how: string, next: string) =>
     failed(failureText(`the guard of ${task.title} ${how}`, reply, task.probe), { next });
-  const other = [...(trace?.parts ?? []), { code }].find((part) => ![0, ...declared].includes(part.code));
+  // Within the guard, 1 is a false condition, unless the shell discards it.
+  const parts = trace?.parts.filter((part) => part.code > 1) ?? [];
+  const other = [{ code }, ...parts].find((part) => ![0, ...declared].includes(part.code));
   if (other)
     throw error(
-      `failed with exit code ${other.code}, which is not in unlessAnswers`,
+      `${other.code === code ? '' : 'has a part that '}failed with exit code ${other.code}, which is not in unlessAnswers`,
       'correct the cause; list the code only if it always means that the command must run',
     );
   const lost = trace?.parts.find(({ kind }) => kind === 'piped' || kind === 'untested');
   if (lost)
     throw error(
       `has a part that failed with exit code ${lost.code}, which the shell discards`,
-      'correct the cause; if that part may fail, write { PART || true; }',
+      'correct the cause; if grep -q has closed its pipe, write grep … >/dev/null; if the part may fail, write { PART || true; }',
     );
   if (trace?.code === code || !isCompound(task)) return true;
   throw trace

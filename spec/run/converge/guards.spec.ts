@@ -263,6 +263,17 @@ ${guard}`,
     ])
       it(`takes ${guard} for "no"`, async () => assert.equal(await outcome(exact(guard), 4), '0 ran'));
 
+    it('lets the guard turn a false condition into a listed code, but no other failure', async () => {
+      const answers = { unlessAnswers: [3] };
+      for (const guard of [sh`test -e /zz-no || exit 3`, sh`if false; then exit 0; else exit 3; fi`])
+        assert.equal(await outcome(exact(guard, answers), 4), '0 ran');
+      assert.match(
+        await outcome(exact(sh`${failing(2)} || exit 3`, answers), 2),
+        /has a part that .* code 2/,
+      );
+      assert.match(await outcome(exact(sh`false | cat; exit 3`, answers), 2), /which the shell discards/);
+    });
+
     it('takes 1 for a failure unless it is listed', async () => {
       assert.match(await outcome(exact(sh`false`, { unlessAnswers: [3] }), 2), /^2 - .* exit code 1, /);
     });
