@@ -74,6 +74,7 @@ export const HOST_SPECS = {
   'spec/hosts/https.spec.ts': {},
   'spec/hosts/tls-guide.spec.ts': {},
   'spec/hosts/upstream-defaults.spec.ts': {},
+  'spec/hosts/platform/cloud-init.spec.ts': {},
   'spec/hosts/khepri.spec.ts': {},
   'spec/hosts/states/states.spec.ts': {},
   'spec/hosts/watchdog/watchdog.spec.ts': {},

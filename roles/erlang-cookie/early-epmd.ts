@@ -2,6 +2,8 @@ import { defineFact, type HostView, type StepContext, sh, type Task } from '../.
 import { clusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { epmdSocket } from '../domain/host-names/epmd.ts';
 import { askHostsFile, misleadingTemplate } from '../domain/host-names/hosts-file.ts';
+import { tooOldForPrivatePorts } from '../domain/host-names/private-ports.ts';
+import { byHost } from '../domain/per-host.ts';
 import { BROKER_CONFIG, statusOf } from '../domain/role-parts.ts';
 import { configSettings } from '../domain/settings/rabbitmq/config.ts';
 import { hasPrivatePorts } from '../domain/settings/rabbitmq/listeners.ts';
@@ -31,14 +33,15 @@ export async function earlyEpmd(
       statusOf(host, BROKER_CONFIG) === 'selected' &&
       host.setting(configSettings, 'rabbit_config_keep').length === 0,
   );
-  const [addressed, files, unconfigured] = await Promise.all([
+  const [addressed, files, unconfigured, tooOld] = await Promise.all([
     clusterAddresses(context, wanted),
     context.query(wanted, askHostsFile),
     context.query(wanted, askUnconfigured),
+    byHost(wanted, (host) => tooOldForPrivatePorts(context, host)),
   ]);
   return (host) => {
-    if (!unconfigured.get(host.name)) return [];
+    if (!unconfigured.get(host.name) || tooOld.has(host.name)) return [];
     const { address } = addressed(host);
-    return misleadingTemplate(files.get(host.name), address) ? [] : [epmdSocket({ address })];
+    return misleadingTemplate(host, files.get(host.name), address) ? [] : [epmdSocket({ address })];
   };
 }

@@ -12,6 +12,7 @@ import {
 import { withClusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { askHostsFile, misleadingTemplate } from '../domain/host-names/hosts-file.ts';
 import { resolveHostNames } from '../domain/host-names/names.ts';
+import { tooOldForPrivatePorts } from '../domain/host-names/private-ports.ts';
 import { askSpace, diskLimitOf, RELATIVE, settingsOf } from '../domain/rabbitmq/facts/disk-space.ts';
 import { askBroker } from '../domain/rabbitmq/facts/snapshot.ts';
 import { configSettings, type Vars } from '../domain/settings/rabbitmq/config.ts';
@@ -164,13 +165,14 @@ async function confMisfits(host: HostView, context: Context): Promise<Reasons> {
     ...(hasPorts && { rabbit_config_private_ports: OFF.rabbit_config_private_ports }),
     ...(hasReserve && { rabbit_config_disk_reserve: OFF.rabbit_config_disk_reserve }),
   };
-  const [file, ports, reserve] = await Promise.all([
+  const [file, version, ports, reserve] = await Promise.all([
     isConfManaged(given) ? undefined : unmanagedConf(host, vars, context),
+    hasPorts ? tooOldForPrivatePorts(context, host) : undefined,
     hasPorts ? rewrittenHostsFile(host, context) : undefined,
     hasReserve ? reserveMisfit(host, context) : undefined,
   ]);
   return {
-    rabbit_config_private_ports: hasPorts ? (file ?? ports) : undefined,
+    rabbit_config_private_ports: hasPorts ? (file ?? version ?? ports) : undefined,
     rabbit_config_disk_reserve: hasReserve ? (file ?? reserve) : undefined,
   };
 }
@@ -196,7 +198,7 @@ async function rewrittenHostsFile(host: HostView, context: Context): Promise<str
     withClusterAddresses(context, [host], 'ssh'),
     context.query([host], askHostsFile),
   ]);
-  const template = misleadingTemplate(files.get(host.name), addressed?.address);
+  const template = misleadingTemplate(host, files.get(host.name), addressed?.address);
   if (template === undefined) return undefined;
   return `cloud-init rewrites /etc/hosts on ${host.name}, and "${addressed?.address} {{fqdn}} {{hostname}}" is not the first entry of ${template}`;
 }

@@ -1,10 +1,12 @@
 import type { StepContext } from '../../lib/index.ts';
-import { byHost } from '../domain/per-host.ts';
+import { tooOldForPrivatePorts } from '../domain/host-names/private-ports.ts';
+import { byHost, withHosts } from '../domain/per-host.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import type { Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { askInstalled } from '../domain/rabbitmq/install/installed.ts';
 import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
+import { hasPrivatePorts } from '../domain/settings/rabbitmq/listeners.ts';
 import { plainVersion } from '../domain/versions.ts';
 import { hostsWithConf } from './emptied.ts';
 import type { PrefetchingGate } from './fitting-defaults.ts';
@@ -19,9 +21,13 @@ export const possibleConfig: PrefetchingGate = {
   async check(context) {
     const managed = await hostsWithConf(context);
     if (managed.length === 0) return [];
-    const [nodes, tls] = await Promise.all([brokersOf(context), context.query(managed, readEnv)]);
+    const [nodes, tls, tooOld] = await Promise.all([
+      brokersOf(context),
+      context.query(managed, readEnv),
+      byHost(managed.filter(hasPrivatePorts), (host) => tooOldForPrivatePorts(context, host)),
+    ]);
     refuseConfig(managed, nodes, tls);
-    return [];
+    return withHosts(tooOld).map((why) => `${why}: set rabbit_config_private_ports: false`);
   },
 };
 

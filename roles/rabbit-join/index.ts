@@ -3,6 +3,8 @@ import { ownClusterAddress } from '../domain/cluster-address/gate.ts';
 import { brokerNeeds } from '../domain/firewall/broker.ts';
 import { openFirewalls } from '../domain/firewall/gate.ts';
 import { managesFirewall } from '../domain/firewall/step.ts';
+import { formerEntries } from '../domain/host-names/former-entries.ts';
+import { writesTemplate } from '../domain/host-names/hosts-file.ts';
 import { reachesPrivatePorts } from '../domain/host-names/private-ports.ts';
 import { excludeFromUpdates } from '../domain/ownership/automatic-updates.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
@@ -62,12 +64,20 @@ export const rabbitJoin = defineRole({
   ],
 });
 
-/** Updates firewall rules and SELinux port labels; use it in playbooks that add or remove brokers. */
+/** Updates firewall rules, SELinux port labels and cloud-init's hosts template; use it in playbooks that add or remove brokers. */
 export const rabbitPorts = defineRole({
   ...joinSettings,
   ...CLUSTER_ROLE,
   name: 'rabbit-ports',
   description: 'Opens the ports of the brokers to their current peers.',
-  appliesTo: managesFirewall,
-  steps: [step('open the ports', openPorts)],
+  appliesTo: (host) => managesFirewall(host) || writesTemplate(host),
+  steps: [
+    step(
+      'open the ports',
+      together(
+        (context) => openPorts({ ...context, hosts: context.hosts.filter(managesFirewall) }),
+        formerEntries,
+      ),
+    ),
+  ],
 });

@@ -1,4 +1,6 @@
 import { defineFact, type HostView, line, sh, type Task } from '../../lib/index.ts';
+import { askHostsFile } from '../domain/host-names/hosts-file.ts';
+import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import type { Context } from './scope.ts';
 
 /** The rows of /etc/hosts with a name, each an address and its names; and the addresses that DNS has for it. */
@@ -26,8 +28,12 @@ export async function withoutEntry(
   const ours = found.rows.find((row) => row.length === 2);
   if (ours === undefined) return [];
   const others = found.rows.filter((row) => row !== ours).map(([address]) => address);
-  if ((others.length > 0 ? others : found.dns).includes(ours[0]))
-    return [line({ path: '/etc/hosts', line: ours.join(' '), state: 'absent' })];
+  if ((others.length > 0 ? others : found.dns).includes(ours[0])) {
+    const hosts = host.setting(joinSettings, 'rabbit_hosts_template') ? [host] : [];
+    const template = (await query(hosts, askHostsFile)).get(host.name)?.template;
+    const paths = ['/etc/hosts', ...(template?.rows.length ? [template.path] : [])];
+    return paths.map((path) => line({ path, line: ours.join(' '), state: 'absent' }));
+  }
   warn(
     `${host.name}: the line "${ours.join(' ')}" stays in /etc/hosts, because the name would lose this address: add it to DNS, or set rabbit_hosts_entries: true again`,
   );

@@ -156,6 +156,20 @@ describe('private ports', () => {
     assert.deepEqual(addressesIn(rollback), ['10.0.0.9', '10.0.0.9 a']);
   });
 
+  it("change the address in cloud-init's template with the restart", async () => {
+    const path = '/etc/cloud/templates/hosts.debian.tmpl';
+    const { context } = broker(
+      { rabbit_hosts_template: true },
+      {
+        ...sockets('10.0.0.9', ...CONFIGURED),
+        'entries of /etc/hosts': `# manage_etc_hosts\n# edit ${path}\n${path}:10.0.0.9 a`,
+      },
+    );
+    const { change, rollback } = (await movingOf(context, context.hosts))('a', {});
+    assert.equal(change?.at(-1)?.title, `line in ${path}: 10.0.0.1 a`);
+    assert.equal(rollback?.at(-1)?.title, `line in ${path}: 10.0.0.9 a`);
+  });
+
   it('stop a broker at once that nothing reaches by its name', async () => {
     const renamed = {
       'private ports': BOUND['private ports'].replace('resolved=10.0.0.9', 'resolved=10.0.0.1'),

@@ -1,11 +1,12 @@
-import { defineFact, sh } from '../../../lib/index.ts';
+import { defineFact, type HostView, sh } from '../../../lib/index.ts';
+import { joinSettings } from '../settings/rabbitmq/join.ts';
 
 const TEMPLATES = '/etc/cloud/templates';
 
 /** Each line as an address followed by its names. */
 export type Rows = readonly (readonly string[])[];
 
-interface HostsFile {
+export interface HostsFile {
   readonly rows: Rows;
   /** The template from which cloud-init rewrites the file at every boot, if it does. */
   readonly template?: { readonly path: string; readonly rows: Rows };
@@ -26,8 +27,22 @@ if [ -d ${TEMPLATES} ]; then echo; grep -sH '^[0-9a-fA-F]' ${TEMPLATES}/hosts.*t
   },
 });
 
+export function writesTemplate({ setting }: HostView): boolean {
+  return setting(joinSettings, 'rabbit_hosts_template') && setting(joinSettings, 'rabbit_hosts_entries');
+}
+
+/** The template of cloud-init that gets the brokers' entries. One without rows does not exist, or the header does not name it. */
+export function managedTemplate(host: HostView, file: HostsFile | undefined): HostsFile['template'] {
+  return file?.template?.rows.length && writesTemplate(host) ? file.template : undefined;
+}
+
 /** The template of cloud-init after which the host's own name would not resolve to this address. */
-export function misleadingTemplate(file: HostsFile | undefined, address?: string): string | undefined {
+export function misleadingTemplate(
+  host: HostView,
+  file: HostsFile | undefined,
+  address?: string,
+): string | undefined {
+  if (managedTemplate(host, file)) return undefined;
   return file?.template?.rows[0]?.[0] === address ? undefined : file?.template?.path;
 }
 

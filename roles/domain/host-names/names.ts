@@ -1,4 +1,12 @@
-import { check, type HostView, line, type StepContext, sh, type Task } from '../../../lib/index.ts';
+import {
+  check,
+  type HostView,
+  type LineWant,
+  line,
+  type StepContext,
+  sh,
+  type Task,
+} from '../../../lib/index.ts';
 import { hasClusterAddress } from '../cluster-address/choose.ts';
 import { withClusterAddresses } from '../cluster-address/resolve.ts';
 import { madeOnHost } from '../ownership/on-host.ts';
@@ -6,7 +14,8 @@ import { brokersOf } from '../rabbitmq/brokers.ts';
 import { hostOfNode } from '../rabbitmq/facts/node-names.ts';
 import { withPlannedNames } from '../rabbitmq/location/index.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
-import { askHostsFile, cloudInitWarnings, type Rows } from './hosts-file.ts';
+import { formerEntries } from './former-entries.ts';
+import { askHostsFile, cloudInitWarnings, type HostsFile, managedTemplate, type Rows } from './hosts-file.ts';
 import { movesOf } from './moves.ts';
 
 /** The host name in a broker's node name, and its address. */
@@ -17,14 +26,18 @@ interface Entry {
   readonly address: string;
 }
 
+type Place = Pick<LineWant, 'path' | 'insertBefore' | 'firstMatch'>;
+const TOP: Place = { path: '/etc/hosts', insertBefore: 'top' };
+
 /** Each broker must find the others by the host names in their node names. */
 export async function resolveHostNames<V>(context: StepContext<V>) {
   const writing = context.hosts.filter(({ setting }) => setting(joinSettings, 'rabbit_hosts_entries'));
-  const [current, files, brokers, moves] = await Promise.all([
+  const [current, files, brokers, moves, former] = await Promise.all([
     brokersOf(context),
     context.query(writing, askHostsFile),
     writing.length > 0 ? withClusterAddresses(context, context.playHosts) : context.playHosts,
     movesOf(context, context.playHosts),
+    formerEntries(context),
   ]);
   const nodes = await withPlannedNames(context, context.hosts, current);
   const entries = brokers.flatMap((broker) => {
@@ -34,9 +47,12 @@ export async function resolveHostNames<V>(context: StepContext<V>) {
     const address = move && !move.isUnreachable ? move.from : broker.address;
     return { name: broker.name, address, hostname: hostOfNode(node) };
   });
-  for (const text of cloudInitWarnings(files, entries)) context.warn(text);
-  return (host: HostView): readonly Task[] =>
-    entries.flatMap((entry) => {
+  const unmanaged = new Map(files);
+  for (const host of writing) if (managedTemplate(host, files.get(host.name))) unmanaged.delete(host.name);
+  for (const text of cloudInitWarnings(unmanaged, entries)) context.warn(text);
+  return (host: HostView): readonly Task[] => [
+    ...former(host),
+    ...entries.flatMap((entry) => {
       const { name, address, hostname } = entry;
       if (!host.setting(joinSettings, 'rabbit_hosts_entries')) return [resolves(hostname)];
       const rows = files.get(host.name)?.rows ?? [];
@@ -47,19 +63,29 @@ export async function resolveHostNames<V>(context: StepContext<V>) {
       const claims = address === moves.get(name)?.from && { claims: {}, resources: [] };
       return [
         ...(isAlias(rows, hostname, address) ? [] : [{ ...entryTask(host, rows, entry), ...claims }]),
+        ...templateTasks(host, files.get(host.name), entry).map((task) => ({ ...task, ...claims })),
         ...(name === host.name || isPending ? [] : [resolves(hostname, address)]),
       ];
-    });
+    }),
+  ];
+}
+
+/** Writes the same line as in /etc/hosts into cloud-init's template, below the line that names the template's language. */
+export function templateTasks(host: HostView, file: HostsFile | undefined, entry: Entry): readonly Task[] {
+  const { path, rows = [] } = managedTemplate(host, file) ?? {};
+  // The host's own name is also in the template's placeholders, which may come first.
+  if (!file || !path || (entry.name !== host.name && isAlias(rows, entry.hostname, entry.address))) return [];
+  return [entryTask(host, file.rows, entry, { path, insertBefore: '^(?!##\\s*template)', firstMatch: true })];
 }
 
 /** Writes an entry into the host's /etc/hosts, which has these rows. */
-export function entryTask(host: HostView, rows: Rows, { name, hostname, address }: Entry): Task {
+export function entryTask(host: HostView, rows: Rows, { name, hostname, address }: Entry, place = TOP): Task {
   const [, ...names] = rows.find((row) => row.includes(hostname, 1)) ?? [];
   if (name === host.name && names.length > 1 && !names.includes('localhost') && hasClusterAddress(host))
-    return ownEntry(names, address);
+    return ownEntry(names, address, place);
   const isNew = !rows.some((row) => row.length === 2 && row[1] === hostname);
   const made = () => isNew && ({ what: 'hosts entry', name: hostname } as const);
-  return madeOnHost(host, hostsEntry(hostname, address), made);
+  return madeOnHost(host, hostsEntry(hostname, address, place), made);
 }
 
 /** Whether the first line with the name has the right address and other names. A line above it would change `hostname -f`. */
@@ -69,25 +95,15 @@ function isAlias(rows: Rows, hostname: string, address: string): boolean {
 }
 
 /** Repeats all names of the host's first line, such as the line with 127.0.1.1, so that `hostname -f` stays the same. */
-function ownEntry(names: readonly string[], address: string): Task {
+function ownEntry(names: readonly string[], address: string, place: Place): Task {
   const mark = '# cluster address, written by ts-play';
-  return line({
-    path: '/etc/hosts',
-    line: `${address} ${names.join(' ')} ${mark}`,
-    match: `${mark}$`,
-    insertBefore: 'top',
-  });
+  return line({ ...place, line: `${address} ${names.join(' ')} ${mark}`, match: `${mark}$` });
 }
 
 /** A line for the host in /etc/hosts, at the top, where it has priority. Lines with several names are not changed. */
-export function hostsEntry(hostname: string, address: string): Task {
+export function hostsEntry(hostname: string, address: string, place = TOP): Task {
   const name = hostname.replaceAll('.', '\\.');
-  return line({
-    path: '/etc/hosts',
-    line: `${address} ${hostname}`,
-    match: `^\\s*[^#\\s]+\\s+${name}\\s*$`,
-    insertBefore: 'top',
-  });
+  return line({ ...place, line: `${address} ${hostname}`, match: `^\\s*[^#\\s]+\\s+${name}\\s*$` });
 }
 
 /** Checks that a host name resolves, and to this address if one is given. */

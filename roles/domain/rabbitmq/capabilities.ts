@@ -24,6 +24,8 @@ const CAPABILITIES = {
   mqttQueueType: { since: '3.12' },
   /** The MQTT plugin registers each client ID in a Raft cluster of all brokers. */
   mqttRaftCluster: { until: '3.12' },
+  /** `distribution.listener.interface` in rabbitmq.conf. */
+  privatePorts: { since: '3.9.10' },
 } as const satisfies Readonly<Record<string, Span>>;
 
 export type Capability = keyof typeof CAPABILITIES;

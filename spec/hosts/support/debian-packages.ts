@@ -45,3 +45,8 @@ ${offerPackages(release)}
 apt-get -q update`;
   await Promise.all(hosts.map((host) => on(host, script)));
 }
+
+/** Shell code that installs the packages of {@link copyPackages}. apt can't read files whose names contain an escaped epoch. */
+export const INSTALL_COPIED = `cd /tmp/debs
+for f in *%3a*; do [ ! -e "$f" ] || mv "$f" "$(echo "$f" | sed s/%3a/./)"; done
+DEBIAN_FRONTEND=noninteractive apt-get -qq --no-install-recommends install ./*.deb </dev/null >/dev/null`;

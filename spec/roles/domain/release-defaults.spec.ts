@@ -62,7 +62,12 @@ const OF_0_4 = {
   rabbit_config_replicate_new_queues: true,
   ha_policy_unlimited_workaround: true,
 };
-const OF_0_5 = { ha_policy_inherit: true, keepalived_network: 'vip', rabbit_tls_new_root: 'reject' };
+const OF_0_5 = {
+  ha_policy_inherit: true,
+  keepalived_network: 'vip',
+  rabbit_tls_new_root: 'reject',
+  rabbit_hosts_template: true,
+};
 
 interface Layout {
   readonly brokers?: object;

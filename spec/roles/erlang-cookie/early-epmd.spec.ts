@@ -11,11 +11,13 @@ const PRIVATE = {
   rabbit_cluster_address: '10.0.0.1',
 };
 
+const FRESH = { 'state of the broker': 'node=rabbit@a' };
+
 async function addresses(vars: object = {}, facts: Facts = {}, excluded = '') {
   const selection = () => ({ statusOf: (role: string) => (role === excluded ? 'excluded' : 'selected') });
   const hosts = hostsWith<Vars>(configSettings, [{ ...PRIVATE, ...vars }]);
   const host = { ...first(hosts), selection } as unknown as HostView;
-  const tasksOf = await earlyEpmd(scene(hosts, facts).context, [host]);
+  const tasksOf = await earlyEpmd(scene(hosts, { ...FRESH, ...facts }).context, [host]);
   return tasksOf(host).map((task) => argumentsOf(task)['address']);
 }
 
@@ -40,6 +42,11 @@ describe('the address of epmd before the broker is installed', () => {
     );
     assert.deepEqual(await addresses({ rabbit_config_keep: ['/etc/rabbitmq/rabbitmq.conf'] }), []);
     assert.deepEqual(await addresses({ rabbit_config_private_ports: false }), []);
+  });
+
+  it('is not set for a RabbitMQ that is too old for private ports', async () => {
+    const plan = { 'installation of rabbitmq-server': 'Inst rabbitmq-server (3.8.9-3 Debian [all])' };
+    assert.deepEqual(await addresses({}, plan), []);
   });
 
   it('is not set for an inventory without rabbit_defaults', async () => {

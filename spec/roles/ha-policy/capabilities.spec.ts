@@ -23,6 +23,7 @@ describe('the features of each version', () => {
     requeuesToEnd: 'xxxxxxxxx',
     mqttQueueType: '....xxxxx',
     mqttRaftCluster: 'xxxx.....',
+    privatePorts: '..xxxxxxx',
   };
   for (const [capability, marks] of Object.entries(capabilities)) {
     it(capability, () => {

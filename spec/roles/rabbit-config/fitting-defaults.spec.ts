@@ -17,6 +17,7 @@ import { fittingGate, fittingStep } from '../../../roles/rabbit-config/fitting-d
 import { ownFiles } from '../../../roles/rabbit-config/own-files.ts';
 import { askPartitionFiles } from '../../../roles/rabbit-config/partition-files.ts';
 import { CONF } from '../../../roles/rabbit-config/paths.ts';
+import { possibleConfig } from '../../../roles/rabbit-config/possible.ts';
 import { down } from '../domain/rabbitmq/nodes.ts';
 import { assertMatches, type Facts, reply, scene, titlesOf } from '../scene.ts';
 
@@ -215,6 +216,35 @@ describe('a default that a broker cannot have', () => {
     assert.deepEqual(
       tasks.map((titles) => titles.length > 0),
       [false, true, false],
+    );
+  });
+
+  it("is not private ports if the defaults of 0.5 write cloud-init's template", async () => {
+    const path = '/etc/cloud/templates/hosts.debian.tmpl';
+    const facts = { 'entries of /etc/hosts': `# manage_etc_hosts: edit ${path}\n${path}:127.0.1.1 {{fqdn}}` };
+    assert.deepEqual((await fitted(facts)).seen, Array(3).fill('fast,reserve'));
+    assert.deepEqual((await fitted(facts, { rabbit_defaults: '0.5' })).seen, [ALL, ALL, ALL]);
+  });
+
+  it('is private ports before RabbitMQ 3.9.10, which is an error if the inventory sets them', async () => {
+    const facts = {
+      'installed broker and Erlang': (host: string) =>
+        ({ a: 'package=3.9.10-1', b: 'package=3.9.9-1' })[host] ?? '',
+      'installation of rabbitmq-server': 'Inst rabbitmq-server (3.8.9-3 Debian [all])',
+    };
+    const { seen, warnings } = await fitted(facts);
+    assert.deepEqual(seen, [ALL, 'fast,reserve', 'fast,reserve']);
+    assertMatches(
+      warnings,
+      /private_ports: true stays off, because RabbitMQ 3\.9\.9/,
+      /3\.8\.9 .* 3\.9\.10$/,
+    );
+    const reasons = (vars: object) => fittingGate(possibleConfig).check(cluster(vars, facts).gate);
+    assert.deepEqual(await reasons({}), []);
+    assertMatches(
+      await reasons({ rabbit_config_private_ports: true }),
+      /^b: .*private_ports: false$/,
+      /^c: /,
     );
   });
 

@@ -57,8 +57,8 @@ export function incompatibleData(
 }
 
 /** The version that a host has or would get; undefined if it is unknown. */
-async function versionOf(
-  { query, followsOwnTasks }: Context,
+export async function versionOf(
+  { query, followsOwnTasks }: Pick<Context, 'query' | 'followsOwnTasks'>,
   host: HostView,
   { live }: Snapshot,
 ): Promise<string | undefined> {

@@ -2,7 +2,7 @@ import type { HostView, StepContext, Task } from '../../../../lib/index.ts';
 import { epmdSocket } from '../../host-names/epmd.ts';
 import { askHostsFile } from '../../host-names/hosts-file.ts';
 import { movesOf } from '../../host-names/moves.ts';
-import { entryTask } from '../../host-names/names.ts';
+import { entryTask, templateTasks } from '../../host-names/names.ts';
 import { hostOfNode } from '../../rabbitmq/facts/node-names.ts';
 import { askPrivatePorts } from '../../rabbitmq/facts/private-ports.ts';
 import { askBroker } from '../../rabbitmq/facts/snapshot.ts';
@@ -30,9 +30,10 @@ export async function movingOf<V>(context: StepContext<V>, brokers: readonly Hos
     const tasksFor = (address: string) => [
       at(name, epmdSocket({ address })),
       ...writing.flatMap((host) => {
-        const rows = files.get(host.name)?.rows;
+        const file = files.get(host.name);
         const entry = { name, hostname: hostOfNode(node), address };
-        return rows ? at(host.name, entryTask(host, rows, entry)) : [];
+        const tasks = file ? [entryTask(host, file.rows, entry), ...templateTasks(host, file, entry)] : [];
+        return tasks.map((task) => at(host.name, task));
       }),
     ];
     return {

@@ -63,6 +63,12 @@ export const vars = {
       default: false,
       description: 'Write all nodes into /etc/hosts. If false, ts-play only checks that their names resolve.',
     },
+    rabbit_hosts_template: {
+      type: 'boolean',
+      default: false,
+      description:
+        "If cloud-init rewrites /etc/hosts at every boot, also write the entries into cloud-init's template.",
+    },
     rabbit_long_names: {
       type: 'boolean',
       description:

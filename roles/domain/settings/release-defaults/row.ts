@@ -7,6 +7,7 @@ export const EFFECTS = {
   requeue: 'no restart or reload; on RabbitMQ 4.0.4 to 4.1.4, requeued messages return to the front',
   policies: 'no restart or reload; updates the policies of the inventory',
   restart: 'restarts the brokers in turn',
+  ports: 'restarts the brokers whose private ports were off because of cloud-init',
   reload: 'reloads the proxies',
   both: 'restarts the brokers in turn, and reloads the proxies',
   election: 'reloads the proxies; the virtual IP is unreachable for a few seconds',

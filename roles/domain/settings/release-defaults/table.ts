@@ -40,6 +40,13 @@ const ROWS_OF_0_5: readonly Row[] = [
     effect: 'none',
     purpose: 'A certificate from a root that clients may not trust is rejected before any change',
   },
+  {
+    of: joinSchema,
+    variable: 'rabbit_hosts_template',
+    value: true,
+    effect: 'ports',
+    purpose: "The brokers' names survive a reboot under cloud-init, so the private ports stay on",
+  },
 ];
 
 /** The rows of a release never change once it is released. A later release adds rows. */
