@@ -82,6 +82,7 @@ export const HOST_SPECS = {
   'spec/hosts/new-queues.spec.ts': {},
   'spec/hosts/interruptions/open-ports.spec.ts': {},
   'spec/hosts/platform/tarball.spec.ts': {},
+  'spec/hosts/platform/inventory-lines.spec.ts': {},
   'spec/hosts/platform/firewalls.spec.ts': {},
   'spec/hosts/install.spec.ts': {},
   'spec/hosts/lab.spec.ts': {},

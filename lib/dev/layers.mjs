@@ -54,7 +54,7 @@ const DOMAIN_ORDER = [
   'cluster-address',
   'ownership routes migration',
   'firewall host-names',
-  'shared-settings',
+  'shared-settings platforms',
   'client-test',
   'rolling',
   'former-proxies',

@@ -10,6 +10,11 @@ export function varsOf<V>(host: HostView, settings: RoleSettings<VarsSchema>): V
   return vars as V;
 }
 
+/** The same, but only the variables that are used are read: others may be secrets. */
+export function lazyVarsOf<V>(host: HostView, settings: RoleSettings<VarsSchema>): V {
+  return new Proxy({}, { get: (_, name: string) => valueOn(host, settings, name) }) as V;
+}
+
 /** `setting` for a variable whose name is known only at run time. */
 export function valueOn(host: HostView, settings: RoleSettings<VarsSchema>, variable: string): unknown {
   // The exact type of a variable of any schema is too deep for the compiler.

@@ -1,9 +1,10 @@
 import { defineRole, file, type Secret, step, type Task } from '../../lib/index.ts';
 import { createdOnHost } from '../domain/ownership/on-host.ts';
+import { brokerPlatforms } from '../domain/platforms/gates.ts';
 import { askBroker } from '../domain/rabbitmq/facts/snapshot.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
 import { unpackagedExpected } from '../domain/rabbitmq/gates/unpackaged.ts';
-import { canInstall, compatibleVersions, isOffered } from '../domain/rabbitmq/install/gate.ts';
+import { canInstall, compatibleVersions } from '../domain/rabbitmq/install/gate.ts';
 import { brokerMissing } from '../domain/rabbitmq/install/installed.ts';
 import { ownUnit } from '../domain/rabbitmq/install/tarball.ts';
 import { installation, validateInstallation } from '../domain/rabbitmq/install/tasks.ts';
@@ -38,7 +39,7 @@ export const erlangCookie = defineRole({
     unpackagedExpected,
     keepsData,
     canInstall,
-    isOffered,
+    brokerPlatforms,
     compatibleVersions,
     ownUnit,
     ...oneCluster,

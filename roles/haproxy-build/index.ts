@@ -2,11 +2,10 @@ import { defineRole, step } from '../../lib/index.ts';
 import { packagesAvailable } from '../domain/build/available.ts';
 import { ownClusterAddress } from '../domain/cluster-address/gate.ts';
 import { clusterAddresses } from '../domain/cluster-address/resolve.ts';
-import { openFirewalls } from '../domain/firewall/gate.ts';
-import { haproxyNeeds } from '../domain/firewall/proxies.ts';
 import { switchedTo } from '../domain/haproxy/tasks/held.ts';
 import { versionedVars } from '../domain/haproxy/versions.ts';
 import { noSwitch } from '../domain/migration/progress/switch.ts';
+import { proxyPlatforms } from '../domain/platforms/gates.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
@@ -47,7 +46,7 @@ export const haproxyBuild = defineRole({
     keepsBrokers,
     passableCheck,
     freeAmqpPort,
-    openFirewalls('HAProxy', haproxyNeeds, managesHaproxy),
+    proxyPlatforms,
     noSwitch((proxy) => proxy.setting(haproxySettings, 'haproxy_backend_group')),
     keepsCertificate,
     keepsNamesInSwitch,
@@ -81,7 +80,14 @@ export const haproxyUpdate = defineRole({
   ...haproxyBuild.definition,
   ...CLUSTER_ROLE,
   description: 'Updates the proxies that have HAProxy already.',
-  gates: haproxyBuild.definition.gates?.filter((gate) => gate !== available) ?? [],
+  gates: [
+    ...(haproxyBuild.definition.gates ?? []).filter((gate) => gate !== available && gate !== proxyPlatforms),
+    // It installs no package, so an old one is only a warning.
+    {
+      ...proxyPlatforms,
+      check: (context) => proxyPlatforms.check({ ...context, followsOwnTasks: () => true }),
+    },
+  ],
   steps: haproxyBuild.definition.steps.map(onExisting),
 });
 

@@ -1,8 +1,7 @@
 import { defineRole, step } from '../../lib/index.ts';
 import { packagesAvailable } from '../domain/build/available.ts';
 import { ownClusterAddress } from '../domain/cluster-address/gate.ts';
-import { openFirewalls } from '../domain/firewall/gate.ts';
-import { keepalivedNeeds } from '../domain/firewall/proxies.ts';
+import { proxyPlatforms } from '../domain/platforms/gates.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { keepalivedSettings, managesKeepalived } from '../domain/settings/keepalived.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
@@ -33,7 +32,7 @@ export const keepalivedBuild = defineRole({
     sameVrrpNetwork,
     freeAddresses,
     formerProxiesCanStop,
-    openFirewalls('VRRP', keepalivedNeeds, managesKeepalived),
+    proxyPlatforms,
     sharedSettings,
   ],
   steps: [

@@ -1,15 +1,14 @@
 import { defineRole, step } from '../../lib/index.ts';
 import { ownClusterAddress } from '../domain/cluster-address/gate.ts';
-import { brokerNeeds } from '../domain/firewall/broker.ts';
-import { openFirewalls } from '../domain/firewall/gate.ts';
 import { managesFirewall } from '../domain/firewall/step.ts';
 import { formerEntries } from '../domain/host-names/former-entries.ts';
 import { writesTemplate } from '../domain/host-names/hosts-file.ts';
 import { reachesPrivatePorts } from '../domain/host-names/private-ports.ts';
 import { excludeFromUpdates } from '../domain/ownership/automatic-updates.ts';
+import { brokerPlatforms } from '../domain/platforms/gates.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
 import { unpackagedExpected } from '../domain/rabbitmq/gates/unpackaged.ts';
-import { canInstall, compatibleVersions, isOffered } from '../domain/rabbitmq/install/gate.ts';
+import { canInstall, compatibleVersions } from '../domain/rabbitmq/install/gate.ts';
 import { ownUnit } from '../domain/rabbitmq/install/tarball.ts';
 import { keepsData } from '../domain/rabbitmq/location/index.ts';
 import { restartSteps } from '../domain/rolling/brokers/restart-steps.ts';
@@ -40,7 +39,7 @@ export const rabbitJoin = defineRole({
     unpackagedExpected,
     keepsData,
     canInstall,
-    isOffered,
+    brokerPlatforms,
     compatibleVersions,
     ownUnit,
     ...oneCluster,
@@ -48,7 +47,6 @@ export const rabbitJoin = defineRole({
     reachesPrivatePorts,
     canConnect,
     sameAdministrator,
-    openFirewalls('the brokers', brokerNeeds),
     sharedSettings,
   ],
   steps: [

@@ -11,6 +11,7 @@ import { clusterStep, firstHostOr } from '../domain/rabbitmq/cluster-step.ts';
 import { isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { unpackagedText } from '../domain/rabbitmq/facts/unpackaged.ts';
 import { seriesPin } from '../domain/rabbitmq/install/series-pin.ts';
+import { namesSource } from '../domain/rabbitmq/install/source.ts';
 import { installation } from '../domain/rabbitmq/install/tasks.ts';
 import { locationTasks } from '../domain/rabbitmq/location/index.ts';
 import { classify, startsLast } from '../domain/rabbitmq/rules/classify.ts';
@@ -81,7 +82,7 @@ export const install: Step<Vars> = async (context) => {
 
 /** A version or source in the inventory puts the packages on hold, which is stricter than the pin. */
 function isPinned({ rabbit_pin_series, rabbit_version, rabbit_source }: Vars): boolean {
-  return rabbit_pin_series && rabbit_version === undefined && rabbit_source === undefined;
+  return rabbit_pin_series && rabbit_version === undefined && !namesSource(rabbit_source);
 }
 
 /** Starts the brokers. One that can only start after the others is left to {@link join}. */

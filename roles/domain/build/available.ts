@@ -1,7 +1,10 @@
 import type { Gate, GateContext, HostView, RoleSettings, VarsSchema } from '../../../lib/index.ts';
 import { unavailable } from '../unavailable.ts';
+import { lazyVarsOf } from '../vars-of.ts';
 import { artifactFact, buildStateFact } from './build-state.ts';
 import { lookUp } from './cache.ts';
+import { askPlatform } from './platform.ts';
+import { distributionOf } from './platform-table.ts';
 import type { ProgramOrigin } from './provide.ts';
 import { fingerprint, type Recipe } from './recipe.ts';
 
@@ -21,16 +24,15 @@ export function packagesAvailable<V, S extends VarsSchema>(
     at: ['preflight'],
     async check(context) {
       const reasons = context.next.filter(isManaged).map(async (host) => {
-        // Only the variables that are needed are read: others may be secrets.
-        const vars = new Proxy({}, { get: (_, name: string) => host.setting(settings, name) });
-        const origin = originOf(vars as V);
+        const origin = originOf(lazyVarsOf<V>(host, settings));
         if (origin.kind === 'installed') return [];
         const names = origin.kind === 'package' ? origin.names : await needed(context, host, origin.recipe);
         const problem = await unavailable(context, host, names);
+        if (problem === undefined) return [];
         const other = origin.kind === 'package' ? 'source' : 'package';
-        return problem === undefined
-          ? []
-          : `${host.name}: ${problem}; enable a repository that has them (on RHEL: BaseOS and AppStream, which need a subscription), or set ${variable}: ${other}`;
+        const known = distributionOf((await context.query([host], askPlatform)).get(host.name));
+        const usual = known?.[settings.prefix === 'haproxy_' ? 'haproxy' : 'keepalived'];
+        return `${host.name}: ${problem}; enable a repository that has them (on RHEL: BaseOS and AppStream, which need a subscription), or set ${variable}: ${other}${usual ? ` (the package of ${known?.name} is ${usual})` : ''}`;
       });
       return (await Promise.all(reasons)).flat();
     },

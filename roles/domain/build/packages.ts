@@ -1,4 +1,5 @@
 import { isRedHat, type Platform } from './platform.ts';
+import { distributionOf } from './platform-table.ts';
 
 /** Libraries that recipes can use: the keys of the tables below. */
 export type Library = 'openssl' | 'pcre2' | 'zlib' | 'systemd' | 'libnl' | 'crypt';
@@ -36,16 +37,13 @@ const HEADERS: Readonly<Record<'debian' | 'redhat', Readonly<Record<Library, rea
   },
 };
 
-const debian: Readonly<Record<Library, readonly string[]>> = {
-  openssl: ['libssl3'],
+const debian: Readonly<Record<Exclude<Library, 'openssl'>, readonly string[]>> = {
   pcre2: ['libpcre2-8-0', 'libpcre2-posix3'],
   zlib: ['zlib1g'],
   systemd: ['libsystemd0'],
   libnl: ['libnl-3-200', 'libnl-genl-3-200'],
   crypt: ['libcrypt1'],
 };
-/** Some packages were renamed in Debian's transition to 64-bit time. */
-const debianTime64 = { ...debian, openssl: ['libssl3t64'] };
 const redhat: Readonly<Record<Library, readonly string[]>> = {
   openssl: ['openssl-libs'],
   pcre2: ['pcre2'],
@@ -54,15 +52,6 @@ const redhat: Readonly<Record<Library, readonly string[]>> = {
   libnl: ['libnl3'],
   crypt: ['libxcrypt'],
 };
-
-/** The releases of Debian and Ubuntu, each by its number and its codename. A derivative has the packages of its base. */
-const RELEASES = [
-  ['debian 12', 'bookworm', debian],
-  ['debian 13', 'trixie', debianTime64],
-  ['ubuntu 22.04', 'jammy', debian],
-  ['ubuntu 24.04', 'noble', debianTime64],
-  ['ubuntu 26.04', 'resolute', debianTime64],
-] as const;
 
 /** Up to release 7 of Red Hat, these were part of other packages. */
 const BEFORE_8: Readonly<Record<string, string>> = {
@@ -77,10 +66,9 @@ const BEFORE_8: Readonly<Record<string, string>> = {
  */
 export function needs(platform: Platform, libraries: readonly Library[]): Needs {
   if (isRedHat(platform)) return redHatNeeds(Number(platform.version), libraries);
-  const { id, version, base } = platform;
   const build = [...TOOLS.debian, ...libraries.flatMap((library) => HEADERS.debian[library])];
-  const [, , table] =
-    RELEASES.find(([number, codename]) => number === `${id} ${version}` || codename === base?.codename) ?? [];
+  const { libssl } = distributionOf(platform) ?? {};
+  const table = libssl && { ...debian, openssl: [libssl] };
   return { build, runtime: table ? libraries.flatMap((library) => table[library]) : build };
 }
 

@@ -1,4 +1,4 @@
-import { type Script, sh } from '../../../lib/index.ts';
+import { defineFact, type Script, sh } from '../../../lib/index.ts';
 
 /** What a compiled program depends on. Hosts with the same platform can share a build. */
 export interface Platform {
@@ -45,6 +45,13 @@ export function parsePlatform(line: string | undefined): Platform {
     ...(base && codename !== '' && { base: { id: base, codename } }),
   };
 }
+
+/** Undefined for a host without os-release. */
+export const askPlatform = defineFact({
+  name: 'platform',
+  script: platformProbe,
+  parse: ({ stdout }) => (/^platform\|[^|]/.test(stdout) ? parsePlatform(stdout) : undefined),
+});
 
 /** A label that is equal for hosts that can share a build. */
 export function platformLabel({ id, version, arch, libc }: Platform): string {

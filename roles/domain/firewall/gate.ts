@@ -1,40 +1,26 @@
-import { closedPorts, type Gate, type HostView } from '../../../lib/index.ts';
+import { closedPorts, type GateContext, type HostView } from '../../../lib/index.ts';
 import { addressedContext } from '../cluster-address/resolve.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
 import { askOwnAddresses, askProtection, askResolved } from './facts.ts';
 import type { Context, NeedsOf, Opening, Sender } from './needs.ts';
 
-/** No firewall that the roles leave alone blocks what a program needs. It reads rules, so the program need not run yet. */
-export function openFirewalls(
-  program: string,
+/** What a firewall that the roles leave alone blocks on these hosts. It reads rules, so the program need not run yet. */
+export async function blockedPorts(
+  context: GateContext,
+  all: readonly HostView[],
   needsOf: NeedsOf,
-  appliesTo: (host: HostView) => boolean = () => true,
-): Gate {
-  return {
-    name: `no firewall blocks ${program}`,
-    at: ['preflight'],
-    async check(context) {
-      const hosts = context.next.filter(
-        (host) => appliesTo(host) && host.setting(joinSettings, 'rabbit_firewall') === 'check',
+): Promise<readonly string[]> {
+  const hosts = all.filter((host) => host.setting(joinSettings, 'rabbit_firewall') === 'check');
+  const found = await context.query(hosts, askProtection);
+  const reasons = hosts
+    .filter(({ name }) => found.get(name)?.hasFirewall)
+    .map(async (host) => {
+      const { openings } = await needsOf(host, await addressedContext(context, 'ssh'));
+      return Promise.all(
+        openings.filter(({ neededBy }) => neededBy).map((each) => reasonsOf(host, each, context)),
       );
-      const found = await context.query(hosts, askProtection);
-      const reasons = hosts
-        .filter(({ name }) => found.get(name)?.hasFirewall)
-        .map(async (host) => {
-          const { openings } = await needsOf(host, await addressedContext(context, 'ssh'));
-          return Promise.all(
-            openings.filter(({ neededBy }) => neededBy).map((each) => reasonsOf(host, each, context)),
-          );
-        });
-      const all = (await Promise.all(reasons)).flat(2);
-      return all.length === 0
-        ? []
-        : [
-            ...all,
-            'open these, or set rabbit_firewall: manage for the group all; rabbit_firewall: ignore skips this check',
-          ];
-    },
-  };
+    });
+  return (await Promise.all(reasons)).flat(2);
 }
 
 async function reasonsOf(

@@ -1,11 +1,12 @@
 import {
   defineFact,
+  type HostView,
   PlayError,
   packagePlan,
-  type RoleHost,
   type StepContext,
   sh,
 } from '../../../lib/index.ts';
+import { byHost } from '../per-host.ts';
 import type { HaproxyVars } from '../settings/haproxy.ts';
 import { compareVersions, plainVersion } from '../versions.ts';
 import { program } from './paths.ts';
@@ -23,57 +24,56 @@ const SINCE = {
   'systemd without a flag': '3.1',
 } as const;
 
-export function hasFeature(vars: HaproxyVars, feature: keyof typeof SINCE): boolean {
-  return compareVersions(versionOf(vars), SINCE[feature]) >= 0;
+/** @param packaged the version of the package, if the host installs that */
+export function hasFeature(vars: HaproxyVars, feature: keyof typeof SINCE, packaged?: string): boolean {
+  return compareVersions(versionOf(vars, packaged), SINCE[feature]) >= 0;
 }
 
-function versionOf(vars: HaproxyVars): string {
-  return plainVersion(vars.haproxy_use_installed ?? vars.haproxy_version);
+export function versionOf(vars: HaproxyVars, packaged?: string): string {
+  return plainVersion(vars.haproxy_use_installed ?? packaged ?? vars.haproxy_version);
+}
+
+/** Why the role can't use this version. */
+export function obstacle(vars: HaproxyVars, packaged?: string): { what: string; next: string } | undefined {
+  const program = `HAProxy ${versionOf(vars, packaged)}`;
+  if (!hasFeature(vars, 'TARGET=linux-glibc', packaged))
+    return {
+      what: `${program} is too old`,
+      next: 'set haproxy_version to 2.0 or later, with haproxy_install: source',
+    };
+  const hasLogin = vars.haproxy_check === 'management' && vars.haproxy_check_user !== undefined;
+  return hasLogin && !hasFeature(vars, 'tcp-check send-lf', packaged)
+    ? {
+        what: `${program} can't read the login of a check from a file`,
+        next: 'use HAProxy 2.2 or later, or set haproxy_check: amqp',
+      }
+    : undefined;
 }
 
 /** @throws PlayError `input` for what this version can't do */
 export function refuseOld(vars: HaproxyVars): void {
-  const refuse = (what: string, next: string) =>
-    new PlayError({ kind: 'input', what: `HAProxy ${versionOf(vars)} ${what}`, next });
-  if (!hasFeature(vars, 'TARGET=linux-glibc'))
-    throw refuse('is too old', 'set haproxy_version to 2.0 or later, with haproxy_install: source');
-  if (
-    vars.haproxy_check === 'management' &&
-    vars.haproxy_check_user !== undefined &&
-    !hasFeature(vars, 'tcp-check send-lf')
-  )
-    throw refuse(
-      "can't read the login of a check from a file",
-      'use HAProxy 2.2 or later, or set haproxy_check: amqp',
-    );
+  const problem = obstacle(vars);
+  if (problem) throw new PlayError({ kind: 'input', ...problem });
 }
 
 /** The variables of each host, with the version of the package that it has or gets as `haproxy_version`. */
-export async function versionedVars(
-  context: StepContext<HaproxyVars>,
-): Promise<ReadonlyMap<string, HaproxyVars>> {
-  const all = context.hosts.map(async (host) => {
-    const vars = await withVersion(host, context);
+export function versionedVars(context: StepContext<HaproxyVars>): Promise<ReadonlyMap<string, HaproxyVars>> {
+  return byHost(context.hosts, async (host) => {
+    const haproxy_version = await packagedVersion(context, host, host.vars);
+    const vars = haproxy_version === undefined ? host.vars : { ...host.vars, haproxy_version };
+    // The preflight does not know the version if the user's own tasks precede the role.
     refuseOld(vars);
-    if (!hasFeature(vars, 'clitcpka-idle'))
-      context.warn(
-        `HAProxy ${versionOf(vars)} has no setting for haproxy_keepalive_idle: the kernel's net.ipv4.tcp_keepalive_time applies`,
-      );
-    if (vars.haproxy_check === 'member' && !hasFeature(vars, 'tcp-check send-lf'))
-      context.warn(
-        `HAProxy ${versionOf(vars)} uses the check amqp, because haproxy_check: member needs 2.2 or later`,
-      );
-    return [host.name, vars] as const;
+    return vars;
   });
-  return new Map(await Promise.all(all));
 }
 
-async function withVersion(
-  host: RoleHost<HaproxyVars>,
+/** Undefined if the host does not install the package, or its package manager names no version. */
+export async function packagedVersion(
   { query }: Pick<StepContext<unknown>, 'query'>,
-): Promise<HaproxyVars> {
-  const { name, vars } = host;
-  if (vars.haproxy_install !== 'package') return vars;
+  host: HostView,
+  vars: HaproxyVars,
+): Promise<string | undefined> {
+  if (vars.haproxy_install !== 'package') return undefined;
   const plan = packagePlan({ names: ['haproxy'] });
   const fact = defineFact({
     name: "version of HAProxy's package",
@@ -85,5 +85,5 @@ ${plan.script}`,
         ? (/Proxy version (\S+)/.exec(reply.stdout)?.[1] ?? plan.parse(reply).get('haproxy'))
         : undefined,
   });
-  return { ...vars, haproxy_version: (await query([host], fact)).get(name) ?? vars.haproxy_version };
+  return (await query([host], fact)).get(host.name);
 }

@@ -10,7 +10,7 @@ import {
   run,
 } from '../../../lib/index.ts';
 import { packagesAvailable } from '../../../roles/domain/build/available.ts';
-import { isOffered } from '../../../roles/domain/rabbitmq/install/gate.ts';
+import { unavailableBrokers } from '../../../roles/domain/rabbitmq/install/gate.ts';
 import { keepalivedSettings, managesKeepalived } from '../../../roles/domain/settings/keepalived.ts';
 import { keepalivedOrigin } from '../../../roles/keepalived-build/recipe.ts';
 import { knownHost } from '../../known-host.ts';
@@ -56,12 +56,13 @@ async function check(
   return { reasons: (await gate.check(context as unknown as GateContext)).join(), planned };
 }
 
+const isOffered: Gate = { name: 'offered', check: unavailableBrokers };
 const PASSED = { reasons: '', planned: '' };
 
 describe('the gate for a broker of the distribution', () => {
   it('refuses a host whose repositories lack it, and names rabbit_source', async () => {
     const { reasons, planned } = await check(isOffered, {});
-    assert.match(reasons, /^h: .*Unable to locate package x.*rabbit_source: \{ upstream: true \}/);
+    assert.match(reasons, /^h: .*Unable to locate package x.*set rabbit_source/);
     assert.equal(planned, 'rabbitmq-server');
     const other = await check(
       isOffered,

@@ -57,15 +57,11 @@ export async function unusable(
   return planned && 'problem' in planned ? `${planned.problem}\n${remedy(source)}` : undefined;
 }
 
-/** What to do if the repositories lack the broker or its Erlang. */
-export const USE_UPSTREAM =
-  "install RabbitMQ and Erlang from RabbitMQ's own repositories with rabbit_source: { upstream: true }";
-
 function remedy(source: Source): string {
   if (source.kind !== 'repositories')
     return 'install Erlang on the host, or add its file to rabbit_source.packages';
-  if (source.upstream === undefined) return `correct rabbit_version or rabbit_source, or ${USE_UPSTREAM}`;
-  return 'correct rabbit_version; or let the host reach these repositories, or a copy in rabbit_source.mirror; or remove them from the files that somebody added by hand';
+  if (source.upstream === undefined) return 'correct rabbit_version or rabbit_source';
+  return 'correct rabbit_version or rabbit_source; or let the host reach these repositories, or a copy in rabbit_source.mirror; or remove them from the files that somebody added by hand';
 }
 
 /** Returns a plan's error as its result, because a gate gets no answer from a fact that fails. */

@@ -5,7 +5,7 @@ import { unavailable } from '../../unavailable.ts';
 import { compareVersions, plainVersion, seriesOf } from '../../versions.ts';
 import { askBroker } from '../facts/snapshot.ts';
 import { BROKER_SERVICE } from '../scripts/commands.ts';
-import { erlangAfter, USE_UPSTREAM, unusable } from './erlang.ts';
+import { erlangAfter, unusable } from './erlang.ts';
 import { askInstalled, brokerMissing, type Installed } from './installed.ts';
 import { askPin, PIN_FILE } from './series-pin.ts';
 import { onHost, type Wanted, wantedBroker, wantedSeries } from './source.ts';
@@ -76,29 +76,25 @@ export const compatibleVersions: Gate = {
   },
 };
 
-/** A host that leaves the broker to the distribution has it, or can get it. The Red Hat family has none. */
-export const isOffered: Gate = {
-  name: 'the repositories have RabbitMQ',
-  at: ['preflight'],
-  async check(context) {
-    const { next, query, roles } = context;
-    const missing = await query(next, brokerMissing);
-    const reasons = next.map(async (host) => {
-      const names = packagesOf(host, roles);
-      if (names.length === 0 || (names.join() === BROKER_SERVICE && !missing.get(host.name))) return [];
-      if (wantedBroker(host, names[0] ?? '') || (await query([host], askBroker)).get(host.name)?.foreign)
-        return [];
-      const problem = await unavailable(context, host, names);
-      if (problem === undefined) return [];
-      const isPinned = (await query([host], askPin)).get(host.name)?.content;
-      return `${host.name}: ${problem}; ${isPinned ? `delete ${PIN_FILE}, which allows only the series of an earlier installation` : USE_UPSTREAM}`;
-    });
-    return (await Promise.all(reasons)).flat();
-  },
-};
+/** A reason for each host that leaves the broker to the distribution, and can't get it. The Red Hat family has none. */
+export async function unavailableBrokers(context: GateContext): Promise<readonly string[]> {
+  const { next, query, roles } = context;
+  const missing = await query(next, brokerMissing);
+  const reasons = next.map(async (host) => {
+    const names = packagesOf(host, roles);
+    if (names.length === 0 || (names.join() === BROKER_SERVICE && !missing.get(host.name))) return [];
+    if (wantedBroker(host, names[0] ?? '') || (await query([host], askBroker)).get(host.name)?.foreign)
+      return [];
+    const problem = await unavailable(context, host, names);
+    if (problem === undefined) return [];
+    const isPinned = (await query([host], askPin)).get(host.name)?.content;
+    return `${host.name}: ${problem}; ${isPinned ? `delete ${PIN_FILE}, which allows only the series of an earlier installation` : 'enable a repository that has them, or set rabbit_source'}`;
+  });
+  return (await Promise.all(reasons)).flat();
+}
 
 /** The packages that these roles install. */
-function packagesOf({ setting }: HostView, roles: readonly string[]): readonly string[] {
+export function packagesOf({ setting }: HostView, roles: readonly string[]): readonly string[] {
   const joins = roles.includes(joinSettings.name) && setting(joinSettings, 'rabbit_install');
   const setsCookie = roles.includes(cookieSettings.name) && setting(cookieSettings, 'erlang_install');
   return [

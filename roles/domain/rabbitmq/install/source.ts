@@ -32,6 +32,13 @@ export interface Wanted {
   readonly version: string | undefined;
 }
 
+/** Whether `rabbit_source` names a source. `upstream: false` alone overrides the source of a group with none. */
+export function namesSource<S extends { readonly upstream?: boolean | undefined }>(
+  given: S | undefined,
+): given is S {
+  return given !== undefined && (given.upstream !== false || Object.keys(given).length > 1);
+}
+
 /**
  * The broker to install on a host. Undefined if its variables leave it to the distribution.
  * @param name the broker's package
@@ -40,12 +47,12 @@ export interface Wanted {
 export function wantedBroker(host: Pick<HostView, 'name' | 'setting'>, name: string): Wanted | undefined {
   const version = host.setting(joinSettings, 'rabbit_version');
   const given = host.setting(joinSettings, 'rabbit_source');
-  if (given === undefined)
+  if (!namesSource(given))
     return version === undefined
       ? undefined
       : { version, source: { kind: 'repositories', repositories: [] } };
   const { upstream, repositories, packages, tarball, ...copy } = given;
-  if ([upstream, repositories, packages, tarball].filter((each) => each !== undefined).length !== 1)
+  if ([upstream, repositories, packages, tarball].filter(Boolean).length !== 1)
     throw new Error(
       `rabbit_source of ${host.name} needs exactly one of repositories, packages and tarball, or upstream: true`,
     );

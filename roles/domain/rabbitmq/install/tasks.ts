@@ -9,10 +9,8 @@ import {
   type Task,
 } from '../../../../lib/index.ts';
 import { layoutByHost } from '../../per-host.ts';
-import { unknownSeriesWarnings } from '../capabilities.ts';
-import { deadEndWarnings } from '../rules/upgrade-path.ts';
 import { orProblem } from './erlang.ts';
-import { askInstalled, brokerMissing, ERLANG, type Installed } from './installed.ts';
+import { askInstalled, ERLANG, type Installed } from './installed.ts';
 import { CURRENT, versionFolder } from './paths.ts';
 import { onHost, type Wanted, wantedBroker, wantedSeries } from './source.ts';
 import { systemTasks, unpackTasks } from './tarball.ts';
@@ -32,7 +30,7 @@ const NEEDED = {
  * @param installs false for a host that is asked nothing, because its tasks are not used
  */
 export function installation<V>(
-  { hosts, query, warn }: StepContext<V>,
+  { hosts, query }: StepContext<V>,
   namesOf: (host: StepContext<V>['hosts'][number]) => readonly string[],
   installs: (host: StepContext<V>['hosts'][number]) => boolean,
 ): Promise<(host: StepContext<V>['hosts'][number]) => readonly Task[]> {
@@ -40,32 +38,28 @@ export function installation<V>(
     const names = namesOf(host);
     const [name = ''] = names;
     const given = installs(host) ? wantedBroker(host, name) : undefined;
-    const [wanted, answers, missing] = await Promise.all([
+    const [wanted, answers] = await Promise.all([
       given && onHost({ query }, host, given),
       given && query([host], askInstalled(name)),
-      installs(host) ? query([host], brokerMissing) : undefined,
     ]);
     const now = answers?.get(host.name);
-    if (missing?.get(host.name) && now?.broker === undefined) {
-      const versions = await plannedVersions({ query }, host, name, wanted);
-      for (const text of [...unknownSeriesWarnings(versions), ...deadEndWarnings(versions)]) warn(text);
-    }
     return wanted && now ? installTasks(wanted, names, now) : [packages({ names })];
   });
 }
 
-/** The version that a host without a broker would get; empty if that is unknown. */
-async function plannedVersions(
+/** The version that a host without a broker would get; undefined if that is unknown. */
+export async function plannedVersion(
   { query }: Pick<StepContext<unknown>, 'query'>,
   host: HostView,
   name: string,
   wanted: Wanted | undefined,
-): Promise<readonly string[]> {
+): Promise<string | undefined> {
   const version = wanted?.version ?? wantedSeries(wanted);
-  if (version !== undefined) return [version];
-  const repositories = wanted?.source.kind === 'repositories' ? wanted.source.repositories : [];
+  if (version !== undefined) return version;
+  const { source } = wanted ? await onHost({ query }, host, wanted) : {};
+  const repositories = source?.kind === 'repositories' ? source.repositories : [];
   const plan = (await query([host], orProblem(packagePlan({ names: [name], repositories })))).get(host.name);
-  return plan && !('problem' in plan) ? [plan.get(name) ?? []].flat() : [];
+  return plan && !('problem' in plan) ? plan.get(name) : undefined;
 }
 
 /**

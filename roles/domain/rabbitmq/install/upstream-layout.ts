@@ -1,6 +1,7 @@
 // RabbitMQ's own repositories, as rabbitmq.com/docs/install-rpm and install-debian describe them.
 import type { PackageRepositoryWant } from '../../../../lib/index.ts';
 import { isRedHat, type Platform } from '../../build/platform.ts';
+import { distributionOf } from '../../build/platform-table.ts';
 import type { Upstream } from '../../settings/rabbitmq/install.ts';
 import { seriesOf } from '../../versions.ts';
 import { erlangSeries } from '../rules/erlang-versions.ts';
@@ -17,9 +18,6 @@ const KEYS = [
   ['cloudsmith.rabbitmq-erlang.E495BB49CC4BBE5B.key', 'A16A42516F6A691BC1FF5621E495BB49CC4BBE5B'],
   ['cloudsmith.rabbitmq-server.9F4587F226208342.key', 'C072C9604725BAA218E1F2479F4587F226208342'],
 ] as const;
-
-/** The releases with a repository of Erlang. Later ones use their own Erlang. */
-const WITH_ERLANG = ['bullseye', 'bookworm', 'focal', 'jammy', 'noble'];
 
 /** Higher than every patch number. */
 const LAST_PATCH = 999;
@@ -45,8 +43,10 @@ export function layoutFor(platform: Platform, upstream: Upstream, version: strin
   const instead = 'give the files of RabbitMQ and Erlang as rabbit_source.packages';
   const isRpm = isRedHat(platform);
   const suite = base?.codename ?? '';
+  // Other releases use their own Erlang.
+  const hasErlang = distributionOf(platform)?.upstream === 'both';
   const isOtherArch = arch !== 'x86_64' && upstream.mirror === undefined;
-  if (isOtherArch && (isRpm || WITH_ERLANG.includes(suite))) {
+  if (isOtherArch && (isRpm || hasErlang)) {
     const launchpad =
       base?.id === 'ubuntu'
         ? ", or list RabbitMQ's Erlang PPA on Launchpad in rabbit_source.repositories"
@@ -76,9 +76,7 @@ export function layoutFor(platform: Platform, upstream: Upstream, version: strin
           { ...server, url: `${root}/rabbitmq/${release}/noarch` },
         ]
       : [
-          ...(WITH_ERLANG.includes(suite)
-            ? [{ ...erlang, url: `${root}/rabbitmq-erlang/${release}`, suite }]
-            : []),
+          ...(hasErlang ? [{ ...erlang, url: `${root}/rabbitmq-erlang/${release}`, suite }] : []),
           { ...server, ...lists, url: `${root}/rabbitmq-server/${release}`, suite },
         ],
     keyUrls: keys.map(([file]) => `${(upstream.keys ?? KEY_FOLDER).replace(/\/+$/, '')}/${file}`),

@@ -22,16 +22,6 @@ export const OLDEST_MOVABLE = '3.10';
 export const knownSeries = (): readonly string[] =>
   Object.keys(PATHS).filter((series) => compareVersions(series, OLDEST_MOVABLE) >= 0);
 
-/** A warning for each version that is about to be installed, although no playbook leads from it to a current series. */
-export function deadEndWarnings(versions: readonly string[]): readonly string[] {
-  return versions
-    .filter((version) => compareVersions(version, OLDEST_MOVABLE) < 0)
-    .map(
-      (version) =>
-        `RabbitMQ ${plainVersion(version)} is about to be installed, but has no upgrade path to RabbitMQ 4: blue-green.ts needs at least ${OLDEST_MOVABLE}, and a rolling upgrade needs packages of every series in between. For a new cluster, use a newer operating system, or set rabbit_source: { upstream: true, series: '4.3' }`,
-    );
-}
-
 /** What to do if no rolling upgrade leads to a version. */
 export const NEW_RELEASE =
   'move to a new cluster with blue-green.ts, or rebuild this cluster in a maintenance window (see docs/rabbitmq/to-rabbitmq-4.md)';

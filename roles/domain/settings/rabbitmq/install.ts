@@ -46,7 +46,7 @@ export const installVars = {
     type: 'object',
     additionalProperties: false,
     properties: {
-      upstream: { type: 'boolean', enum: [true] },
+      upstream: { type: 'boolean' },
       series: { type: 'string', pattern: '^[0-9]+\\.[0-9]+$' },
       mirror: address,
       keys: address,
@@ -74,7 +74,7 @@ export const installVars = {
       tarball: file,
     },
     description:
-      'Where the broker comes from: `upstream: true` for the repositories of Team RabbitMQ (with `series`, such as `"4.3"`, only that release series), `repositories`, `packages` (files) or `tarball`. Default: the repositories that the host has.',
+      'Where the broker comes from: `upstream: true` for the repositories of Team RabbitMQ (with `series`, such as `"4.3"`, only that release series), `repositories`, `packages` (files) or `tarball`. Default, and with `upstream: false`: the repositories that the host has.',
   },
 } as const;
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { GateContext, StepContext, Vars } from '../../../../lib/index.ts';
 import { brokerNeeds } from '../../../../roles/domain/firewall/broker.ts';
-import { openFirewalls } from '../../../../roles/domain/firewall/gate.ts';
+import { blockedPorts } from '../../../../roles/domain/firewall/gate.ts';
 import type { NeedsOf } from '../../../../roles/domain/firewall/needs.ts';
 import { haproxyNeeds, keepalivedNeeds } from '../../../../roles/domain/firewall/proxies.ts';
 import { protectionTasks } from '../../../../roles/domain/firewall/step.ts';
@@ -36,8 +36,7 @@ function world(vars: Vars, answers: Readonly<Record<string, string>> = {}, addre
     needs: (needs: NeedsOf) => needs(host, context as GateContext),
     titles: async (needs: NeedsOf) =>
       (await protectionTasks(context as StepContext<unknown>, needs))(host).map(({ title }) => title),
-    reasons: async (needs: NeedsOf) =>
-      (await openFirewalls('', needs).check(context as GateContext)).slice(0, -1),
+    reasons: (needs: NeedsOf) => blockedPorts(context as GateContext, [host], needs),
   };
 }
 

@@ -5,12 +5,10 @@ import { NEWEST_KNOWN } from '../../../../../roles/domain/rabbitmq/capabilities.
 import { erlangAfter } from '../../../../../roles/domain/rabbitmq/install/erlang.ts';
 import { otherBroker } from '../../../../../roles/domain/rabbitmq/install/gate.ts';
 import { type Wanted, wantedBroker } from '../../../../../roles/domain/rabbitmq/install/source.ts';
-import { installation } from '../../../../../roles/domain/rabbitmq/install/tasks.ts';
 import { layoutFor } from '../../../../../roles/domain/rabbitmq/install/upstream-layout.ts';
 import { pathProblem } from '../../../../../roles/domain/rabbitmq/rules/upgrade-path.ts';
 import { choose } from '../../../../../roles/operations/rabbit-upgrade/offer.ts';
 import { knownHost } from '../../../../known-host.ts';
-import { context } from '../nodes.ts';
 
 const NAME = 'rabbitmq-server';
 const BOOKWORM = 'platform|debian|12|x86_64|glibc 2.36||bookworm';
@@ -54,23 +52,5 @@ describe('the release series of RabbitMQ', () => {
   it('has an upgrade path if it is the newest known series', () => {
     assert.equal(pathProblem('4.3.6', `${NEWEST_KNOWN}.1`), undefined);
     assert.match(String(pathProblem('4.2.5', '4.4.1')), /upgrade to 4\.3 first/);
-  });
-
-  it('causes a warning before the installation if it is unknown or has no upgrade path', async () => {
-    const warned = async (vars: Vars, offered: string) => {
-      const query = answering((fact) => (fact.startsWith('installation of') ? planOf(offered) : 'missing'));
-      const { context: run, warnings } = context([hostWith(vars)], {}, { query, check: true });
-      await installation(
-        run,
-        () => [NAME],
-        () => true,
-      );
-      return warnings.join();
-    };
-    assert.match(await warned({}, '9.1.0-1'), /RabbitMQ 9\.1 is newer than/);
-    assert.match(await warned({ rabbit_version: '9.2.0' }, '4.4.1-1'), /RabbitMQ 9\.2 is newer than/);
-    assert.match(await warned({}, '3.9.27-0ubuntu0.2'), /RabbitMQ 3\.9\.27 .* no upgrade path/);
-    for (const version of ['3.10.0-1', '3.12.1-1ubuntu1', '4.4.1-1'])
-      assert.equal(await warned({}, version), '');
   });
 });
