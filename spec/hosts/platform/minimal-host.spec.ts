@@ -92,7 +92,14 @@ describe('a host with only the listed programs @full', function () {
       assert.match(said, /the host has no find, .* install findutils/);
     });
 
-    it('revert a lockout in confirmed', () => locksOut({ tasks: [sshd('AllowUsers nobody')] }));
+    it('revert a lockout in confirmed, and replace no file whose content is the same', async () => {
+      const state = () => on(HOST, 'stat -c %i:%a /root/zzsame');
+      await on(HOST, 'echo a >/root/zzsame');
+      const before = await state();
+      const same = file({ path: '/root/zzsame', content: 'a\n', mode: '0600' });
+      await locksOut({ tasks: [same, sshd('AllowUsers nobody')] });
+      assert.equal(await state(), before);
+    });
 
     it('revert an interrupted confirmed without root', async () => {
       const [path, stop] = ['/home/plain/zz', new AbortController()];
@@ -102,6 +109,10 @@ describe('a host with only the listed programs @full', function () {
         signal: stop.signal,
         onEvent: ({ type }) => void (type === 'output' && stop.abort()),
       });
+      // An interruption ends the process group of the running change, so the timer needs its own.
+      const stat = await on(HOST, "cat /proc/$(cat $(find ~plain/.local -path '*/confirm-*/pid'))/stat");
+      const [pid, , , parent, group] = stat.split(' ');
+      assert.ok(group === pid || group === parent, stat);
       await on(HOST, `test -e ${path} && timeout 60 sh -c 'while [ -e ${path} ]; do sleep 1; done'`);
     });
 
