@@ -142,6 +142,10 @@ if unmet and sys.prefix == sys.base_prefix and os.path.exists(sysconfig.get_path
     config = subprocess.run([sys.executable, "-m", "pip", "config", "list"], capture_output=True, text=True).stdout
     if "break-system-packages" not in " ".join([config, *options]):
         sys.exit("the system manages the packages of %s: give the task a virtualenv" % sys.executable)
+if state == "latest" and wanted and not unmet:
+    from pip import __version__ as version
+    if [int(part) for part in re.findall(r"\d+", version)] < [22, 2]:
+        sys.exit("state: 'latest' needs pip 22.2, but %s has %s: first add a pip task with names: ['pip>=22.2']" % (sys.executable, version))
 if state not in ("record", "refresh"):
     print(json.dumps(unmet))
 `;

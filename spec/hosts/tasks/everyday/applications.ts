@@ -138,7 +138,17 @@ printf '%s\n' '-r b' '-c c' pip 'zznone; python_version<"3"' >a`,
     refused: /the system manages/,
   },
   {
+    title: 'pip says how to get a pip that finds upgrades',
+    given: sh`${withApp('1.0')}; echo 'import pip; pip.__version__ = "22.1.2"' >${ROOT}/sitecustomize.py`,
+    tasks: inVenv({ names: ['zz-app'], state: 'latest', env: { PYTHONPATH: ROOT } }),
+    refused: /has 22\.1\.2: first add a pip task with names: \['pip>=22\.2'\]/,
+  },
+  {
     title: 'pip upgrades',
+    needs: {
+      what: 'pip 22.2',
+      probe: sh`${withApp('1.0')}; ${VENV}/bin/pip install --help | grep -e --dry-run`,
+    },
     given: withApp('1.0'),
     tasks: inVenv({ names: ['zz-app'], state: 'latest' }),
     shows: [listApps, 'Zz_App-2.0'],
