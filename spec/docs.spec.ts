@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -11,10 +10,9 @@ import { typeCheck } from '../lib/load/type-check.ts';
 import { packageRoot } from '../lib/util/package.ts';
 import { shipped } from '../roles/program/main.ts';
 import { Workplace } from './cli/command.ts';
-import { MAIN_ROLES, manual, manualPages } from './support/manual.ts';
-import { follow } from './support/walkthrough.ts';
+import { MAIN_ROLES, manualPages } from './support/manual.ts';
 
-/** Checks that the TypeScript examples in the documentation compile, and that the first playbook works. */
+/** Checks that the TypeScript examples in the documentation compile. spec/manual/terminal.spec.ts runs the first playbook. */
 describe('the examples in the documentation @ci', () => {
   let folder: string;
   const place = new Workplace();
@@ -70,19 +68,6 @@ describe('the examples in the documentation @ci', () => {
     }
   });
 
-  it('include a first playbook that prints what the page shows', async () => {
-    const { argv, options } = place.commandLine();
-    const page = manual('start/first-playbook.md')
-      .replaceAll('/tmp/shop', place.path('shop'))
-      .replaceAll('npx ts-play', argv.join(' '));
-    const env = { ...options.env, TS_PLAY_UNDO: place.path('undo') };
-    const codes = await follow(page, place.folder, async (line) => {
-      const { status, stdout } = spawnSync('sh', ['-c', line], { ...options, env, encoding: 'utf8' });
-      return { code: status, stdout };
-    });
-    assert.deepEqual(codes, [0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 2]);
-  });
-
   it('are reported when they don’t', async () => {
     const file = join(folder, 'wrong.ts');
     writeFileSync(file, (examples('README.md')[0] ?? '').replace("hosts: 'web'", 'hosts: 5'));
@@ -90,7 +75,7 @@ describe('the examples in the documentation @ci', () => {
   });
 
   it('include a playbook in the README that returns tasks for every host', async () => {
-    const [file = ''] = written('README.md');
+    const file = written('README.md').find((path) => path.endsWith('/web.ts')) ?? '';
     const { playbook } = await loadPlaybook(file, join(folder, 'cache'), shipped);
     const inventory = parseInventory(
       'web:\n  vars:\n    ansible_become: false\n  hosts:\n    web1:\n    web2:\n      port: 8080\n',

@@ -6,6 +6,7 @@ import { packageRoot } from '../lib/util/package.ts';
 import { Workplace } from './cli/command.ts';
 import { manual, manualPages } from './support/manual.ts';
 
+const INDEX = 'docs/README.md';
 const markdownIn = (folder: string, recursive = false) =>
   readdirSync(join(packageRoot, folder), { recursive, encoding: 'utf8' })
     .filter((name) => name.endsWith('.md'))
@@ -63,9 +64,21 @@ describe('the manual @ci', () => {
     }
   });
 
-  it('has each page in the table of the README', () => {
+  it('has each page in its index', () => {
+    const listed = links.filter(({ page }) => page === INDEX).map(({ file }) => file);
     assert.deepEqual(
-      manualPages().filter((page) => !read('README.md').split('## Manual')[1]?.includes(`](${page})`)),
+      manualPages().filter((page) => page !== INDEX && !listed.includes(page)),
+      [],
+    );
+  });
+
+  it('begins each command line with npx', () => {
+    const commands = ['README.md', ...manualPages()]
+      .flatMap((page) => read(page).match(/^```(sh|console)\n.*?^```/gms) ?? [])
+      .flatMap((block) => block.match(/^(\$ )?(npx )?ts-play .*/gm) ?? []);
+    assert.ok(commands.length > 100);
+    assert.deepEqual(
+      commands.filter((line) => !line.includes('npx ts-play')),
       [],
     );
   });

@@ -137,7 +137,7 @@ describe('ad hoc commands on the command line @ci', () => {
 
   it('list the hosts without contacting them, also in each example of the documentation', async () => {
     const text = manual('guide/ad-hoc.md');
-    const examples = [...text.matchAll(/^ts-play .*$/gm)].map(([line]) => line);
+    const examples = [...text.matchAll(/^npx ts-play .*$/gm)].map(([line]) => line);
     assert.ok(examples.length >= 10);
     mkdirSync(place.path('docs/site'), { recursive: true });
     place.write({
@@ -148,7 +148,7 @@ describe('ad hoc commands on the command line @ci', () => {
     const { argv, options } = place.commandLine();
     const outputs = await Promise.all(
       examples.map(async (line) => {
-        const command = line.replace(/^ts-play (\w+)/, `${argv.join(' ')} $1 --list-hosts`);
+        const command = line.replace(/^npx ts-play (\w+)/, `${argv.join(' ')} $1 --list-hosts`);
         const { stdout } = await promisify(execFile)('/bin/sh', ['-c', command], {
           ...options,
           cwd: place.path('docs'),

@@ -80,7 +80,7 @@ describe('a project that ts-play init creates @full', () => {
       manual('reference/cli.md', 'Completion in the shell');
     const blocks = [...text.matchAll(/^```sh\n([\s\S]*?)^```/gm)].map(([, block = '']) => block);
     // `init` was the first command.
-    const script = blocks.join('').replace('ts-play init site\n', '');
+    const script = blocks.join('').replace(/.* ts-play init site\n/, '');
     const { code, stdout, stderr } = await run('sh', '-euc', script.replaceAll('npx ', 'node_modules/.bin/'));
     assert.equal(code, 0, stdout + stderr);
     const [, example = ''] = /^```\n(greeting_path[\s\S]*?)^```/m.exec(text) ?? [];

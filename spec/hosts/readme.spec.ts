@@ -82,10 +82,10 @@ done`;
   });
 
   it('run the example playbook', async () => {
-    writeFileSync(join(project, 'web.ts'), codeBlock('A playbook', 'ts'));
+    writeFileSync(join(project, 'web.ts'), codeBlock('A web server', 'ts'));
     const hosts = 'web: { hosts: { web1: { ansible_host: hadoop001, ansible_user: ops, port: 8088 } } }\n';
     writeFileSync(join(project, 'inventory.yml'), hosts);
-    for (const line of commandsBelow('A playbook')) await inLab(line);
+    for (const line of commandsBelow('A web server')) await inLab(line);
     const headers = await on('hadoop001', 'curl -sI --retry 5 --retry-connrefused http://127.0.0.1:8088/');
     assert.match(headers, /^Server: nginx/m);
   });

@@ -45,7 +45,7 @@ describe('the TLS pages of the manual, on real hosts @full', function () {
     let last: Played | undefined;
     for (const line of block(heading, 'sh').split('\n').filter(Boolean)) {
       if (line.startsWith('#')) continue;
-      const [program, playbook = '', ...args] = line.split(' ');
+      const [program, playbook = '', ...args] = line.replace(/^npx /, '').split(' ');
       if (program === 'ts-play') last = succeeded(await around(run(playbook, ...args)));
       else {
         const { code, stderr } = await command(['sh', '-c', line], { cwd });

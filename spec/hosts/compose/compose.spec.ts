@@ -67,7 +67,7 @@ describe('Docker Compose on a new host @full', function () {
     const deploy = async (args: readonly string[], code = 0) =>
       outputOf(await command([process.execPath, 'deploy.mjs', ...args], { cwd, env: { LAB } }), code);
     async function rollBack(): Promise<void> {
-      const [, words = ''] = /^ts-play (undo .*)$/m.exec(manual('guide/compose.md')) ?? [];
+      const [, words = ''] = /^npx ts-play (undo .*)$/m.exec(manual('guide/compose.md')) ?? [];
       outputOf(await tsPlay([...words.split(' '), '--yes'], { cwd }), 0);
     }
 

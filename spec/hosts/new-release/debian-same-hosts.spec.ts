@@ -30,7 +30,7 @@ async function reboot(host: string): Promise<void> {
 function runbookCommands(): readonly string[] {
   const runbook = readFileSync(join(packageRoot, 'docs/rabbitmq/to-rabbitmq-4.md'), 'utf8');
   const [section = ''] = /^## Rebuild the same hosts\n.*?^```$/ms.exec(runbook) ?? [];
-  return [...section.matchAll(/^ts-play exec brokers -b -- '(.*)'$/gm)].map(([, script = '']) => script);
+  return [...section.matchAll(/^npx ts-play exec brokers -b -- '(.*)'$/gm)].map(([, script = '']) => script);
 }
 
 describe('from Debian 12 to 13 on the same hosts @full', function () {
