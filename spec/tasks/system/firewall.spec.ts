@@ -64,6 +64,14 @@ describe('firewall', () => {
     assert.throws(() => open('gopher'), /gopher/);
   });
 
+  it('needs ip only to choose between the zones of interfaces', () => {
+    const assess = (host: string) =>
+      firewall({ port: 80 }).assess({ code: 0, stdout: `${host}== no ip\n`, stderr: '' }, []).changes;
+    assert.throws(() => assess(firewalld('')), /zone internal needs ip: install iproute2/);
+    assert.equal(assess(firewalld('').replaceAll('interfaces: eth1', 'interfaces:')).length, 1);
+    assert.equal(assess(ufw([])).length, 1);
+  });
+
   it('does not take a rule of ufw for IPv4 as one for IPv6', () => {
     const changes = (settings: string) =>
       firewall({ port: 80 }).assess(

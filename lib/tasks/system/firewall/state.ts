@@ -42,7 +42,7 @@ export const firewallsFact = defineFact<readonly Firewall[]>({
   script: sh`[ "$(id -u)" = 0 ] || { echo 'only root may read them: set become: true' >&2; exit 1; }
 ${firewalld.probe}
 ${ufw.probe}
-echo '== routes'; ip -o -4 route; ip -o -6 route
+if command -v ip >/dev/null; then echo '== routes'; ip -o -4 route; ip -o -6 route; else echo '== no ip'; fi
 echo '== ssh'; ${ownConnection}
 exit 0`,
   parse,
@@ -65,6 +65,13 @@ function parse({ code, stdout, stderr }: Reply): readonly Firewall[] {
     port && !/^(127\.|::1$)/.test(from) ? { protocol: 'tcp', ports: rangeOf(port), from } : undefined;
   return (['firewalld', 'ufw'] as const).flatMap((backend) => {
     const ruleset = BACKENDS[backend].parse(section);
+    const bound = ruleset?.chains.find(
+      ({ name, interfaces }) => interfaces.length > 0 && name !== ruleset.defaultZone,
+    );
+    if (bound && section('no ip') !== undefined)
+      throw new Error(
+        `finding the clients of the zone ${bound.name} needs ip: install iproute2 (Red Hat: iproute)`,
+      );
     return ruleset ? [{ ...ruleset, backend, routes, ssh }] : [];
   });
 }
