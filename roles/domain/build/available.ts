@@ -30,9 +30,11 @@ export function packagesAvailable<V, S extends VarsSchema>(
         const problem = await unavailable(context, host, names);
         if (problem === undefined) return [];
         const other = origin.kind === 'package' ? 'source' : 'package';
-        const known = distributionOf((await context.query([host], askPlatform)).get(host.name));
+        const platform = (await context.query([host], askPlatform)).get(host.name);
+        const known = distributionOf(platform);
+        const which = platform?.base ? '' : ' (on RHEL: BaseOS and AppStream, which need a subscription)';
         const usual = known?.[settings.prefix === 'haproxy_' ? 'haproxy' : 'keepalived'];
-        return `${host.name}: ${problem}; enable a repository that has them (on RHEL: BaseOS and AppStream, which need a subscription), or set ${variable}: ${other}${usual ? ` (the package of ${known?.name} is ${usual})` : ''}`;
+        return `${host.name}: ${problem}; enable a repository that has them${which}, or set ${variable}: ${other}${usual ? ` (the package of ${known?.name} is ${usual})` : ''}`;
       });
       return (await Promise.all(reasons)).flat();
     },
