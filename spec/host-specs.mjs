@@ -87,6 +87,7 @@ export const HOST_SPECS = {
   'spec/hosts/install.spec.ts': {},
   'spec/hosts/lab.spec.ts': {},
   'spec/hosts/templates/zones.spec.ts': {},
+  'spec/hosts/postgres-guide.spec.ts': {},
   'spec/hosts/containers.spec.ts': {},
   'spec/hosts/compose/compose.spec.ts': {},
   'spec/hosts/compose/compose-newest.spec.ts': { isLong: true },

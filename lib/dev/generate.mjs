@@ -13,7 +13,7 @@ import { withRecordedFigures, withRecordedRuns } from './recorded-runs.mjs';
 import { allVariables, MAIN_ROLES, roleIndex, roleReadme, shippedFolders } from './role-index.mjs';
 import { argumentShapes, optionShapes } from './shapes.mjs';
 import { supportTable } from './support-table.mjs';
-import { taskReference } from './task-reference.mjs';
+import { postgresReference, taskReference } from './task-reference.mjs';
 import { warningTables } from './warning-tables.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -27,6 +27,7 @@ put('roles/program/shipped.ts', tidy('roles/program/shipped.ts', roleIndex(root)
 put(SHAPES, tidy(SHAPES, argumentShapes(root)));
 put(OPTION_SHAPES, tidy(OPTION_SHAPES, optionShapes(root)));
 putTable('docs/reference/tasks.md', 'tasks', taskReference(root));
+putTable('docs/reference/postgres.md', 'tasks', postgresReference(root));
 putTable('docs/reference/control-flow.md', 'flow', flowReference(root));
 putTable('docs/reference/facts.md', 'facts', factReference(root));
 putTable('docs/reference/api.md', 'api', apiReference(root));

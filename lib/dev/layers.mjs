@@ -37,6 +37,7 @@ const ALLOWED = {
   temporal: 'job vault inventory connection model host journal run load request',
   lab: 'inventory connection',
   'html-report': 'model report',
+  postgres: 'index',
 };
 
 /**
@@ -95,6 +96,7 @@ function objection(file, target) {
   if (layer !== undefined) {
     if (extraOf(target) && extraOf(target) !== extraOf(file) && !isExtraIndex(target))
       return 'an extra is reached only through its index.ts';
+    if (layer === 'postgres' && layerOf(target) === 'util') return 'it uses only the public API';
     const ofCommand = extraOf(file) && file.includes('/commands/') ? `cli ${ALLOWED.cli}` : '';
     const allowed = `${layer} util ${ALLOWED[layer] ?? ''} ${ofCommand}`.split(' ');
     return allowed.includes(layerOf(target) ?? target) ? undefined : 'not in the table of lib/dev/layers.mjs';

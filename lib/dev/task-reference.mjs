@@ -1,7 +1,7 @@
 // @ts-check
 // The reference in docs/reference/tasks.md, generated from the types and doc comments in lib/tasks.
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { Declarations } from './declarations.mjs';
 
 /** @typedef {import('./declarations.mjs').Form} Form */
@@ -44,6 +44,17 @@ export function taskReference(root) {
   ].join('\n\n');
 }
 
+/** The sections of `ts-play/postgres`. @param {string} root */
+export function postgresReference(root) {
+  const tasks = taskFiles(root, 'lib/extras/postgres/api.ts').flatMap(({ path, types }) =>
+    tasksIn(path, types, 'ts-play/postgres'),
+  );
+  const server = new Declarations(join(root, 'lib/extras/postgres/server.ts')).forms('PostgresServer');
+  return [...tasks.map(({ section }) => section), '## The argument `server`', argumentTable(server)].join(
+    '\n\n',
+  );
+}
+
 /**
  * Replaces the optional arguments whose rows are identical in the related section with a link to that section.
  * @param {string} section
@@ -70,9 +81,9 @@ export function taskTypes(root) {
 }
 
 /** The files of the task types, each with the types of its arguments. @param {string} root */
-export function taskFiles(root) {
-  const folder = join(root, 'lib/tasks');
-  const exports = readFileSync(join(folder, 'index.ts'), 'utf8').matchAll(/\{([^}]*)\} from '([^']+)'/g);
+export function taskFiles(root, index = 'lib/tasks/index.ts') {
+  const folder = dirname(join(root, index));
+  const exports = readFileSync(join(root, index), 'utf8').matchAll(/\{([^}]*)\} from '([^']+)'/g);
   return [...exports].map(([, names = '', path = '']) => ({
     path: join(folder, path),
     types: names.match(/\w+Want\b/g) ?? [],
@@ -83,7 +94,7 @@ export function taskFiles(root) {
  * @param {string} path
  * @param {readonly string[]} types the first one has the arguments; the others are parts of it
  */
-function tasksIn(path, types) {
+function tasksIn(path, types, module = 'ts-play') {
   const file = new Declarations(path);
   const exported = file.all.filter(({ isExported }) => isExported);
   return exported
@@ -97,7 +108,7 @@ function tasksIn(path, types) {
         `${i > 0 ? `\`${type}\`: ` : ''}${prose(file.find(type).doc)}`,
         argumentTable(file.forms(type)),
       ]);
-      const code = `\`\`\`ts\nimport { ${used} } from 'ts-play';\n\n${example.trim()};\n\`\`\``;
+      const code = `\`\`\`ts\nimport { ${used} } from '${module}';\n\n${example.trim()};\n\`\`\``;
       return {
         name,
         summary,

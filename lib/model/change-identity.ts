@@ -3,7 +3,7 @@ import { sha256Of } from '../util/sha256.ts';
 import type { Apply } from './task.ts';
 
 /** What a change does on its host. */
-export interface Effect extends Pick<Apply, 'script' | 'uploads' | 'hasPlainSecrets'> {
+export interface Effect extends Pick<Apply, 'script' | 'identity' | 'uploads' | 'hasPlainSecrets'> {
   /** Who runs the script: the task's `as`, or else the play's user. Undefined for the login user. */
   readonly user: string | undefined;
 }
@@ -21,7 +21,7 @@ export function needsKey({ script, hasPlainSecrets = false }: Omit<Effect, 'user
  * @param text replaces the text of the script
  */
 export function identifyChange(effect: Effect, key?: string | Uint8Array, text?: string): string {
-  const { script, user, uploads = [], hasPlainSecrets } = effect;
+  const { identity: script = effect.script, user, uploads = [], hasPlainSecrets } = effect;
   const hasSecrets = key !== undefined && needsKey(effect);
   const secrets = hasSecrets ? createHmac('sha256', key).update(script.reveal()).digest('hex') : null;
   const files = [...new Set(uploads.map(({ sha256 }) => sha256))].sort();

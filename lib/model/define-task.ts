@@ -129,6 +129,7 @@ export function defineTask<Want, State>(
           want: args.revealed.length === 0 ? written : want,
           state,
           changes,
+          ...(type.notifies && { notifies: type.notifies(changes) }),
           ...((type.warnings || failures.length > 0) &&
             withRules((rule) => [
               ...failures.flatMap(([text, code]) => rule(code, [text])),

@@ -58,6 +58,8 @@ export interface Apply {
   /** @internal The script may contain secrets as ordinary text, so stored hashes of it need a key. */
   readonly hasPlainSecrets?: boolean | undefined;
   readonly script: Script;
+  /** For a script with a random part, such as a salt: the same script without that part, which saved plans compare instead. */
+  readonly identity?: Script | undefined;
   /** When the script starts, each file is on the host at its {@link uploadedPath}, and its checksum was verified. */
   readonly uploads?: readonly Upload[];
   /** Replaces the fact's script directly after the change, so that it does not repeat a slow check of the script. */
@@ -163,6 +165,8 @@ export interface TaskType<Want, State> {
   beside?(state: State, want: Want, step: () => readonly Resource[]): State;
   /** @internal Adds to the state what follows from the task's place in the playbook. */
   withOrigin?(state: State, want: Want, origin: () => TaskOrigin): State;
+  /** Whether these changes notify the task's handlers. Default: all changes do. */
+  notifies?(changes: readonly Change[]): boolean;
   /** What the user should know although the task succeeds, also in check mode. */
   warnings?(state: State, want: Want, /** @internal */ rule?: MarkRule): readonly string[];
   /**
@@ -227,8 +231,14 @@ export interface TaskType<Want, State> {
   undo?(want: Want, state: State): Undo;
   /** Lets `pruned` remove the task's first resource. */
   removal?(want: Want): {
-    /** The host stores it. It must be safe to repeat. */
+    /** The host stores it. It must be safe to repeat. A line `warning: TEXT` in its output becomes a warning. */
     readonly script: Script;
+    /** `maxRemoved` counts the resources of each kind separately. Default: one kind for all custom types. */
+    readonly kind?: string | undefined;
+    /** The state after the script, in a few words. Default: `absent`. */
+    readonly result?: string | undefined;
+    /** Removes the resource even if the task has never changed it, as `adopt` does for a block. */
+    readonly adopt?: boolean | undefined;
     /** Gets the state before a change, and so tells whether the task creates the resource. */
     exists(state: State): boolean;
   };
@@ -490,6 +500,8 @@ export interface Assessment {
   /** The state that the changes start from, in the form that the task type reads. */
   readonly state: unknown;
   readonly changes: readonly Change[];
+  /** False if these changes notify no handler. */
+  readonly notifies?: boolean | undefined;
   /** What the user should know although the task succeeds. */
   readonly warnings?: readonly string[] | undefined;
   /** @internal The codes of the warnings that have a specific code. */

@@ -3,6 +3,7 @@ import { needsHosts, root, specName } from './files.mjs';
 import { getAnsible } from './get-ansible.mjs';
 import { getChromium } from './get-chromium.mjs';
 import { getErlang } from './get-erlang.mjs';
+import { getPostgres } from './get-postgres.mjs';
 import { getPrometheus } from './get-prometheus.mjs';
 import { getShellcheck } from './get-shellcheck.mjs';
 import { getShells } from './get-shells.mjs';
@@ -19,6 +20,7 @@ export function getPrograms(files) {
   if (names.includes('alerts') || names.includes('fronts')) getPrometheus(root);
   // Labs install system packages anyway. The specs without hosts are skipped instead, which only CI forbids.
   if (names.includes('task-types') || process.env['CI']) getAnsible();
+  if (files.some((file) => file.includes('/extras/postgres/'))) getPostgres();
   if (files.every(needsHosts)) return;
   for (const get of [getSshd, getSudo, getShells, getShellcheck, getErlang]) get(root);
 }

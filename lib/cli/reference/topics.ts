@@ -17,6 +17,7 @@ export interface Topic {
 /** Each page, what it describes, and the first column's heading in its tables of names. Without a heading, each section is an entry. */
 const PAGES = [
   ['tasks.md', 'task type'],
+  ['postgres.md', 'task type'],
   ['control-flow.md', 'function'],
   ['facts.md', 'fact'],
   ['variables.md', 'cluster variable', 'variable'],

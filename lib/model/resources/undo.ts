@@ -14,6 +14,8 @@ export interface Undo {
   readonly copyOf?: string | undefined;
   /** All else that it changes. They are restored in this order, after the paths. */
   readonly values?: readonly Restorable[] | undefined;
+  /** The change has further effects that nothing restores, so `undo` lists it as not covered. */
+  readonly isPartial?: boolean | undefined;
   /** For a change that makes a program load its files, such as a restart: this runs like a handler after earlier changes were restored. */
   readonly repeat?:
     | {

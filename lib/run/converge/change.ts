@@ -125,7 +125,7 @@ async function runScript(
 ): Promise<{ readonly reply: Reply | 'outdated'; readonly apply: Apply }> {
   const { task, progress } = entry;
   progress.applying(step.recorder?.placeOf(task));
-  notifyHandlers(task, step.list);
+  if (assessment.notifies !== false) notifyHandlers(task, step.list);
   const apply = assessment.apply();
   // Such a change closes the connection that a rollback needs.
   if (apply.restartSeconds ?? apply.resetsConnection) {

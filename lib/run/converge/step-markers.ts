@@ -75,7 +75,8 @@ export class StepMarkers {
   before(task: Task, assessment?: Assessment): Script | undefined {
     const turn = isHandlerTask(task) && task.turnOn(this.#options.host);
     if (turn) return task.markTurn(turn);
-    const marks = this.#forHandlers(task, (handler) => handler.mark(task, this.#id, this.#options.playbook));
+    const mark = (handler: HandlerTask) => handler.mark(task, this.#id, this.#options.playbook);
+    const marks = assessment?.notifies !== false && this.#forHandlers(task, mark);
     const record = assessment && this.#options.hook?.beforeChange(task, assessment);
     return marks || record ? lines(task.prelude?.(), record, marks) : task.prelude?.();
   }

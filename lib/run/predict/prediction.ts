@@ -45,7 +45,7 @@ export class Prediction {
   /** Records a task that would make these changes. */
   changed(
     task: Task,
-    { changes, leaves, dependsOn: own = [] }: Pick<Assessment, 'changes' | 'leaves' | 'dependsOn'>,
+    { changes, leaves, notifies, dependsOn: own = [] }: Omit<Assessment, 'state' | 'apply'>,
     basis?: Basis,
   ): Outcome {
     // A plan must allow for another starting state, such as the default configuration that a package installs.
@@ -53,7 +53,7 @@ export class Prediction {
     const causes = hasState ? this.#of(task).doubt(task, { changes }, this.#isSelfContained) : [];
     const dependsOn = [...new Set([...own, ...causes])];
     this.#record({ ...task, resources: leaves?.() ?? task.resources }, changes);
-    for (const handler of notified(task)) this.wouldNotify.add(handler.name);
+    if (notifies !== false) for (const handler of notified(task)) this.wouldNotify.add(handler.name);
     return { status: 'changed', changes, basis, ...(dependsOn.length > 0 && { dependsOn }) };
   }
 

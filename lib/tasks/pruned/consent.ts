@@ -58,5 +58,6 @@ function resourcesOf(all: readonly Recorded[]): readonly Recorded[] {
 }
 
 function kindOf([, { type, want }]: Recorded): string {
+  if (want['customKind']) return `custom ${want['customKind']}`;
   return want['kind'] === 'directory' || want['kind'] === 'link' ? want['kind'] : type;
 }

@@ -53,6 +53,6 @@ function removablesOf(task: Task): readonly Removable[] | undefined {
   )?.();
   if (!custom) return Reflect.get(task, BUILT_IN_REMOVAL)?.(name ?? '', options.as);
   if (name === undefined) return undefined;
-  const want = { script: custom.script };
+  const want = { script: custom.script, customKind: custom.kind, result: custom.result, adopt: custom.adopt };
   return [{ type: 'script', names: [name], want, isCreated: (_, state) => !custom.exists(state) }];
 }

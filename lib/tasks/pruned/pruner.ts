@@ -199,7 +199,8 @@ export class StepPruner implements Pruner {
       records,
       own,
       left: this.#unlisted(end, own),
-      isOwned: ({ names }) => block.adopt || names.some((name) => created.has(name)),
+      isOwned: ({ names, want }) =>
+        block.adopt || want['adopt'] === true || names.some((name) => created.has(name)),
       set: (file, text) => {
         if (files.get(file) === text) return;
         for (const map of isFinal ? [files, this.#updates, predicted] : [files]) map?.set(file, text);

@@ -83,8 +83,11 @@ export function removalTask(
       ...(!isCheck && { always: true }),
       title: () => `${label} absent`,
       fact: () => NO_STATE,
-      diff: () => [{ what: 'resource', from: 'present', to: 'absent' }],
-      apply: () => codeOf(stored['script'], record),
+      diff: () => [{ what: 'resource', from: 'present', to: String(stored['result'] ?? 'absent') }],
+      apply: () => ({
+        script: codeOf(stored['script'], record),
+        report: (stdout) => ({ changes: [], warnings: stdout.match(/(?<=^warning: ).+/gm) ?? [] }),
+      }),
     })({ script: hidden(stored['script'], record) }, options);
   const want = {
     ...(type !== 'service' && { state: 'absent' }),

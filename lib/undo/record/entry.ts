@@ -48,7 +48,7 @@ export function entryOf(tasks: readonly RecordedTask[], step: readonly Task[], p
     values: tasks.flatMap(({ values }) => values),
     unmanaged: unmanaged.length > 0 ? lines(...unmanaged) : undefined,
     handlers: notifiedHandlers(
-      tasks.map(({ task }) => task),
+      tasks.flatMap(({ task, assessment }) => (assessment.notifies === false ? [] : task)),
       step,
     ),
     repeats: tasks.flatMap(({ repeat, task }) =>

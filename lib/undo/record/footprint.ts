@@ -69,6 +69,7 @@ export function footprintOf({ task, assessment }: TaskChange, secretPaths: Reado
     unmanaged,
     isComplete:
       isReversible(task) &&
+      !undo.isPartial &&
       !isKernelFile &&
       recordable.length === all.length &&
       (isOwn || (values.length === 0 && !repeat)),

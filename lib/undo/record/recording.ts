@@ -82,7 +82,7 @@ function aboutOf(entry: Entry, host: string): About {
     count: tasks.length,
     tasks: tasks.map((each) => ({
       values: each.values.map(({ key }) => key),
-      handlers: notified(each.task).map(({ name }) => name),
+      handlers: each.assessment.notifies === false ? [] : notified(each.task).map(({ name }) => name),
     })),
     values: values.map(({ key, name, read, restore }) => ({
       key,

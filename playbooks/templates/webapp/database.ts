@@ -1,5 +1,4 @@
 import {
-  command,
   defineFact,
   definePlay,
   file,
@@ -11,6 +10,7 @@ import {
   textBlock,
   withResult,
 } from 'ts-play';
+import { postgresDatabase, postgresRole } from 'ts-play/postgres';
 import { vars } from './vars.ts';
 
 /** The installed version, or else the version that apt would install. Empty on a host without package lists. */
@@ -20,15 +20,6 @@ const postgresVersion = defineFact({
 else apt-cache depends postgresql 2>/dev/null | sed -n 's/.*Depends: postgresql-\([0-9]*\)$/\1/p'; fi | tail -n 1`,
   parse: ({ stdout }) => stdout,
 });
-
-// psql reads the password from the environment and quotes it, so it appears in no command line.
-const CREATE_DATABASE = String.raw`
-\getenv password PGPASSWORD
-SELECT 'CREATE ROLE shop' WHERE NOT EXISTS (SELECT FROM pg_roles WHERE rolname = 'shop') \gexec
-ALTER ROLE shop LOGIN PASSWORD :'password';
-SELECT 'CREATE DATABASE shop OWNER shop ENCODING UTF8 TEMPLATE template0'
-  WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = 'shop') \gexec
-`;
 
 export const database = definePlay({
   name: 'database',
@@ -63,16 +54,8 @@ export const database = definePlay({
       known
         ? [install, configure(known)]
         : withResult(install, async () => configure(await query(postgresVersion))),
-      command(
-        {
-          run: sh`psql -v ON_ERROR_STOP=1`,
-          stdin: CREATE_DATABASE,
-          env: { PGPASSWORD: vars.db_password },
-          unless: sh`psql -h localhost -U shop -c 'SELECT 1'`,
-          unlessExitCodes: [2], // psql could not log in.
-        },
-        { title: 'create the database and set its password', as: 'postgres' },
-      ),
+      postgresRole({ name: 'shop', password: vars.db_password }),
+      postgresDatabase({ name: 'shop', owner: 'shop', encoding: 'UTF8' }),
     ];
   },
 });

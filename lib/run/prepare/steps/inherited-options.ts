@@ -73,6 +73,7 @@ function taskWith(task: Task, env: Environment): Task {
         ...apply,
         ...(Object.values(env).some(isPlainSecret) && { hasPlainSecrets: true }),
         script: lines(setup, apply.script),
+        ...(apply.identity && { identity: lines(setup, apply.identity) }),
         ...(apply.staged && { staged: { ...apply.staged, script: lines(setup, apply.staged.script) } }),
         ...(apply.probe && { probe: lines(probeSetup, apply.probe) }),
       };

@@ -1,0 +1,8 @@
+/** `ts-play/postgres`: task types for PostgreSQL 13 and later. They use only the public API, and a host needs only `psql`. */
+
+export { type PostgresDatabaseWant, postgresDatabase } from './database.ts';
+export { type PostgresExtensionWant, postgresExtension } from './extension.ts';
+export { type PostgresPrivilegesWant, postgresPrivileges } from './privileges.ts';
+export { type PostgresRoleWant, postgresRole } from './role.ts';
+export type { PostgresServer } from './server.ts';
+export { type PostgresSettingWant, postgresSetting } from './setting.ts';

@@ -1,0 +1,220 @@
+import {
+  type Change,
+  defineTask,
+  type FactTaskType,
+  type Pending,
+  predicted,
+  type Task,
+  unpruned,
+  type WrittenTaskOptions,
+} from '../../index.ts';
+import { type DatabaseRow, requireExisting, requirePrimary, resourceOf, serverFact } from './catalog.ts';
+import {
+  locationOf,
+  type PostgresServer,
+  PROGRAMS,
+  psql,
+  SERVER,
+  STATE,
+  storedUndo,
+  TEXT,
+  validateServer,
+} from './server.ts';
+import { identifier, literal, type Sql, validateNames } from './sql.ts';
+
+/** A database of a PostgreSQL server. A property that the task omits stays as it is. */
+export interface PostgresDatabaseWant {
+  /** The name of the database. */
+  readonly name: string;
+  /** `'absent'` drops the database with all its data. It fails while clients are connected. Default: `'present'`. */
+  readonly state?: 'present' | 'absent' | undefined;
+  /** The role that owns the database. An administrator who is no superuser becomes a member of it, as PostgreSQL requires. */
+  readonly owner?: string | undefined;
+  /** The character set, such as `'UTF8'`. The task fails if an existing database has another. */
+  readonly encoding?: string | undefined;
+  /** `LC_COLLATE` and `LC_CTYPE`, such as `'C.UTF-8'`. The task fails if an existing database has another locale. */
+  readonly locale?: string | undefined;
+  /** The database that a new one is copied from. Default: `template0` with `encoding` or `locale`, otherwise `template1`. */
+  readonly template?: string | undefined;
+  /** The most concurrent connections, or -1 for no limit. */
+  readonly connectionLimit?: number | undefined;
+  /** The server and its administrator. Default: the local socket, as `postgres`. */
+  readonly server?: PostgresServer | undefined;
+}
+
+type Database = Partial<DatabaseRow>;
+
+interface State {
+  readonly database: Database | undefined;
+  readonly hasOwner: boolean;
+  readonly hasTemplate: boolean;
+  /** The administrator, if it must join the owner to give it a database. */
+  readonly newMember: string | undefined;
+  readonly encodings: readonly string[];
+  readonly isStandby: boolean;
+}
+
+/** The connection limit that marks a database whose removal was interrupted. */
+const INVALID = -2;
+
+/** `en_US.UTF-8` is the same as `en_US.utf8`, and `POSIX` as `C`. */
+function normalized(name: string): string {
+  return name
+    .toLowerCase()
+    .replaceAll(/[-_]/g, '')
+    .replace(/^posix$/, 'c');
+}
+
+function requireSameText(database: Database, { name, encoding, locale }: PostgresDatabaseWant): void {
+  const properties = [
+    ['encoding', database.encoding, encoding],
+    ['locale', database.collate, locale],
+    ['locale', database.ctype, locale],
+  ];
+  for (const [what, now, wanted] of properties)
+    if (now !== undefined && wanted !== undefined && normalized(now) !== normalized(wanted))
+      throw new Error(
+        `the database ${name} has the ${what} ${now}, which can't change to ${wanted}: correct ${what}, or restore a dump into a new database`,
+      );
+}
+
+function changesOf(state: State, want: PostgresDatabaseWant, pending: readonly Pending[]): readonly Change[] {
+  const { database, encodings, newMember } = state;
+  const { name, owner, encoding, template, server } = want;
+  if (want.state === 'absent') return database ? [{ what: 'database', from: 'present', to: 'absent' }] : [];
+  if (encoding !== undefined && !encodings.map(normalized).includes(normalized(encoding)))
+    throw new Error(`PostgreSQL has no encoding ${encoding}: write one of ${encodings.join(', ')}`);
+  if (database?.connectionLimit === INVALID)
+    throw new Error(`the removal of the database ${name} was interrupted: finish it with state: 'absent'`);
+  if (database) requireSameText(database, want);
+  else if (template !== undefined) requireExisting('database', template, state.hasTemplate, server, pending);
+  if (owner !== undefined) requireExisting('role', owner, state.hasOwner, server, pending);
+  const differing = (['owner', 'connectionLimit'] as const).filter(
+    (key) => want[key] !== undefined && want[key] !== database?.[key],
+  );
+  const initial = (['encoding', 'locale', 'template'] as const).filter(
+    (key) => !database && want[key] !== undefined,
+  );
+  return [
+    ...(database ? [] : [{ what: 'database', from: 'absent', to: 'present' }]),
+    ...differing.map((what) => ({ what, from: database?.[what]?.toString(), to: String(want[what]) })),
+    ...initial.map((what) => ({ what, to: want[what] })),
+    ...(newMember !== undefined && differing.includes('owner')
+      ? [{ what: `membership of ${newMember} in ${owner}`, to: 'granted' }]
+      : []),
+  ];
+}
+
+function alter(
+  name: string,
+  from: Database,
+  { owner, connectionLimit }: Pick<PostgresDatabaseWant, 'owner' | 'connectionLimit'>,
+): Sql {
+  const start = `ALTER DATABASE ${identifier(name)}`;
+  return [
+    connectionLimit !== undefined &&
+      connectionLimit !== from.connectionLimit &&
+      `${start} CONNECTION LIMIT ${connectionLimit};`,
+    owner !== undefined && owner !== from.owner && `${start} OWNER TO ${identifier(owner)};`,
+  ];
+}
+
+function create({
+  name,
+  owner,
+  encoding,
+  locale,
+  template,
+  connectionLimit = -1,
+}: PostgresDatabaseWant): Sql {
+  const source = template ?? ((encoding ?? locale) === undefined ? 'template1' : 'template0');
+  return [
+    `CREATE DATABASE ${identifier(name)} TEMPLATE ${identifier(source)} CONNECTION LIMIT ${connectionLimit}`,
+    owner !== undefined && `OWNER ${identifier(owner)}`,
+    encoding !== undefined && `ENCODING ${literal(encoding)}`,
+    locale !== undefined && `LOCALE ${literal(locale)}`,
+    ';',
+  ];
+}
+
+const databaseType: FactTaskType<PostgresDatabaseWant, State> = {
+  name: 'postgresDatabase',
+  argumentSchema: {
+    type: 'object',
+    required: ['name'],
+    properties: {
+      name: TEXT,
+      state: STATE,
+      owner: TEXT,
+      encoding: TEXT,
+      locale: TEXT,
+      template: TEXT,
+      connectionLimit: { type: 'integer', minimum: -1, maximum: 2 ** 31 - 1 },
+      server: SERVER,
+    },
+  },
+  validate({ name, owner, encoding, locale, template, server }) {
+    validateServer(server);
+    validateNames({ name, owner, encoding, locale, template });
+  },
+  title: ({ name, state, server }) =>
+    `PostgreSQL database ${name}${locationOf(server)}${state === 'absent' ? ' absent' : ''}`,
+  programs: () => PROGRAMS,
+  resources: ({ name, state, owner, connectionLimit, template, server }) => [
+    {
+      ...resourceOf('database', name, server),
+      state: state === 'absent' ? state : { exists: true, owner, connectionLimit, template },
+    },
+  ],
+  fact: ({ name, owner = '', template, server }) =>
+    serverFact(server, ({ databases, roleNames, administrator, encodings, isStandby }) => ({
+      database: databases.find((each) => each.name === name),
+      hasOwner: roleNames.includes(owner),
+      hasTemplate: databases.some((each) => each.name === template),
+      newMember:
+        administrator.isSuperuser || administrator.actsAs.includes(owner) ? undefined : administrator.name,
+      encodings,
+      isStandby,
+    })),
+  predict(state, { name, server }, pending) {
+    const { kind, id } = resourceOf('database', name, server);
+    const { exists, ...properties } = predicted(pending, kind, id) ?? {};
+    if (exists === undefined) return state;
+    return {
+      ...state,
+      database: exists ? { connectionLimit: -1, ...state.database, ...properties } : undefined,
+    };
+  },
+  diff: (state, want, pending) => requirePrimary(state.isStandby, changesOf(state, want, pending)),
+  apply(want, changes, { database, newMember }) {
+    const { name, owner = '', server } = want;
+    if (want.state === 'absent') return psql(server, [`DROP DATABASE ${identifier(name)};`]);
+    const joins = newMember !== undefined && changes.some(({ what }) => what === 'owner');
+    const grant = joins && `GRANT ${identifier(owner)} TO CURRENT_USER;`;
+    return psql(
+      server,
+      database ? ['BEGIN;', grant, ...alter(name, database, want), 'COMMIT;'] : [grant, ...create(want)],
+    );
+  },
+  undo(want, { database, newMember }) {
+    const { name, owner, server } = want;
+    if (!database || want.state === 'absent') return { isPartial: true };
+    const value = {
+      name: `the owner and connection limit of the PostgreSQL database ${name}${locationOf(server)}`,
+      read: psql(server, [`SELECT datdba, datconnlimit FROM pg_database WHERE datname = ${literal(name)};`]),
+      restore: psql(server, alter(name, {}, database)),
+    };
+    const joins = newMember !== undefined && owner !== undefined && owner !== database.owner;
+    return storedUndo(server, { values: [value], isPartial: joins });
+  },
+};
+
+const databaseTask = defineTask(databaseType);
+
+/**
+ * Manages a database of a PostgreSQL server. `pruned` never drops it.
+ * @example postgresDatabase({ name: 'shop', owner: 'shop', encoding: 'UTF8' })
+ */
+export function postgresDatabase(want: PostgresDatabaseWant, options?: WrittenTaskOptions): Task {
+  return unpruned(databaseTask(want, options))[0] as Task;
+}

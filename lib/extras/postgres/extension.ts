@@ -1,0 +1,142 @@
+import {
+  type Change,
+  defineTask,
+  type FactTaskType,
+  type Pending,
+  type Task,
+  unpruned,
+  type WrittenTaskOptions,
+} from '../../index.ts';
+import { databaseFact, requireKnownContents, requirePrimary } from './catalog.ts';
+import {
+  locationOf,
+  type PostgresServer,
+  PROGRAMS,
+  psql,
+  SERVER,
+  STATE,
+  TEXT,
+  validateServer,
+} from './server.ts';
+import { identifier, literal, validateNames } from './sql.ts';
+
+/** An extension in a PostgreSQL database. Its files must be installed on the server. */
+export interface PostgresExtensionWant {
+  /** The name of the extension. */
+  readonly name: string;
+  /** The database that has the extension. */
+  readonly database: string;
+  /** `'absent'` drops the extension with its own tables. It fails if other objects depend on it. Default: `'present'`. */
+  readonly state?: 'present' | 'absent' | undefined;
+  /** The version to install, or to update to. Without it, an installed extension keeps its version. */
+  readonly version?: string | undefined;
+  /** The schema of its objects. Without it, a new extension uses its own schema or `public`. */
+  readonly schema?: string | undefined;
+  /** Also creates the extensions that it requires. */
+  readonly cascade?: boolean | undefined;
+  /** The server and its administrator. Default: the local socket, as `postgres`. */
+  readonly server?: PostgresServer | undefined;
+}
+
+interface State {
+  readonly extension: { readonly version: string; readonly schema: string } | undefined;
+  readonly hasDatabase: boolean;
+  readonly isAvailable: boolean;
+  readonly isStandby: boolean;
+}
+
+function changesOf(
+  state: State,
+  want: PostgresExtensionWant,
+  pending: readonly Pending[],
+): readonly Change[] {
+  const { extension } = state;
+  if (want.state === 'absent') return extension ? [{ what: 'extension', from: 'present', to: 'absent' }] : [];
+  requireKnownContents(want.database, state.hasDatabase, want.server, pending);
+  if (!extension && !state.isAvailable)
+    throw new Error(`the server has no files of the extension ${want.name}: install its package`);
+  const differing = (['version', 'schema'] as const).filter(
+    (key) => want[key] !== undefined && want[key] !== extension?.[key],
+  );
+  return [
+    ...(extension ? [] : [{ what: 'extension', from: 'absent', to: 'present' }]),
+    ...differing.map((what) => ({ what, from: extension?.[what], to: want[what] })),
+  ];
+}
+
+const idOf = ({ name, database, server }: PostgresExtensionWant) =>
+  `${name} in ${database}${locationOf(server)}`;
+
+const extensionType: FactTaskType<PostgresExtensionWant, State> = {
+  name: 'postgresExtension',
+  argumentSchema: {
+    type: 'object',
+    required: ['name', 'database'],
+    properties: {
+      name: TEXT,
+      database: TEXT,
+      state: STATE,
+      version: TEXT,
+      schema: TEXT,
+      cascade: { type: 'boolean' },
+      server: SERVER,
+    },
+  },
+  validate({ name, database, version, schema, cascade, state, server }) {
+    validateServer(server);
+    validateNames({ name, database, version, schema });
+    if (cascade && state === 'absent') throw new Error('cascade never drops dependent objects: remove it');
+  },
+  title: (want) => `PostgreSQL extension ${idOf(want)}${want.state === 'absent' ? ' absent' : ''}`,
+  programs: () => PROGRAMS,
+  resources: (want) => [
+    {
+      kind: 'PostgreSQL extension',
+      id: idOf(want),
+      state: {
+        exists: want.state !== 'absent',
+        version: want.version,
+        schema: want.schema,
+        database: want.database,
+      },
+    },
+  ],
+  fact: ({ name, database, server }) =>
+    databaseFact(server, database, ({ connected, extensions, availableExtensions, isStandby }) => ({
+      // A new database has only plpgsql.
+      extension: extensions.find(
+        (each) => each.name === name && (connected === database || name === 'plpgsql'),
+      ),
+      hasDatabase: connected === database,
+      isAvailable: availableExtensions.includes(name),
+      isStandby,
+    })),
+  diff: (state, want, pending) => requirePrimary(state.isStandby, changesOf(state, want, pending)),
+  apply({ name, database, state, version, schema, cascade, server }, _, { extension }) {
+    const object = `EXTENSION ${identifier(name)}`;
+    if (state === 'absent') return psql(server, [`DROP ${object};`], database);
+    const create = [
+      `SET search_path = public; CREATE ${object}`,
+      schema !== undefined && `SCHEMA ${identifier(schema)}`,
+      version !== undefined && `VERSION ${literal(version)}`,
+      cascade ? 'CASCADE;' : ';',
+    ];
+    const alter = [
+      version !== undefined && `ALTER ${object} UPDATE TO ${literal(version)};`,
+      schema !== undefined &&
+        schema !== extension?.schema &&
+        `ALTER ${object} SET SCHEMA ${identifier(schema)};`,
+    ];
+    return psql(server, ['BEGIN;', ...(extension ? alter : create), 'COMMIT;'], database);
+  },
+};
+
+const extensionTask = defineTask(extensionType);
+
+/**
+ * Manages an extension in a PostgreSQL database. `pruned` never drops it.
+ * @example postgresExtension({ name: 'pg_trgm', database: 'shop' })
+ */
+export function postgresExtension(want: PostgresExtensionWant, options?: WrittenTaskOptions): Task {
+  return unpruned(extensionTask(want, options))[0] as Task;
+}

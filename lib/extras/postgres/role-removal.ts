@@ -1,0 +1,49 @@
+import { lines, type Script, sh } from '../../index.ts';
+import { forgetPassword } from './password.ts';
+import { OWNED } from './role-sql.ts';
+import { definePg, locationOf, type PostgresServer, printSql } from './server.ts';
+import { identifier, literal, roleOid } from './sql.ts';
+
+export function ownRoleError(name: string): string {
+  return `the task logs in as ${name}, and would lock itself out: set server.user to another administrator`;
+}
+
+/** Takes a role's login and ends its sessions. If it owns nothing, the script revokes its privileges in all databases, and drops it. */
+export function removeRole(server: PostgresServer | undefined, name: string): Script {
+  const [role, oid] = [identifier(name), roleOid(name)];
+  const ifFound = (condition: string) =>
+    `SELECT EXISTS (SELECT FROM pg_roles r WHERE rolname = ${literal(name)} AND ${condition}) AS found \\gset\n\\if :found`;
+  const ifOwnsNothing = ifFound(`NOT EXISTS (${OWNED})`);
+  const lock = [
+    ifFound('true'),
+    `ALTER ROLE ${role} NOLOGIN;`,
+    // An administrator who is no superuser needs the role's privileges for the rest.
+    `SELECT ${literal(`GRANT ${role} TO CURRENT_USER`)} WHERE NOT pg_has_role(${oid}, 'USAGE') \\gexec`,
+    `SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE usesysid = ${oid} \\gset`,
+    `SELECT translate(encode(convert_to(datname, 'UTF8'), 'base64'), E'\\n', '') FROM pg_database
+      WHERE oid IN (SELECT dbid FROM pg_shdepend WHERE refclassid = 'pg_authid'::regclass AND refobjid = ${oid});`,
+    '\\endif',
+  ];
+  const revoke = [ifOwnsNothing, `DROP OWNED BY ${role};`, '\\endif'];
+  const kept = `warning: the PostgreSQL role ${JSON.stringify(name)}${locationOf(server)} can no longer log in, but stays because it owns objects: reassign them, and drop it with state: 'absent'`;
+  const drop = [
+    ifOwnsNothing,
+    `BEGIN; DROP OWNED BY ${role};`,
+    forgetPassword(name),
+    `DROP ROLE ${role}; COMMIT;`,
+    '\\endif',
+    `SELECT ${literal(kept)} WHERE ${oid} IS NOT NULL;`,
+  ];
+  const isOwnRole = `SELECT ${literal(name)} IN (current_user, session_user);`;
+  return lines(
+    definePg(server),
+    sh`if [ "$(${printSql([isOwnRole])} | pg)" = t ]; then echo ${ownRoleError(name)} >&2; exit 1; fi`,
+    // The dot keeps a final line break of the name.
+    sh`databases=$(${printSql(lock)} | pg)
+for encoded in $databases; do
+  database=$(echo "$encoded" | base64 -d; echo .)
+  ${printSql(revoke)} | pg "\${database%.}"
+done
+${printSql(drop)} | pg`,
+  );
+}

@@ -1,0 +1,91 @@
+// The SQL for a role's attributes and memberships. The queries expect the role's row of `pg_roles` as `r`.
+import { identifier, literal, type Sql } from './sql.ts';
+
+/** By argument: the keyword, and the column of `pg_roles`. */
+const FLAGS = {
+  login: ['LOGIN', 'rolcanlogin'],
+  superuser: ['SUPERUSER', 'rolsuper'],
+  createDatabase: ['CREATEDB', 'rolcreatedb'],
+  createRole: ['CREATEROLE', 'rolcreaterole'],
+  replication: ['REPLICATION', 'rolreplication'],
+  bypassRls: ['BYPASSRLS', 'rolbypassrls'],
+  inherit: ['INHERIT', 'rolinherit'],
+} as const;
+
+export type Attributes = { readonly [Flag in keyof typeof FLAGS]?: boolean | undefined } & {
+  readonly connectionLimit?: number | undefined;
+  readonly expires?: string | undefined;
+};
+
+/** What `CREATE ROLE` gives a role. */
+export const DEFAULTS: Required<Attributes> = {
+  login: false,
+  superuser: false,
+  createDatabase: false,
+  createRole: false,
+  replication: false,
+  bypassRls: false,
+  inherit: true,
+  connectionLimit: -1,
+  expires: 'never',
+};
+
+export const ATTRIBUTE_NAMES = Object.keys(DEFAULTS) as readonly (keyof Attributes)[];
+
+/** An expression for {@link Attributes}. */
+export const ATTRIBUTES = `jsonb_build_object(${Object.entries(FLAGS).map(([name, [, column]]) => `'${name}', ${column}`)},
+  'connectionLimit', rolconnlimit, 'expires', CASE coalesce(rolvaliduntil, 'infinity') WHEN 'infinity' THEN 'never'
+    ELSE replace(to_jsonb(rolvaliduntil AT TIME ZONE 'UTC') #>> '{}', 'T00:00:00', '') END)`;
+
+/** One grant of a role. Since PostgreSQL 16, each grantor has its own. */
+export interface Membership {
+  readonly name: string;
+  /** The clauses of GRANT that repeat it. */
+  readonly options: string;
+  readonly grantedBy: string;
+}
+
+/** Omits a grant that only permits the administration of a role, as its creator gets since PostgreSQL 16. */
+export const MEMBERSHIPS = `SELECT pg_get_userbyid(roleid) AS name,
+    CASE WHEN fields ? 'set_option'
+      THEN format('WITH ADMIN %s, INHERIT %s, SET %s', admin_option::text, fields -> 'inherit_option', fields -> 'set_option')
+      WHEN admin_option THEN 'WITH ADMIN OPTION' ELSE '' END AS options,
+    CASE WHEN fields ? 'set_option' THEN format('GRANTED BY %I', pg_get_userbyid(grantor)) ELSE '' END AS "grantedBy"
+  FROM pg_auth_members m, to_jsonb(m) fields
+  WHERE member = r.oid AND NOT fields @> '{"inherit_option": false, "set_option": false}' ORDER BY 1, 3`;
+
+/** What would be lost with the role, in all databases: its objects, and the memberships that it has granted. */
+export const OWNED = `SELECT FROM pg_shdepend WHERE refclassid = 'pg_authid'::regclass AND refobjid = r.oid
+  AND (deptype = 'o' AND classid <> 'pg_default_acl'::regclass OR classid = 'pg_auth_members'::regclass)`;
+
+/** The clauses of `CREATE ROLE` and `ALTER ROLE`. Only a superuser may name some attributes, even to keep their values. */
+export function clausesOf(attributes: Attributes, names: readonly (keyof Attributes)[]): string {
+  const clauses = names.map((name) => {
+    const value = attributes[name];
+    if (name === 'connectionLimit') return `CONNECTION LIMIT ${value}`;
+    if (name === 'expires') return `VALID UNTIL ${literal(value === 'never' ? 'infinity' : `${value} UTC`)}`;
+    return `${value ? '' : 'NO'}${FLAGS[name][0]}`;
+  });
+  return clauses.join(' ');
+}
+
+/** A grant with the default options. */
+export function membershipIn(name: string): Membership {
+  return { name, options: '', grantedBy: '' };
+}
+
+export function changeMemberships(
+  role: string,
+  added: readonly Membership[],
+  removed: readonly Membership[],
+): Sql {
+  return [
+    ...removed.map(
+      ({ name, grantedBy }) => `REVOKE ${identifier(name)} FROM ${identifier(role)} ${grantedBy};`,
+    ),
+    ...added.map(
+      ({ name, options, grantedBy }) =>
+        `GRANT ${identifier(name)} TO ${identifier(role)} ${options} ${grantedBy};`,
+    ),
+  ];
+}

@@ -1,0 +1,32 @@
+// Turns names and values into SQL.
+import type { Secret } from '../../index.ts';
+
+/** Statements and commands of psql, each on its own line. `false` and `undefined` are left out. */
+export type Sql = readonly (string | Secret | false | undefined)[];
+
+/** The server would cut a longer name without an error. */
+const MAX_NAME_BYTES = 63;
+
+export function identifier(name: string): string {
+  return `"${name.replaceAll('"', '""')}"`;
+}
+
+/** It has the same meaning with every value of `standard_conforming_strings`. */
+export function literal(text: string): string {
+  return `E'${text.replaceAll(/['\\]/g, '$&$&')}'`;
+}
+
+/** An expression for the OID of a role, which is null if the role does not exist. */
+export function roleOid(name: string): string {
+  return `(SELECT oid FROM pg_roles WHERE rolname = ${literal(name)})`;
+}
+
+/** @param names by argument @throws Error for a name that PostgreSQL can't store */
+export function validateNames(names: Readonly<Record<string, string | readonly string[] | undefined>>): void {
+  for (const [argument, given = []] of Object.entries(names))
+    for (const name of [given].flat())
+      if (name === '' || name.includes('\0') || Buffer.byteLength(name) > MAX_NAME_BYTES)
+        throw new Error(
+          `${argument} ${JSON.stringify(name)} is not a name in PostgreSQL: use 1 to ${MAX_NAME_BYTES} bytes, and no NUL character`,
+        );
+}

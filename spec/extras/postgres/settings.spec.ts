@@ -1,0 +1,112 @@
+import assert from 'node:assert/strict';
+import { type PostgresSettingWant, postgresSetting } from '../../../lib/extras/postgres/api.ts';
+import { action, type Handler, pruned, sh, type TaskHandler } from '../../../lib/index.ts';
+import { eachWorld } from '../../undo/world.ts';
+import { type Cluster, withEachRelease } from './cluster.ts';
+import { changesIn, converge, refuses } from './runs.ts';
+
+function tests(cluster: () => Cluster): void {
+  const world = eachWorld();
+  const setting = (name: string, value: PostgresSettingWant['value'], notify?: Handler | TaskHandler) =>
+    postgresSetting(
+      { name, value, state: value === undefined ? 'absent' : 'present', server: cluster().server },
+      { notify },
+    );
+  /** It counts its runs, and does nothing else while the file `skip` exists. */
+  const restart = (): Handler => ({
+    name: 'restart',
+    script: sh`echo >>${world().at('restarts')}
+[ -e ${world().at('skip')} ] || sh -c ${cluster().controlCommand('restart')}`,
+  });
+  const restarts = () => Number(world().sh('cat restarts 2>/dev/null | wc -l'));
+
+  it('compares values by their meaning, and reloads without a restart', async () => {
+    const values = {
+      work_mem: ['1.5GB', '1536MB'],
+      DateStyle: ['german', 'German, DMY'],
+      log_file_mode: ['0640', '0640'],
+      synchronous_commit: [false, 'off'],
+      search_path: [['$user', 'My, App', 'public'], '"$user", "My, App", public'],
+      log_line_prefix: ["it's \\ %m ", "it's \\ %m "],
+      'shop.region': ['north', 'north'],
+    } as const;
+    const tasks = Object.entries(values).map(([name, [value]]) => setting(name, value, restart()));
+    assert.equal((await converge(world(), tasks)).length, tasks.length);
+    for (const [name, [, shown]] of Object.entries(values))
+      assert.equal(cluster().sql(`SHOW ${name}`), shown);
+    assert.equal(restarts(), 0);
+    const same = [
+      setting('work_mem', 1572864),
+      setting('search_path', '"$user","My, App",PUBLIC'),
+      setting('max_wal_senders', 10),
+    ];
+    assert.deepEqual(changesIn(await world().change(same)), []);
+    cluster().sql("ALTER SYSTEM SET work_mem = '2MB'");
+    assert.deepEqual(changesIn(await world().change([setting('work_mem', '2MB')])), [
+      'running value: 1572864 (in kB) → 2MB',
+    ]);
+  });
+
+  it('changes nothing for an invalid value', async () => {
+    const file = () => cluster().sql("SELECT pg_read_file('postgresql.auto.conf')");
+    const before = file();
+    await refuses(world(), setting('shared_buffers', '1gb', restart()), /a number with one of B, kB/);
+    await refuses(world(), setting('wal_level', 'all'), /one of minimal, replica, logical/);
+    await refuses(world(), setting('work_men', 1), /did you mean "work_mem"/);
+    await refuses(
+      world(),
+      setting('shared_preload_libraries', 'auto_explain, pg_statements'),
+      /no library pg_statements/,
+    );
+    await refuses(world(), setting('search_path', []), /write state: 'absent'/);
+    assert.match((await world().play([setting('timezone', 'Mars')])).said, /invalid value for parameter/);
+    assert.equal(file(), before);
+  });
+
+  it('keeps the handler pending until the setting is in effect', async () => {
+    const libraries = (notify?: Handler) => [
+      setting('shared_preload_libraries', 'auto_explain,pg_stat_statements', notify),
+    ];
+    assert.match((await world().change(libraries())).said, /takes effect only after a restart/);
+    world().sh('touch skip');
+    assert.match(
+      (await world().play(libraries(restart()))).said,
+      /still needs a restart for shared_preload_libraries/,
+    );
+    world().sh('rm skip');
+    await world().change(libraries(restart()));
+    assert.equal(cluster().sql('SHOW pg_stat_statements.track'), 'top');
+    assert.deepEqual(changesIn(await world().change(libraries(restart()))), []);
+    assert.equal(restarts(), 2);
+  });
+
+  it('runs a handler with tasks only for a restart', async () => {
+    const handler = { name: 'steps', tasks: [action({ title: 'restart', run: restart().script })] };
+    await world().change([setting('lock_timeout', '1min', handler)]);
+    assert.equal(restarts(), 0);
+    await world().change([setting('max_connections', 33, handler)]);
+    assert.equal(cluster().sql('SHOW max_connections'), '33');
+  });
+
+  it('is undone even if it keeps the server from starting', async () => {
+    const failing = { name: 'restart', script: sh`sh -c ${cluster().controlCommand('restart')}` };
+    assert.equal((await world().play([setting('wal_level', 'minimal', failing)])).exitCode, 2);
+    assert.throws(() => cluster().sql('SELECT'));
+    const undone = await world().undo();
+    assert.equal(undone.exitCode, 0, undone.said);
+    assert.equal(cluster().sql('SHOW wal_level'), 'replica');
+  });
+
+  it('is reset when it leaves pruned, without a needless restart', async () => {
+    await world().change(pruned({ name: 'settings', tasks: [setting('temp_buffers', '9MB', restart())] }));
+    await world().change(pruned({ name: 'settings', maxRemoved: 1, tasks: [] }));
+    assert.deepEqual([cluster().sql('SHOW temp_buffers'), restarts()], ['8MB', 0]);
+  });
+
+  it('refuses a value that the command line overrides', async () => {
+    cluster().control('restart', '-c deadlock_timeout=3s');
+    await refuses(world(), setting('deadlock_timeout', '2s'), /command line sets deadlock_timeout/);
+  });
+}
+
+describe('postgresSetting @ci', () => withEachRelease(tests));
