@@ -11,11 +11,14 @@ import {
 import { askPrivatePorts } from '../facts/private-ports.ts';
 import { forgetSettled, isAsRead, readStart } from '../rollback/previous-settings.ts';
 import { explainStart, restartUnit } from '../scripts/boot.ts';
-import { underLock } from '../scripts/commands.ts';
+import { BROKER_SERVICE, underLock } from '../scripts/commands.ts';
 import { writer } from '../writer/writer.ts';
 
 /** The claim of a task that leaves a broker stopped and without a database, ready for its first start. */
 export const FIRST_START = 'rabbitmq first start';
+
+/** systemd creates this link before it starts the broker. Its time decides about a file that has changed in the same second. */
+const INVOCATION = `/run/systemd/units/invocation:${BROKER_SERVICE}.service`;
 
 export interface RestartedWant {
   /** What the files contain, as in `configuration`. */
@@ -43,7 +46,9 @@ export function timesOf(files: readonly string[], misplacedSince?: number): Fact
       sh`${readStart}
 if [ -n "$started" ]; then echo "started=$started"; fi
 for f in ${files}; do
-  if [ -e "$f" ] && ! ${isAsRead}; then echo "changed=$(stat -c %Z "$f")"; fi
+  if [ ! -e "$f" ] || ${isAsRead}; then continue; fi
+  changed=$(stat -c %Z "$f")
+  if [ "$changed" != "$started" ] || [ -z "$(find ${INVOCATION} -newercc "$f" 2>/dev/null)" ]; then echo "changed=$changed"; fi
 done`,
       misplacedSince !== undefined && askPrivatePorts.script,
     ),
