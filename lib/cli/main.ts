@@ -99,10 +99,10 @@ async function runMain(args: readonly string[], shipped: Shipped): Promise<numbe
 async function printHelp(topic: readonly string[], shipped: Shipped): Promise<number> {
   const [name] = topic;
   if (name === 'help') return printHelp(topic.slice(1), shipped);
-  const entry =
-    name === undefined ? undefined : (await import('./reference/help-topic.ts')).helpOf(name, shipped);
-  const exitCode = entry?.hasUsage === false ? EXIT.ok : await runMain([...topic, '--help'], shipped);
-  if (entry?.text) process.stdout.write(`${entry.hasUsage ? '\n' : ''}${entry.text}`);
+  if (name === undefined) return runMain(['--help'], shipped);
+  const { text, usage } = (await import('./reference/help-topic.ts')).helpOf(topic, shipped);
+  const exitCode = usage ? await runMain([...usage, '--help'], shipped) : EXIT.ok;
+  if (text) process.stdout.write(`${usage ? '\n' : ''}${text}`);
   return exitCode;
 }
 

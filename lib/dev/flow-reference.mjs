@@ -1,5 +1,5 @@
 // @ts-check
-// The references in docs/reference/control-flow.md and facts.md, generated from types and doc comments.
+// The references in docs/reference/control-flow.md, plays.md and facts.md, generated from types and doc comments.
 import { join } from 'node:path';
 import { Declarations } from './declarations.mjs';
 import { argumentTable, prose, table } from './task-reference.mjs';
@@ -13,6 +13,12 @@ export function flowReference(root) {
     functionSection(root, 'tasks/pruned/pruned.ts', 'unpruned'),
     functionSection(root, 'model/flow/with-result.ts', 'withResult', undefined, 'ScriptResult'),
   ].join('\n\n');
+}
+
+/** @param {string} root */
+export function playReference(root) {
+  const forms = new Declarations(join(root, 'lib/model/play.ts')).forms('Play');
+  return argumentTable(forms, 'key').replaceAll('| `T` |', '| `TaskList \\| TaskFunction` |');
 }
 
 /** @param {string} root */

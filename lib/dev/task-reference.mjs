@@ -40,7 +40,7 @@ export function taskReference(root) {
     }),
     '## Options of every task',
     "Pass these options as the second argument: `file({ path, content }, { notify: restart('nginx') })`.",
-    argumentTable(new Declarations(join(root, 'lib/model/task.ts')).forms('TaskOptions')),
+    argumentTable(new Declarations(join(root, 'lib/model/task.ts')).forms('TaskOptions'), 'option'),
   ].join('\n\n');
 }
 
@@ -117,8 +117,8 @@ function tasksIn(path, types, module = 'ts-play') {
     });
 }
 
-/** @param {readonly Form[]} forms */
-export function argumentTable(forms) {
+/** @param {readonly Form[]} forms @param {string} [heading] of the first column */
+export function argumentTable(forms, heading = 'argument') {
   const required = forms.map((form) => form.filter(({ isOptional }) => !isOptional));
   const isRequired = (/** @type {string} */ name) =>
     required.every((form) => form.some((each) => each.name === name));
@@ -142,7 +142,7 @@ export function argumentTable(forms) {
       .join(' with '),
   );
   const choice = forms.length > 1 ? `One of these is required: ${choices.join(', ')}.\n\n` : '';
-  return choice + table(['argument', 'type', 'default', 'description'], rows);
+  return choice + table([heading, 'type', 'default', 'description'], rows);
 }
 
 /**

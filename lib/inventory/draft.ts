@@ -1,6 +1,7 @@
 import { inputError, type Place, type PlayError } from '../util/errors.ts';
 import { getOrInsert } from '../util/get-or-insert.ts';
 import type { Value } from './inventory.ts';
+import { groupKeys } from './yaml/schema.ts';
 
 /** A variable's value and where it was written. */
 export interface Definition {
@@ -70,6 +71,11 @@ export class Draft {
    * @param port the port after the name, as in `web1:2222`. It counts only where the host is first named, as in Ansible
    */
   host(name: string, group: DraftGroup, place: Place, port?: number): DraftHost {
+    if (groupKeys.includes(name) && !group.hosts.has(name)) {
+      this.warnings.push(
+        `"${name}" (${[place.file, place.line ?? []].flat().join(':')}) is read as a host of the group "${group.name}": if it is a key of the group, put it beside "hosts", with the same indentation`,
+      );
+    }
     group.hosts.add(name);
     const known = this.hosts.get(name);
     if (known !== undefined) return known;

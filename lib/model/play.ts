@@ -38,9 +38,11 @@ export type HostOrder = 'inventory' | 'reverse_inventory' | 'sorted' | 'reverse_
  * @typeParam T the form of its tasks
  */
 export interface Play<T = readonly Task[] | ((host: TaskHost) => readonly Task[])> extends AllowOption {
+  /** The title of the play in the output. */
   readonly name: string;
   /** A host pattern, as in Ansible: `brokers`, `web[0:2]`, `all:!spare`. */
   readonly hosts: string;
+  /** Roles that run in this order, after `preTasks`. */
   readonly roles?: readonly RoleUse[];
   /**
    * A schema for the variables of the play's own tasks, as in a role. The variables of all hosts are checked before any host
@@ -101,6 +103,7 @@ export interface Play<T = readonly Task[] | ((host: TaskHost) => readonly Task[]
   readonly become?: boolean | string;
   /** The user to log in as. It overrides `-u` and `ansible.cfg`; `ansible_user` in the inventory or in `-e` overrides it. */
   readonly remoteUser?: string;
+  /** Tags for all tasks and roles of the play, which `--tags` and `--skip-tags` select. */
   readonly tags?: readonly string[];
   /** The branches that contain the play, outermost first. Set by `parallel`. */
   readonly branches?: readonly BranchPart[];

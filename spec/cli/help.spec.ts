@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
+import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { COMMANDS } from '../../lib/cli/commands.ts';
 import { topics } from '../../lib/cli/reference/topics.ts';
@@ -39,13 +39,31 @@ describe('help @ci', () => {
     }
   });
 
-  for (const topic of [[], ['vault', 'view'], ['status.ts']]) {
+  for (const topic of [[], ['status.ts']]) {
     it(`is also printed by ts-play help ${topic.join(' ')}`, async () => {
       const printed = await place.run('help', ...topic);
       assert.equal(printed.code, 0);
       assert.deepEqual(printed, await place.run(...topic, '--help'));
     });
   }
+
+  for (const [typed, usage, page] of [
+    ['vault', 'vault', 'guide/secrets.md'],
+    ['vault view', 'vault view', 'guide/secrets.md'],
+    ['status', 'status.ts', 'rabbitmq/runbook.md'],
+  ] as const) {
+    it(`prints the usage of ${usage} for help ${typed}, and leads to the guide`, async () => {
+      const { code, stdout } = await place.run('help', ...typed.split(' '));
+      assert.ok(stdout.startsWith((await place.run(...usage.split(' '), '--help')).stdout), stdout);
+      assert.ok(stdout.includes(join(packageRoot, 'docs', page)), stdout);
+      assert.equal(code, 0);
+    });
+  }
+
+  it('searches for a word that is also a directory of the project', async () => {
+    mkdirSync(place.path('group_vars'));
+    assert.match((await place.run('help', 'group_vars')).stdout, /^group_vars and host_vars\n/);
+  });
 
   for (const topic of [[], ['status.ts'], ['undo', '--yes']]) {
     it(`accepts an option before help ${topic.join(' ')}`, async () => {
@@ -156,7 +174,7 @@ export default definePlaybook({ examples: ['${example}'], plays: [{ name: 'p', h
     ['vault nope', 'subcommands of vault are: encrypt, decrypt, view'],
     ['ansible nope', 'subcommands of ansible are: add, remove'],
     ['drain.ts mq2', 'pass values as options'],
-    ['help templat', 'similar names: template'],
+    ['help tempalte', 'did you mean "template"?'],
     ['help haproxy_chek', 'haproxy_check'],
     ['help undoo', 'did you mean ts-play undo?'],
     ['-i inventory.yml undo', 'undo must be the first argument'],

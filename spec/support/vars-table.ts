@@ -1,5 +1,6 @@
 import type { Schema, VarsSchema } from '../../lib/index.ts';
-import { RELEASE_DEFAULTS } from '../../roles/domain/settings/release-defaults/table.ts';
+import { groupBy } from '../../lib/util/group-by.ts';
+import { RELEASE_DEFAULTS, RELEASES } from '../../roles/domain/settings/release-defaults/table.ts';
 
 /** The table of a role's variables or an operation's parameters, for docs/reference/variables.md. */
 export function varsTable({ properties, required = [] }: VarsSchema, what = 'variable'): string {
@@ -28,10 +29,20 @@ function typeOf(schema: Schema): string {
   }
 }
 
-/** The manual describes the newest defaults. */
+/** A default that depends on `rabbit_defaults` is listed for each release, the newest first. */
 function defaultOf(name: string, schema: Schema): string {
-  const newest = RELEASE_DEFAULTS.findLast(({ variable }) => variable === name);
-  const value = newest?.value ?? ('default' in schema ? schema.default : undefined);
-  if (value === undefined) return '';
-  return `\`${typeof value === 'string' ? value : JSON.stringify(value)}\``;
+  const cell = (value: unknown) =>
+    value === undefined ? '' : `\`${typeof value === 'string' ? value : JSON.stringify(value)}\``;
+  const oldest = cell('default' in schema ? schema.default : undefined);
+  const rows = RELEASE_DEFAULTS.filter(({ variable }) => variable === name);
+  if (rows.length === 0) return oldest;
+  const byValue = groupBy(RELEASES, (release) => {
+    const row = rows.findLast(({ since }) => RELEASES.indexOf(since) <= RELEASES.indexOf(release));
+    return (row ? cell(row.value) : oldest) || 'not set';
+  });
+  const parts = [...byValue].reverse().map(([value, releases], at) => {
+    const names = releases.map((release) => `'${release}'`).join(' or ');
+    return `${value} with ${at === 0 ? '`rabbit_defaults` ' : ''}${names}`;
+  });
+  return `${parts.join('; ')} or without it`;
 }

@@ -89,6 +89,8 @@ export function withFoldedHelp(command: Command): Command {
   command.configureHelp({ ...command.configureHelp(), optionDescription });
   return command.configureOutput({
     writeOut(text) {
+      // Commander would end the process, but `help` prints more after the usage.
+      command.exitOverride();
       const columns = process.stdout.columns || COLUMNS;
       const paragraphs = text.replaceAll(/^\S.*(?:\n\S.*)*/gm, (lines) =>
         lines.search('\n|$') > COLUMNS ? fold(lines.replaceAll('\n', ' '), columns, 0) : lines,

@@ -1,84 +1,70 @@
 import { existsSync } from 'node:fs';
-import { COLUMNS, fold } from '../../report/text/fold.ts';
+import { forAnsibleKey, forModule } from '../../model/mistakes/ansible-names.ts';
 import { inputError } from '../../util/errors.ts';
-import { nearest } from '../../util/text/nearest.ts';
+import { didYouMean } from '../../util/text/nearest.ts';
 import { COMMANDS } from '../commands.ts';
 import type { Shipped } from '../shipped.ts';
 import { rejectUnknownCommand } from '../unknown-command.ts';
+import { describe } from './describe.ts';
+import { type Section, search, termsOf } from './search.ts';
 import { type Topic, topics } from './topics.ts';
 
-const MOST_SUGGESTED = 8;
+const MOST_LISTED = 5;
+const PLAYBOOK = /(?<!\.config)\.(?:[cm]?[jt]s|ya?ml)$|^\.*\//;
 
 /**
- * What `ts-play help NAME` prints from the reference, and whether a command or playbook has that name too.
- * @throws PlayError `input` for an unknown name
+ * What `ts-play help WORDS` prints from the manual, and the command or playbook whose usage comes before that.
+ * @throws PlayError `input` if the manual does not have the words
  */
-export function helpOf(
-  name: string,
-  { playbooks = {} }: Shipped,
-): { readonly text: string; readonly hasUsage: boolean } {
+export function helpOf(words: readonly string[], { playbooks = {} }: Pick<Shipped, 'playbooks'>) {
+  const [first = ''] = words;
+  if (PLAYBOOK.test(first)) return { text: '', usage: words };
+  const query = words.join(' ').replace(/^(?:ansible|community)\.\w+\./, '');
+  const isCommand = COMMANDS.some(({ name }) => name === first);
+  const usage = isCommand ? words : `${query}.ts` in playbooks ? [`${query}.ts`] : undefined;
   const all = topics();
-  const isCommand = COMMANDS.some((each) => each.name === name);
-  const found = all.filter((each) => each.name === name && (each.isSection || !isCommand));
-  const isPlaybook = /[./]/.test(name) || `${name}.ts` in playbooks || [name, `${name}.ts`].some(existsSync);
-  if (found.length > 0 || isCommand || isPlaybook)
-    return { text: found.map(describe).join('\n'), hasUsage: isCommand || found.length === 0 };
-  rejectUnknownCommand([name]);
-  const similar = similarTo(
-    name,
-    [...all, ...COMMANDS.filter(({ hidden }) => !hidden)].map((each) => each.name),
-  );
-  throw inputError(`there is no help for ${name}`, {
-    why: 'it is no task type, cluster variable, warning, lint rule, setting, command or playbook',
-    next: similar.length > 0 ? `similar names: ${similar.join(', ')}` : 'to list the commands: ts-play help',
+  const names = all.map(({ name }) => name);
+  const exact = named(query, all);
+  const key = query.toLowerCase().replaceAll(' ', '_');
+  const advice = forModule(key) ?? forAnsibleKey(key, exact.length > 0 ? [] : names);
+  const sections = search(query);
+  const unknown =
+    advice || usage || exact.length > 0 ? [] : query.split(/[ _-]+/).filter((word) => !search(word)[0]);
+  if (unknown.length > 0) {
+    if (existsSync(`${first}.ts`)) return { text: '', usage: [`${first}.ts`] };
+    rejectUnknownCommand([query]);
+    const next =
+      didYouMean(query, names) ?? (sections[0] ? '' : 'try another word; to list the commands: ts-play help');
+    if (next) throw inputError(`there is no help for ${query}`, { why: 'the manual lacks that word', next });
+  }
+  const entries = exact.length > 0 ? exact : named(advice?.match(/^write (\w+)/)?.[1] ?? '', all);
+  const best = entries.length > 0 || usage?.length === 1 ? [] : sections.slice(0, 1);
+  const others = sections.filter(({ page }) => ![...best, ...entries].some((each) => each.page === page));
+  const listed = others.slice(0, MOST_LISTED).map(({ heading, page }) => `  ${page} (${heading})\n`);
+  const parts = [
+    advice && `For Ansible's ${query}, ${advice}\n`,
+    unknown.length > 0 && `The manual does not have: ${unknown.join(', ')}\n`,
+    ...entries.map((each) => describe({ ...each, heading: `${each.name} (${each.kind})` }, each.layout)),
+    ...best.map((each) => describe(withMatchingRows(each, query), 'table')),
+    listed.length > 0 && `More in the manual:\n${listed.join('')}`,
+  ];
+  return { text: parts.filter(Boolean).join('\n'), usage };
+}
+
+/** The entries with this name, or else with another form of it: `any_errors_fatal`, `Templates`. */
+function named(query: string, all: readonly Topic[]): readonly Topic[] {
+  const bare = (text: string) => text.toLowerCase().replaceAll(/[-_ ]|s$/g, '');
+  const same = all.filter(({ name }) => name === query);
+  return same.length > 0 ? same : all.filter(({ name }) => bare(name) === bare(query));
+}
+
+/** Shortens each table that has terms of the query to the rows with the most terms. */
+function withMatchingRows(section: Section, query: string): Section {
+  const countIn = (row: string) => termsOf(query).filter((term) => termsOf(row).includes(term)).length;
+  const markdown = section.markdown.replaceAll(/^(?:\|.*\n)+/gm, (table) => {
+    const [head, rule, ...rows] = table.trim().split('\n');
+    const most = Math.max(...rows.map(countIn));
+    return `${[head, rule, ...rows.filter((row) => countIn(row) === most)].join('\n')}\n`;
   });
-}
-
-/** The likely spellings first, then the names that contain it or begin it. */
-function similarTo(name: string, known: readonly string[]): readonly string[] {
-  const first = nearest(name, known);
-  const second = nearest(
-    name,
-    known.filter((each) => each !== first),
-  );
-  const word = name.toLowerCase();
-  const related = known.filter((each) => each.toLowerCase().includes(word) || word.startsWith(each));
-  return [...new Set([first ?? [], second ?? [], related].flat())].slice(0, MOST_SUGGESTED);
-}
-
-function describe({ name, kind, page, markdown, isSection }: Topic): string {
-  const columns = Math.min(process.stdout.columns || COLUMNS, 120);
-  const blocks = markdown.trim().match(/```.*?```|(?:[^\n]+\n?)+/gs) ?? [];
-  const parts = blocks.map((block) => {
-    if (block.startsWith('```')) return block.replaceAll(/```\w*\n|\n```/g, '').replaceAll(/^(?=.)/gm, '  ');
-    const lines = block.startsWith('|') ? linesOfTable(block.trim(), isSection) : [block.trim()];
-    return fold(lines.map(plain).join('\n'), columns, 0);
-  });
-  return `${[`${name} (${kind})`, ...parts, `Reference: ${page}`].join('\n\n')}\n`;
-}
-
-/** A row of a section has its short cells on one line, and its last cell below. Otherwise each cell has a line. */
-function linesOfTable(table: string, isSection: boolean): readonly string[] {
-  const [head = [], , ...rows] = table.split('\n').map((row) =>
-    row
-      .split(/(?<!\\)\|/)
-      .slice(1, -1)
-      .map((cell) => cell.trim()),
-  );
-  return rows.flatMap(([name, ...cells]) => {
-    const labelled = cells.map((cell, at) =>
-      cell === '' || cell === '**required**' ? cell : `${head[at + 1]}: ${cell}`,
-    );
-    if (!isSection) return labelled.filter(Boolean).map((line) => `  ${line}`);
-    const short = [cells[0], ...labelled.slice(1, -1)].filter(Boolean).join('; ');
-    return [`  ${name} (${short})`, ...(cells.at(-1) ? [`      ${cells.at(-1)}`] : [])];
-  });
-}
-
-/** Removes links and emphasis, and keeps the text of code. */
-function plain(markdown: string): string {
-  return markdown
-    .replaceAll(/\[((?:`[^`]*`|[^\]`[])+)\]\([^)\s]+\)/g, '$1')
-    .replaceAll(/``(.+?)``|`(.+?)`|\*\*/g, '$1$2')
-    .replaceAll('\\|', '|');
+  return { ...section, markdown };
 }

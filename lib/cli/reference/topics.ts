@@ -11,7 +11,7 @@ export interface Topic {
   readonly page: string;
   /** A section, or a table with one row. */
   readonly markdown: string;
-  readonly isSection: boolean;
+  readonly layout: 'arguments' | 'row';
 }
 
 /** Each page, what it describes, and the first column's heading in its tables of names. Without a heading, each section is an entry. */
@@ -21,7 +21,8 @@ const PAGES = [
   ['control-flow.md', 'function'],
   ['facts.md', 'fact'],
   ['variables.md', 'cluster variable', 'variable'],
-  ['variables.md', 'parameter', 'parameter'],
+  ['plays.md', 'key of a play', 'key'],
+  ['tasks.md', 'option of every task', 'option'],
   ['warnings.md', 'warning', 'code'],
   ['lint.md', 'lint rule', 'rules'],
   ['cli.md', 'setting', 'setting'],
@@ -35,9 +36,9 @@ export function topics(): readonly Topic[] {
     return found.map(([name, markdown]) => ({
       name,
       kind,
-      page,
+      page: heading === undefined ? `${page}#${name.toLowerCase()}` : page,
       markdown,
-      isSection: heading === undefined,
+      layout: heading === undefined ? 'arguments' : 'row',
     }));
   });
 }

@@ -3,17 +3,21 @@ import { extname, join, resolve } from 'node:path';
 import { codeOf, inputError, PlayError } from '../../util/errors.ts';
 import { isFolder, isRegularPath } from '../../util/files/folders.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
+import { groupBy } from '../../util/group-by.ts';
 import { readAll } from '../../util/mistakes.ts';
 import { isVaultText } from '../../vault/envelope.ts';
 import { type Definition, type Draft, define } from '../draft.ts';
 import { readInput } from '../sources/read-input.ts';
 import { readVars } from './extra-vars.ts';
+import { isNear, numbersOf } from './misnamed.ts';
 import type { FolderVars, Layer, VarsFolders } from './precedence.ts';
 
 /** The suffixes of a variables file, in the order in which Ansible looks for them. */
 const SUFFIXES = ['', '.yml', '.yaml', '.json'];
 /** How many files are read at the same time: each needs a file descriptor. */
 const AT_ONCE = 100;
+/** A backup or a sample, such as `web.yml.orig`, is unused on purpose. */
+const COPY = /~$|\.(?:ya?ml|json)[._-](?!(?:ya?ml|json)$)/;
 
 /**
  * Reads `group_vars` and `host_vars` in the folders of an inventory's sources and of the playbook, for the groups and hosts
@@ -39,7 +43,27 @@ async function readFolder(folder: string, draft: Draft): Promise<FolderVars> {
     readKind(folder, 'group_vars', draft.groups.keys(), draft),
     readKind(folder, 'host_vars', draft.hosts.keys(), draft),
   ]);
+  for (const kind of ['group', 'host'] as const) await warnOfMisnamed(folder, kind, { groups, hosts }, draft);
   return { groups, hosts };
+}
+
+/** Warns about each unused entry that seems to be meant for a group or host without variables in this folder. */
+async function warnOfMisnamed(folder: string, kind: 'group' | 'host', read: FolderVars, draft: Draft) {
+  const [names, other] = [draft[`${kind}s`], kind === 'group' ? 'host' : 'group'] as const;
+  const withoutVars = [...names.keys()].filter((name) => !read[`${kind}s`].has(name));
+  const byNumbers = groupBy(withoutVars, numbersOf);
+  for (const entry of await entriesOf(join(folder, `${kind}_vars`))) {
+    const suffix = SUFFIXES.findLast((each) => entry.endsWith(each)) ?? '';
+    const given = entry.slice(0, entry.length - suffix.length);
+    if (names.has(given) || COPY.test(entry)) continue;
+    const isMisplaced = draft[`${other}s`].has(given) && !read[`${other}s`].has(given);
+    const name = isMisplaced ? given : byNumbers.get(numbersOf(given))?.find((each) => isNear(given, each));
+    if (name === undefined) continue;
+    const owner = isMisplaced ? other : kind;
+    draft.warnings.push(
+      `${join(folder, `${kind}_vars`, entry)} is ignored by the inventory, which has no such ${kind}: if it is for the ${owner} "${name}", rename it to ${join(folder, `${owner}_vars`, name + suffix)}`,
+    );
+  }
 }
 
 async function readKind(

@@ -38,6 +38,11 @@ export function forModule(name: string): string | undefined {
 
 /** The remedy for a key of a task's arguments, of its options or of a play. @param known the keys that the object may have */
 export function forKey(key: string, known: readonly string[]): string | undefined {
+  return forAnsibleKey(key, known) ?? didYouMean(key, known);
+}
+
+/** As {@link forKey}, without the correction of typos. */
+export function forAnsibleKey(key: string, known: readonly string[]): string | undefined {
   const name = snake(key);
   // The first one that the object has.
   const renamed: Rows = [
@@ -103,7 +108,7 @@ export function forKey(key: string, known: readonly string[]): string | undefine
     ['age', 'filter the result of find by mtime'],
     ['args', 'put its keys into the first argument'],
   ];
-  return find(others, name) ?? didYouMean(key, known);
+  return find(others, name);
 }
 
 function snake(name: string): string {
