@@ -44,6 +44,8 @@ const WORDS: Readonly<Record<string, string>> = {
   molecule: 'guide/testing.md',
   TLS: 'rabbitmq/tls.md',
   ssl: 'rabbitmq/tls.md',
+  'fail over': 'rabbitmq/failover.md',
+  healthcheck: 'proxies.md#backends-and-health-checks',
   'renew certificates': 'certificates.md#renew',
   vip: 'proxies.md#virtual-ips',
   haproxy: 'rabbitmq/proxies.md',
@@ -93,6 +95,10 @@ describe('help for words of the manual @ci', () => {
       if (anchor)
         assert.match(readFileSync(file, 'utf8'), new RegExp(`^#+ ${anchor.replaceAll('-', '\\W+')}`, 'im'));
     }
+  });
+
+  it('prints code without its fences', () => {
+    assert.match(help('bastion'), /config:\n\n {2}Host bastion\n/);
   });
 
   it('prints only the matching rows of a table', () => {

@@ -41,8 +41,14 @@ function defaultOf(name: string, schema: Schema): string {
     return (row ? cell(row.value) : oldest) || 'not set';
   });
   const parts = [...byValue].reverse().map(([value, releases], at) => {
+    const fits =
+      at === 0 && rows.some(({ misfit }) => misfit)
+        ? ', [if it fits](cluster.md#defaults-that-stay-off)'
+        : '';
     const names = releases.map((release) => `'${release}'`).join(' or ');
-    return `${value} with ${at === 0 ? '`rabbit_defaults` ' : ''}${names}`;
+    return `${value} with ${at === 0 ? '`rabbit_defaults` ' : ''}${names}${fits}`;
   });
-  return `${parts.join('; ')} or without it`;
+  // The sentences after a purpose are the exceptions of an older release.
+  const exceptions = rows.flatMap(({ purpose }) => purpose.split('. ').slice(1));
+  return [`${parts.join('; ')} or without it`, ...exceptions].join('. ');
 }

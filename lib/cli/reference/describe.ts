@@ -12,7 +12,7 @@ export function describe({ heading, page, markdown }: Section, layout: Layout): 
     `${text} [${targets.push(targetOf(link, page))}]`;
   const blocks = markdown.trim().match(/```.*?```|(?:[^\n]+\n?)+/gs) ?? [];
   const parts = blocks.map((block) => {
-    if (block.startsWith('```')) return block.replaceAll(/```\w*\n|\n```/g, '').replaceAll(/^(?=.)/gm, '  ');
+    if (block.startsWith('```')) return block.replaceAll(/```.*\n|\n```/g, '').replaceAll(/^(?=.)/gm, '  ');
     const lines = block.startsWith('|') ? linesOfTable(block.trim(), layout) : [block.trim()];
     return fold(plain(lines.join('\n').replaceAll(LINK, numbered)), columns, 0);
   });
