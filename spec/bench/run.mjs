@@ -37,6 +37,7 @@ import { growth, rounds as growthRounds } from './parts/growth.mjs';
 import { install } from './parts/install.mjs';
 import { latency, rounds as latencyRounds } from './parts/latency.mjs';
 import { manyHosts, rounds as manyHostsRounds, someHosts } from './parts/many-hosts.mjs';
+import { postgres } from './parts/postgres.mjs';
 import { queueCluster, queues } from './parts/queues.mjs';
 import { rollingRestart } from './parts/rolling-restart.mjs';
 import { size } from './parts/size.mjs';
@@ -63,6 +64,7 @@ const parts = {
   converged: { measure: converged, rounds: convergedRounds, peer: true, lab: true, clusters: true },
   'rolling-restart': { measure: rollingRestart, rounds: 3, lab: true },
   webapp: { measure: webapp, rounds: 3, peer: true, lab: true },
+  postgres: { measure: postgres, rounds: 1 },
   latency: { measure: latency, rounds: latencyRounds, lab: true },
   'ad-hoc': { measure: adHoc, rounds: adHocRounds, lab: true },
   'many-hosts': { measure: manyHosts, rounds: manyHostsRounds, lab: true },

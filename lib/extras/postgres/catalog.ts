@@ -45,9 +45,9 @@ interface ServerCatalog extends Catalog {
   readonly verifiers: readonly { readonly name: string; readonly verifier: string | null }[];
 }
 
-interface DatabaseCatalog extends Catalog {
-  /** The database that has answered. It is another one if the wanted database does not exist. */
-  readonly connected: string;
+export interface DatabaseCatalog extends Catalog {
+  /** If false, the administrator's database has answered instead. */
+  readonly isConnected: boolean;
   readonly extensions: readonly {
     readonly name: string;
     readonly version: string;
@@ -91,7 +91,7 @@ const SERVER_QUERY = [
 const DATABASE_QUERY = [
   COMMON,
   `SELECT jsonb_build_object(
-  'connected', current_database(),
+  'isConnected', true,
   'extensions', ${rowsOf(`SELECT extname AS name, extversion AS version, nspname AS schema
     FROM pg_extension JOIN pg_namespace n ON n.oid = extnamespace`)},
   'availableExtensions', ARRAY(SELECT name FROM pg_available_extensions),
@@ -140,9 +140,9 @@ export function databaseFact<State>(
   const script = sh`${psql(server, DATABASE_QUERY, database)}
 code=$?
 [ "$code" = ${NO_CONNECTION} ] || exit "$code"
-${printSql(DATABASE_QUERY)} | pg 2>/dev/null`;
+${printSql(DATABASE_QUERY)} | pg 2>/dev/null && echo '{"isConnected": false}'`;
   return catalogFact(server, script, (catalog: DatabaseCatalog, { stderr }) => {
-    if (catalog.connected !== database && catalog.databases.some(({ name }) => name === database))
+    if (!catalog.isConnected && catalog.databases.some(({ name }) => name === database))
       throw new Error(`can't connect to the database ${database}: ${stderr}`);
     return select(catalog);
   });

@@ -102,12 +102,10 @@ const extensionType: FactTaskType<PostgresExtensionWant, State> = {
     },
   ],
   fact: ({ name, database, server }) =>
-    databaseFact(server, database, ({ connected, extensions, availableExtensions, isStandby }) => ({
+    databaseFact(server, database, ({ isConnected, extensions, availableExtensions, isStandby }) => ({
       // A new database has only plpgsql.
-      extension: extensions.find(
-        (each) => each.name === name && (connected === database || name === 'plpgsql'),
-      ),
-      hasDatabase: connected === database,
+      extension: extensions.find((each) => each.name === name && (isConnected || name === 'plpgsql')),
+      hasDatabase: isConnected,
       isAvailable: availableExtensions.includes(name),
       isStandby,
     })),

@@ -10,6 +10,7 @@ import {
 import { type Acl, type AclTarget, printGrants, revoke } from './acl.ts';
 import {
   type Catalog,
+  type DatabaseCatalog,
   databaseFact,
   requireExisting,
   requireKnownContents,
@@ -117,10 +118,13 @@ function initialAcls(database: string, version: number): readonly Acl[] {
   ];
 }
 
-function stateOf(catalog: Catalog, want: Want): State {
+function stateOf(catalog: Catalog | DatabaseCatalog, want: Want): State {
   const target = targetOf(want);
   const { kind, place, role, createdBy } = target;
-  const hasDatabase = catalog.databases.some(({ name }) => name === want.database);
+  const hasDatabase =
+    'isConnected' in catalog
+      ? catalog.isConnected
+      : catalog.databases.some(({ name }) => name === want.database);
   const acls = (hasDatabase ? catalog.acls : initialAcls(want.database, catalog.version)).filter(
     (each) => each.place === place,
   );

@@ -20,6 +20,8 @@ export function removeRole(server: PostgresServer | undefined, name: string): Sc
     // An administrator who is no superuser needs the role's privileges for the rest.
     `SELECT ${literal(`GRANT ${role} TO CURRENT_USER`)} WHERE NOT pg_has_role(${oid}, 'USAGE') \\gexec`,
     `SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE usesysid = ${oid} \\gset`,
+    '\\endif',
+    ifOwnsNothing,
     `SELECT translate(encode(convert_to(datname, 'UTF8'), 'base64'), E'\\n', '') FROM pg_database
       WHERE oid IN (SELECT dbid FROM pg_shdepend WHERE refclassid = 'pg_authid'::regclass AND refobjid = ${oid});`,
     '\\endif',

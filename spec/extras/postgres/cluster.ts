@@ -119,7 +119,7 @@ export class Cluster {
   }
 }
 
-/** Declares the tests for Debian's server, and in the tier `full` for the newest one. Each gets one cluster. */
+/** Declares the tests for Debian's server, and in the tier `full` for the newest one. Each gets one cluster, at its first use. */
 export function withEachRelease(declare: (cluster: () => Cluster, programs: () => string) => void): void {
   for (const [release, programs] of [
     ["Debian's PostgreSQL", debianPrograms],
@@ -127,11 +127,8 @@ export function withEachRelease(declare: (cluster: () => Cluster, programs: () =
   ] as const)
     describe(`with ${release}`, function () {
       this.timeout('10m');
-      let cluster: Cluster;
-      before(() => {
-        cluster = new Cluster(programs());
-      });
+      let cluster: Cluster | undefined;
       after(() => cluster?.remove());
-      declare(() => cluster, programs);
+      declare(() => (cluster ??= new Cluster(programs())), programs);
     });
 }

@@ -127,6 +127,13 @@ function tests(cluster: () => Cluster): void {
     assert.match((await world().undo()).said, /database old .*absent/);
   });
 
+  it('find a database whose name its own encoding would change', async () => {
+    const { server } = cluster();
+    cluster().sql('CREATE DATABASE "café" ENCODING LATIN1 TEMPLATE template0');
+    await world().change([postgresExtension({ name: 'plpgsql', database: 'café', state: 'absent', server })]);
+    assert.equal(cluster().sql('TABLE pg_extension', 'café'), '');
+  });
+
   it('read the catalog with one connection for the server and one for each database', async () => {
     const { server } = cluster();
     const names = Array.from({ length: 100 }, (_, n) => `many${n}`);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type PostgresSettingWant, postgresSetting } from '../../../lib/extras/postgres/api.ts';
-import { action, type Handler, pruned, sh, type TaskHandler } from '../../../lib/index.ts';
+import { action, file, type Handler, pruned, sh, type TaskHandler } from '../../../lib/index.ts';
 import { eachWorld } from '../../undo/world.ts';
 import { type Cluster, withEachRelease } from './cluster.ts';
 import { changesIn, converge, refuses } from './runs.ts';
@@ -48,8 +48,8 @@ function tests(cluster: () => Cluster): void {
   });
 
   it('changes nothing for an invalid value', async () => {
-    const file = () => cluster().sql("SELECT pg_read_file('postgresql.auto.conf')");
-    const before = file();
+    const written = () => cluster().sql("SELECT pg_read_file('postgresql.auto.conf')");
+    const before = written();
     await refuses(world(), setting('shared_buffers', '1gb', restart()), /a number with one of B, kB/);
     await refuses(world(), setting('wal_level', 'all'), /one of minimal, replica, logical/);
     await refuses(world(), setting('work_men', 1), /did you mean "work_mem"/);
@@ -60,7 +60,7 @@ function tests(cluster: () => Cluster): void {
     );
     await refuses(world(), setting('search_path', []), /write state: 'absent'/);
     assert.match((await world().play([setting('timezone', 'Mars')])).said, /invalid value for parameter/);
-    assert.equal(file(), before);
+    assert.equal(written(), before);
   });
 
   it('keeps the handler pending until the setting is in effect', async () => {
@@ -78,6 +78,12 @@ function tests(cluster: () => Cluster): void {
     assert.equal(cluster().sql('SHOW pg_stat_statements.track'), 'top');
     assert.deepEqual(changesIn(await world().change(libraries(restart()))), []);
     assert.equal(restarts(), 2);
+  });
+
+  it('shares its handler with a task of another type, and restarts once', async () => {
+    const edit = file({ path: world().at('other.conf'), content: '' }, { notify: restart() });
+    assert.equal((await world().change([edit, setting('max_connections', 44, restart())])).said, '');
+    assert.deepEqual([cluster().sql('SHOW max_connections'), restarts()], ['44', 1]);
   });
 
   it('runs a handler with tasks only for a restart', async () => {

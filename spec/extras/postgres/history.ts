@@ -1,0 +1,156 @@
+// Generates the same changes for ts-play and for community.postgresql.
+import {
+  type PostgresServer,
+  postgresDatabase,
+  postgresExtension,
+  postgresPrivileges,
+  postgresRole,
+  postgresSetting,
+} from '../../../lib/extras/postgres/api.ts';
+import type { Task } from '../../../lib/index.ts';
+import type { Pick } from '../../undo/generator/random.ts';
+import type { Call } from './community.ts';
+
+export interface Step {
+  readonly task: Task;
+  readonly calls: readonly Call[];
+  /** A role, and the password that it has afterwards. */
+  readonly password?: readonly [string, string];
+}
+
+type Generator = (pick: Pick, server: PostgresServer) => Step;
+
+/** What both servers have at the start: in all databases, and in `shop`. */
+export const START = [
+  'CREATE ROLE ann; CREATE ROLE "Bob-2"; CREATE ROLE staff; CREATE ROLE maker; CREATE DATABASE shop',
+  `CREATE SCHEMA app AUTHORIZATION maker; SET ROLE maker; CREATE TABLE app.orders (id serial) PARTITION BY LIST (id);
+  CREATE TABLE app.rest PARTITION OF app.orders DEFAULT; CREATE VIEW app.recent AS TABLE app.orders;
+  CREATE MATERIALIZED VIEW app.old AS TABLE app.orders; GRANT DELETE ON app.rest TO ann`,
+] as const;
+
+const FLAGS = {
+  login: 'LOGIN',
+  createDatabase: 'CREATEDB',
+  createRole: 'CREATEROLE',
+  replication: 'REPLICATION',
+  bypassRls: 'BYPASSRLS',
+  inherit: 'INHERIT',
+};
+const TABLE = ['SELECT', 'INSERT', 'UPDATE', 'DELETE', 'TRUNCATE'];
+const SEQUENCE = ['SELECT', 'USAGE', 'UPDATE'];
+/** For each kind of objects: its privileges, and the module's arguments. */
+const OBJECTS = {
+  database: [['CONNECT', 'CREATE', 'TEMPORARY'], { type: 'database' }],
+  schema: [['USAGE', 'CREATE'], { type: 'schema', objs: 'app' }],
+  tables: [TABLE, { type: 'table', schema: 'app', objs: 'ALL_IN_SCHEMA' }],
+  sequences: [SEQUENCE, { type: 'sequence', schema: 'app', objs: 'ALL_IN_SCHEMA' }],
+  'future tables': [TABLE, { type: 'default_privs', schema: 'app', objs: 'TABLES', target_roles: 'maker' }],
+  'future sequences': [
+    SEQUENCE,
+    { type: 'default_privs', schema: 'app', objs: 'SEQUENCES', target_roles: 'maker' },
+  ],
+} as const;
+
+const some = <T>(pick: Pick, items: readonly T[]) => items.filter(() => pick([true, false]));
+
+const role: Generator = (pick, server) => {
+  const name = pick(['ann', 'Bob-2', 'new']);
+  if (name === 'new' && pick([true, false]))
+    return {
+      task: postgresRole({ name, state: 'absent', server }),
+      calls: [['user', { name, state: 'absent' }]],
+    };
+  // The tools have different defaults for `login`.
+  const flags = Object.entries(FLAGS)
+    .filter(([key]) => key === 'login' || pick([true, false]))
+    .map(([key, word]) => [key, word, pick([true, false])] as const);
+  const [password, connectionLimit] = [pick(["it's", 'a\\b c', 'pä$$']), pick([-1, 5, 20])];
+  const expires = pick([undefined, '2090-01-31', '2091-06-01']);
+  const attributes = Object.fromEntries(flags.map(([key, , value]) => [key, value]));
+  const args = {
+    name,
+    password,
+    conn_limit: connectionLimit,
+    expires: expires && `${expires} UTC`,
+    role_attr_flags: flags.map(([, word, value]) => (value ? word : `NO${word}`)).join(),
+  };
+  const task = postgresRole({ name, password, connectionLimit, expires, ...attributes, server });
+  return { task, calls: [['user', args]], password: [name, password] };
+};
+
+const memberships: Generator = (pick, server) => {
+  const [name, memberOf] = [pick(['ann', 'Bob-2']), some(pick, ['staff', 'pg_monitor', 'pg_read_all_data'])];
+  return {
+    task: postgresRole({ name, memberOf, server }),
+    calls: [['membership', { target_roles: [name], groups: memberOf, state: 'exact' }]],
+  };
+};
+
+const database: Generator = (pick, server) => {
+  const name = pick(['shop', 'crm', 'Old one']);
+  if (name !== 'shop' && pick([true, false, false]))
+    return {
+      task: postgresDatabase({ name, state: 'absent', server }),
+      calls: [['db', { name, state: 'absent' }]],
+    };
+  const [owner, connectionLimit] = [pick(['maker', 'staff']), pick([-1, 30])];
+  const text = name === 'crm' ? { encoding: 'LATIN1', template: 'template0' } : {};
+  return {
+    task: postgresDatabase({ name, owner, connectionLimit, ...text, server }),
+    calls: [['db', { name, owner, conn_limit: String(connectionLimit), ...text }]],
+  };
+};
+
+const extension: Generator = (pick, server) => {
+  const [name, state] = [pick(['pg_trgm', 'hstore']), pick(['present', 'present', 'absent'] as const)];
+  return {
+    task: postgresExtension({ name, state, database: 'shop', server }),
+    calls: [['ext', { name, state, db: 'shop' }]],
+  };
+};
+
+/**
+ * The module only adds or removes privileges, so a complete list takes two calls. For future objects, a grant replaces the list,
+ * and a removal affects all kinds of objects.
+ */
+const privileges: Generator = (pick, server) => {
+  const objects = pick(Object.keys(OBJECTS) as (keyof typeof OBJECTS)[]);
+  const [all, where] = OBJECTS[objects];
+  const isFuture = objects.startsWith('future');
+  const chosen = pick([['ALL'], some(pick, all), some(pick, all)]);
+  const [name, wanted] = [
+    pick(['ann', 'Bob-2', 'PUBLIC']),
+    isFuture && chosen.length === 0 ? ['SELECT'] : chosen,
+  ];
+  const args = { ...where, db: 'shop', roles: name };
+  const place = {
+    schema: objects === 'database' ? undefined : 'app',
+    createdBy: isFuture ? 'maker' : undefined,
+  };
+  const grant: readonly Call[] = wanted.length > 0 ? [['privs', { ...args, privs: wanted.join() }]] : [];
+  return {
+    task: postgresPrivileges({ role: name, database: 'shop', objects, privileges: wanted, ...place, server }),
+    calls: isFuture ? grant : [['privs', { ...args, privs: 'ALL', state: 'absent' }], ...grant],
+  };
+};
+
+const setting: Generator = (pick, server) => {
+  const [name, value] = pick([
+    ['work_mem', pick(['4MB', '8192kB', '1GB'])],
+    ['log_min_duration_statement', pick(['2s', '2000', '-1'])],
+    ['log_checkpoints', pick(['on', 'off'])],
+    ['random_page_cost', pick(['1.1', '4'])],
+  ] as const);
+  const isReset = pick([true, false, false, false]);
+  return {
+    task: postgresSetting(isReset ? { name, state: 'absent', server } : { name, value, server }),
+    calls: [['set', isReset ? { name, reset: true } : { name, value }]],
+  };
+};
+
+const GENERATORS = [role, privileges, database, privileges, memberships, extension, setting];
+
+/** Every seven steps have all kinds. */
+export function history(pick: Pick, server: PostgresServer, length: number): readonly Step[] {
+  return Array.from({ length }, (_, n) => (GENERATORS[n % GENERATORS.length] as Generator)(pick, server));
+}
