@@ -39,7 +39,7 @@ export function defineTask<Want, State>(
 ): (want: Want, options?: WrittenTaskOptions) => Task {
   const mark = isCustom && { [CUSTOM_TYPE]: declared.name };
   function make(given: Want, givenOptions: WrittenTaskOptions = {}): Task {
-    return collectingUnsetReads((read) => create(given, givenOptions, read));
+    return collectingUnsetReads(create.bind(undefined, given, givenOptions));
   }
   function create(given: Want, givenOptions: WrittenTaskOptions, unsetSecrets: readonly unknown[]): Task {
     const checkedOptions = checkTaskOptions(givenOptions, declared.name);

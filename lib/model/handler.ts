@@ -13,6 +13,8 @@ import { hasTrait } from './type-traits.ts';
 /** A handler as a task. Its state is its markers: without one there is nothing to do. */
 export interface HandlerTask extends Task {
   readonly handler: Handler;
+  /** The first task of its step that notifies it. */
+  notifier(): Task | undefined;
   /** The script that marks it as pending for a task of a running step. */
   mark(notifier: Task, step: string, playbook?: string): Script;
   /** The script that takes back the last mark of a running step. */
@@ -160,6 +162,7 @@ export function handlerTask(
     resources: withClaims([], claims),
     probe: { script: markers.probe },
     handler,
+    notifier: () => tasks.find((task) => notifies(task, title)),
     owns,
     markerPrefix: `${markers.prefix}${script}.`,
     mark: (notifier, step, playbook) =>

@@ -2,6 +2,7 @@ import { callerPlace } from '../util/caller.ts';
 import { inputError } from '../util/errors.ts';
 import { Mistakes } from '../util/mistakes.ts';
 import { didYouMean } from '../util/text/nearest.ts';
+import { shippedMark } from './built-at.ts';
 import type { Gate } from './flow/gate.ts';
 import type { HostView } from './host-view.ts';
 import { keysOf } from './keys.ts';
@@ -77,6 +78,7 @@ export function defineOperation<const S extends VarsSchema>(
   const { name, params: schema } = definition;
   const warnings = checkKeys(definition, { keys: KEYS, subject: `operation ${name}`, owner: 'operation' });
   const selfContained = isSelfContained(definition, `operation ${name}`);
+  const mark = selfContained && shippedMark(defineOperation);
   const allow = checkAllow(definition, `operation ${name}`);
   const use = (...given: Given<S>): RoleUse => {
     const [values = {}, givenOptions] = given as readonly [NoVars?, Options?];
@@ -107,6 +109,7 @@ export function defineOperation<const S extends VarsSchema>(
     return partOf(name, definition.steps(params), {
       params: schema,
       selfContained,
+      ...mark,
       allow,
       tags: options.tags,
       warnings: [...warnings, ...options.warnings],
@@ -131,6 +134,7 @@ export function playSteps(
     validate: () => {},
     warnings,
     selfContained,
+    ...(selfContained && shippedMark(playSteps)),
     allow: checkAllow(options, name),
   });
 }

@@ -5,6 +5,7 @@ import { isMap } from '../util/kinds.ts';
 import { checkShape } from './arguments/check.ts';
 import { OPTION_SHAPES } from './arguments/option-shapes.ts';
 import { pickFields } from './arguments/shape.ts';
+import { shippedMark } from './built-at.ts';
 import type { External } from './external.ts';
 import type { BranchPart } from './flow/branch.ts';
 import { GATE_KEYS, type Gate } from './flow/gate.ts';
@@ -221,12 +222,14 @@ export function defineRole<
   const definition = fullForm(written, callerPlace(defineRole));
   const { name, prefix, otherPrefixes = [], vars: schema, source, validate, gates = [], steps } = definition;
   const selfContained = isSelfContained(written, `role ${name}`);
+  const mark = selfContained && shippedMark(defineRole);
   const allow = checkAllow(written, `role ${name}`);
   const use = (given: CheckedVars = {}, options: { readonly tags?: readonly string[] } = {}): RoleUse => {
     const checked = checkUseOptions(options, name);
     return asRoleUse({
       name,
       selfContained,
+      ...mark,
       allow,
       ...(written.runsWith && { runsWith: written.runsWith }),
       prefix,

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 export type Traced = Pick<Error, 'stack'>;
 
 /** More than the library's own frames between a user's call and any capture. The default of Node.js, 10, is not. */
-const MAX_FRAMES = 25;
+export const MAX_FRAMES = 25;
 
 /** An error whose stack reaches the user's code, whatever `Error.stackTraceLimit` the process has. */
 export function currentStack(): Error {

@@ -5,7 +5,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { createJiti as CreateJiti } from 'jiti';
 import { currentStack } from './caller.ts';
 import { keepingErrorFields } from './error-fields.ts';
-import { recordCaller } from './files/build-folders.ts';
+import { originalLine, recordCaller } from './files/build-folders.ts';
 import { groupAdjacent } from './group-adjacent.ts';
 import { packageRoot } from './package.ts';
 
@@ -59,11 +59,21 @@ export function callerFile(error: Pick<Error, 'stack'>): string | undefined {
 
 /** Identifies the code that is calling the library, with the helper functions in between. It is the same in every checkout. */
 export function callSite(): string {
-  const frames = synchronousFrames(currentStack());
-  const callers = groupAdjacent(frames, (frame) => String(isLibrary(frame))).find(
-    ([first]) => !isLibrary(first),
-  );
-  return (callers ?? []).map(({ file, line, column }) => `${basename(file)}:${line}:${column}`).join();
+  return callersIn(currentStack())
+    .map(({ file, line, column }) => `${basename(file)}:${line}:${column}`)
+    .join();
+}
+
+/** The line of the user's source that has called the library, or else the line of a package. */
+export function callerLine(trace: Pick<Error, 'stack'> = {}): Pick<Frame, 'file' | 'line'> | undefined {
+  const callers = callersIn(trace);
+  const frame = callers.find(({ file }) => !file.includes('/node_modules/')) ?? callers[0];
+  return frame && originalLine(frame.file, frame.line, frame.column);
+}
+
+function callersIn(trace: Pick<Error, 'stack'>): readonly Frame[] {
+  const groups = groupAdjacent(synchronousFrames(trace), (frame) => String(isLibrary(frame)));
+  return groups.find(([first]) => !isLibrary(first)) ?? [];
 }
 
 function synchronousFrames(error: Pick<Error, 'stack'>): readonly Frame[] {

@@ -5,6 +5,7 @@ import { hasDeferredSecrets } from '../../util/secrets/deferred-secret.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { withoutWaiting } from '../../util/secrets/slow-secrets.ts';
 import { Script } from '../../util/sh.ts';
+import { BUILT_AT, builtAt } from '../built-at.ts';
 
 const origin: unique symbol = Symbol.for('ts-play.task.origin.1');
 /** How deep in the arguments scripts are searched: `[{ notify: [{ script }] }]`. */
@@ -18,7 +19,7 @@ interface Origin {
   again(): object;
 }
 
-export const NO_RUN = {};
+export const NO_RUN: ReturnType<typeof currentScope> = new WeakMap();
 
 const renewals = perRun(() => new WeakMap<object, object>());
 
@@ -30,9 +31,10 @@ export function renewable<T extends object, A extends readonly unknown[]>(
   make: (...args: A) => object,
   args: NoInfer<A>,
   first: T,
-  scope: object = currentScope(),
+  scope = currentScope(),
 ): T {
-  return { ...first, [origin]: { scope, first, args, again: () => make(...args) } satisfies Origin };
+  const made: Origin = { scope, first, args, again: () => make(...args) };
+  return { ...first, ...builtAt(scope), [origin]: made };
 }
 
 /** The task as the current run makes it. Fields that were replaced after it was made stay. Throws like its task type. */
@@ -46,7 +48,8 @@ export function renewed<T extends object>(task: T): T {
       ([key, value]) =>
         ['warnings', 'odd', 'callSite'].includes(key) || value !== Reflect.get(made.first, key),
     );
-    renewals().set(task, { ...task, ...whole(made.again), ...Object.fromEntries(replaced) });
+    const place = { [BUILT_AT]: Reflect.get(task, BUILT_AT) };
+    renewals().set(task, { ...task, ...whole(made.again), ...Object.fromEntries(replaced), ...place });
   }
   return renewals().get(task) as T;
 }

@@ -1,10 +1,13 @@
+import { BUILT_AT } from '../../model/built-at.ts';
 import { isRescue } from '../../model/flow/block.ts';
 import { isInHandler } from '../../model/flow/handler-block.ts';
 import { isOnceBarrier } from '../../model/flow/once.ts';
 import { isHandlerTask, tasksOfHandler } from '../../model/handler.ts';
 import type { TaskRef } from '../../model/results/events.ts';
 import type { Assessment, Task } from '../../model/task.ts';
+import type { PlayError } from '../../util/errors.ts';
 import { maskedDiff } from '../../util/secrets/masked-diff.ts';
+import { callerLine } from '../../util/stack.ts';
 import { transferBar } from '../../util/text/transfer-bar.ts';
 import type { TaskOutcome } from '../converge/outcome.ts';
 import type { Progress } from '../converge/progress.ts';
@@ -76,9 +79,9 @@ export function taskEvents(
       emit({ type: 'output', stream: 'stderr', line: transferBar(transfer), transfer, ...ref() }),
     done(outcome) {
       if (isOnceBarrier(task) && !outcome.error) return;
-      const { error } = outcome;
+      const error = outcome.error && located(outcome.error, task);
       const isAdvised = error && (task.options.as ?? task.options.on) === undefined && canBecome();
-      const shown = isAdvised ? { ...outcome, error: adviseBecome(error) } : outcome;
+      const shown = error ? { ...outcome, error: isAdvised ? adviseBecome(error) : error } : outcome;
       const result = taskResult(shown, diffOf(task, outcome, running), options.check);
       const followUpFor = task.followUpFor ?? (isHandlerTask(task) || isInHandler(task) ? of.host : '');
       emit({
@@ -97,6 +100,16 @@ export function taskEvents(
       if (isHandlerTask(task)) current = undefined;
     },
   };
+}
+
+/** Adds the line that has built the task. A handler without a line of its own gets that of a task that notifies it. */
+function located(error: PlayError, task: Task): PlayError {
+  if (error.where.file !== undefined) return error;
+  const lineOf = (built: object = {}) => callerLine(Reflect.get(built, BUILT_AT));
+  const place = isHandlerTask(task)
+    ? (lineOf(task.handler) ?? callerLine(task.handler.script.source?.place) ?? lineOf(task.notifier()))
+    : lineOf(task);
+  return place ? error.at(place) : error;
 }
 
 /** With this id, `resume` finds the changes that a play with `always` has reverted. */

@@ -1,4 +1,5 @@
 import { checkTaskOptions } from '../../model/arguments/task-arguments.ts';
+import { builtAt } from '../../model/built-at.ts';
 import { addGuard } from '../../model/flow/guards.ts';
 import { idleTask } from '../../model/idle-task.ts';
 import type { Task, TaskOptions } from '../../model/task.ts';
@@ -43,6 +44,7 @@ function saying(type: string, written: TaskOptions, given: unknown, say: () => s
   return {
     ...idleTask(type, options.title ?? type, options),
     say,
+    ...builtAt(),
     ...(options.once && { callSite: callSite() }),
     warnings,
     given: () => [given],

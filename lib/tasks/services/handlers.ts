@@ -1,3 +1,4 @@
+import { builtAt } from '../../model/built-at.ts';
 import type { Handler } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { scriptSummaries } from '../../util/shell/summary.ts';
@@ -54,6 +55,7 @@ ${checkingParts(script)}
   return {
     name: `${verb} ${unitId(unit)}`,
     script: scoped,
+    ...builtAt(),
     // systemd does not notice a restored unit file, which is older. A rollback itself reloads only the system's manager.
     afterUndo: unit.scope === 'user' ? inScope(unit, lines(daemonReload.script, afterUndo)) : afterUndo,
   };

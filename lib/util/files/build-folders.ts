@@ -1,8 +1,11 @@
 // Compiled code has two folders: the output folder and the source folder. A stack trace names one or the other, depending on
 // --enable-source-maps, while templates and defaults may be in either.
+
 import { readFileSync } from 'node:fs';
+import { SourceMap, type SourceMapPayload } from 'node:module';
 import { dirname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { orUndefined } from '../or-undefined.ts';
 
 /** By the folder of a caller: the files of the call stack, without source maps applied. */
 const stacks = new Map<string, readonly string[]>();
@@ -35,21 +38,29 @@ export function counterpartOf(folder: string): string | undefined {
 }
 
 function foldersOf(compiled: string): readonly string[] {
-  try {
-    const url = compiled.startsWith('file:') ? new URL(compiled) : pathToFileURL(compiled);
+  const url = compiled.startsWith('file:') ? new URL(compiled) : pathToFileURL(compiled);
+  const { sources = [] } = linkedMap(url) ?? {};
+  return sources.length === 1 ? [fileURLToPath(url), ...sources].map(dirname) : [];
+}
+
+/** The line in the source of a compiled file. A file without a source map is its own source. */
+export function originalLine(file: string, line: number, column: number): { file: string; line: number } {
+  const map = linkedMap(pathToFileURL(file));
+  const entry = map && orUndefined(() => new SourceMap(map).findEntry(line - 1, column - 1));
+  if (!entry || !('originalSource' in entry) || !entry.originalSource) return { file, line };
+  return { file: entry.originalSource, line: entry.originalLine + 1 };
+}
+
+/** The source map that a file links to, with absolute paths. Packages are often published without their maps. */
+function linkedMap(url: URL): SourceMapPayload | undefined {
+  return orUndefined(() => {
     const [, link] = /\/\/# sourceMappingURL=(\S+)\s*$/.exec(readFileSync(url, 'utf8')) ?? [];
-    if (link === undefined) return [];
+    if (link === undefined) return undefined;
     const [, inline] = link.split(';base64,');
     const base = inline === undefined ? new URL(link, url) : url;
     const text = inline === undefined ? readFileSync(base) : Buffer.from(inline, 'base64');
-    const { sources, sourceRoot = '' } = JSON.parse(String(text)) as {
-      sources: string[];
-      sourceRoot?: string;
-    };
-    if (sources.length !== 1) return [];
-    return [url, new URL(sourceRoot + sources[0], base)].map((each) => dirname(fileURLToPath(each)));
-  } catch {
-    // Packages are often published without their source maps.
-    return [];
-  }
+    const map = JSON.parse(String(text)) as SourceMapPayload;
+    const pathOf = (source: string) => fileURLToPath(new URL((map.sourceRoot ?? '') + source, base));
+    return { ...map, sources: map.sources.map(pathOf) };
+  });
 }

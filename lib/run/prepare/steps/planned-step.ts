@@ -1,5 +1,6 @@
 import { isPromise } from 'node:util/types';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
+import { activeSteps, IS_SHIPPED } from '../../../model/built-at.ts';
 import { withGuards } from '../../../model/flow/guards.ts';
 import { onceBarrier } from '../../../model/flow/once.ts';
 import { withLateRemovals, withSelectedEnds } from '../../../model/flow/pruning.ts';
@@ -170,6 +171,20 @@ interface Source extends Omit<PlannedStep, 'step' | 'layOut' | 'layOutReading'>,
 
 function plannedStepOf({ title, step, secretFiles, failedHosts, ...rest }: Source): PlannedStep {
   const { planned, options, use } = rest;
+  const active = activeSteps();
+  const kind = use && Reflect.get(use, IS_SHIPPED) ? 'shipped' : 'others';
+  /** Calls the role's code, which counts as active until it has settled. */
+  const counted = <A, R>(code: (argument: A) => R, argument: A): R => {
+    let result: R | undefined;
+    active[kind] += 1;
+    try {
+      result = code(argument);
+      return result;
+    } finally {
+      if (isPromise(result)) void Promise.allSettled([result]).then(() => active[kind]--);
+      else active[kind] -= 1;
+    }
+  };
   const entries = new WeakMap<Layout<CheckedVars>, CachedStep | undefined>();
   const finish = (host: InventoryHost, given: unknown, isFirst: boolean, after?: Reading['after']) => {
     const all = after
@@ -223,7 +238,8 @@ function plannedStepOf({ title, step, secretFiles, failedHosts, ...rest }: Sourc
       secretFiles?.add(cached.list);
       return cached.list;
     }
-    const call = () => layout(Object.assign(planned.views.withVars(host, rest.vars(host)), { query }));
+    const view = Object.assign(planned.views.withVars(host, rest.vars(host)), { query });
+    const call = (counted<typeof view, ReturnType<typeof layout>>).bind(undefined, layout, view);
     const given = playbookEvaluation.tasks(() => withGuards(call, rest.selected), reading !== undefined);
     if (isPromise(given)) return given.then((list) => () => finish(host, list, isFirst, after));
     const tasks = finish(host, given, isFirst, after);
@@ -239,7 +255,11 @@ function plannedStepOf({ title, step, secretFiles, failedHosts, ...rest }: Sourc
       const inputs: unknown[] = [rest.hasContext ? hosts : undefined];
       const find = () => taskCache().find(rest, hosts, inputs);
       // A step with a context is always called: it reads the facts that are compared, and may warn or hand values on.
-      const call = () => step(recording(context, inputs, () => find()?.tasks));
+      const call = () =>
+        counted(
+          step,
+          recording(context, inputs, () => find()?.tasks),
+        );
       const layout =
         (!rest.hasContext && find()?.layout) ||
         asLayout(await playbookEvaluation.tasks(call, rest.hasContext), title);

@@ -8,6 +8,7 @@ import { asRefusal } from '../../../inventory/vars/evaluation.ts';
 import { renderTemplate } from '../../../inventory/vars/template-file.ts';
 import type { HostScope } from '../../../inventory/vars/template-scope.ts';
 import { overlay } from '../../../inventory/vars/templates.ts';
+import { BUILT_AT } from '../../../model/built-at.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import type { Task } from '../../../model/task.ts';
@@ -97,6 +98,7 @@ function rendered(task: TemplatedTask, vars: Vars, { host, inventory, extra }: R
       options,
       odd,
       callSite: task.callSite,
+      ...{ [BUILT_AT]: Reflect.get(task, BUILT_AT) },
       ...(blocks && { blocks }),
       ...(task.confirmed && { confirmed: task.confirmed }),
       ...(continuation && { continuation }),
