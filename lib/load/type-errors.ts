@@ -34,7 +34,7 @@ export function typeErrors(output: string, list: string, misspelt: readonly Miss
   if (others.length === 0) {
     return inputError(`type error in the playbook: ${first.text}`, {
       where: first.where,
-      why: [...first.reasons, first.code].filter(Boolean).join('\n'),
+      why: first.reasons.join('\n') || undefined,
       next: first.next,
     });
   }

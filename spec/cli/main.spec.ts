@@ -199,7 +199,9 @@ describe('the command line @ci', () => {
       refused(['syntax.ts', '-i', 'hosts.yml'], /not valid TypeScript/, /syntax\.ts:2:42/).then(() => {}));
 
     it('with a type error: reports the place', () =>
-      refused(['types.ts', '-i', 'hosts.yml'], /type error/, /types\.ts:3:\d+/, /TS2322/).then(() => {}));
+      refused(['types.ts', '-i', 'hosts.yml'], /type error/, /types\.ts:3:\d+/, /is not assignable/).then(
+        () => {},
+      ));
 
     it('with a misspelt import: reports the name', () =>
       refused(['misspelt.ts', '-i', 'hosts.yml'], /misspelt\.ts:1:10/, /definePlaybok/).then(() => {}));

@@ -101,7 +101,7 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'web', roles: [role(
 
   it('finds wrong types, variables and connection settings, and errors in functions', async () => {
     for (const [args, message] of [
-      [['types.ts'], /types\.ts:4:\d+[\s\S]*TS2322/],
+      [['types.ts'], /type error in the playbook[\s\S]*types\.ts:4:\d+/],
       [['site.ts', '-e', 'port=many'], /variable port of play web must be integer/],
       [['site.ts', '-e', 'ansible_port=many'], /ansible_port must be a whole number/],
       [['site.ts', '-e', 'ansible_hots=a'], /did you mean "ansible_host"/],

@@ -211,7 +211,7 @@ export default [seen, new User().age];`,
       ...base(false),
       'main.ts': 'export default (n) => n;',
     });
-    await assert.rejects(check(base(true)), { why: /TS7006/ });
+    await assert.rejects(check(base(true)), { what: /implicitly has an 'any' type/ });
   });
 
   const WARNED: Readonly<Record<string, readonly [Files, RegExp]>> = {

@@ -17,7 +17,6 @@ describe('type errors @ci', () => {
       '  at: /play/site.ts:5:10',
       "  why: Type 'A' is not assignable to type 'B'.",
       "         Type 'Promise<never[]>' is missing the following properties from type 'readonly Task[]': length, concat.",
-      '       TS2322',
     ]);
   });
 
@@ -51,7 +50,7 @@ describe('type errors @ci', () => {
     const text = format(`play/site.ts(1,1): error TS1: What.\n${reasons.join('\n')}`);
     assert.deepEqual(
       text.slice(2).map((line) => line.trim()),
-      ['why: Reason 1.', '…', 'Reason 5.', 'Reason 6.', 'TS1'],
+      ['why: Reason 1.', '…', 'Reason 5.', 'Reason 6.'],
     );
   });
 

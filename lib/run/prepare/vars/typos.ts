@@ -16,6 +16,13 @@ export function isNear(name: string, meant: string): boolean {
   return edits === 1 || (edits === 2 && letters(name) === letters(meant));
 }
 
+/** Suggests the shortest name with all words of a shortened one, unless that is only a typo of another name. */
+export function withSameWords(name: string, known: Iterable<string>): string | undefined {
+  const names = [...known].sort((a, b) => a.length - b.length);
+  const meant = names.find((each) => name.split('_').every((word) => each.split('_').includes(word)));
+  return meant && !names.some((each) => isNear(name, each)) ? `did you mean "${meant}"?` : undefined;
+}
+
 /**
  * Refuses a variable that is almost one of a role without a prefix. For a role with Ansible's files it is a warning: its templates
  * may use more variables than its files have.

@@ -27,7 +27,7 @@ import { didYouMean, isTypo } from '../../../util/text/nearest.ts';
 import { withFileVars, withFraction } from './file-vars.ts';
 import { namesInFiles, roleFiles } from './role-files.ts';
 import type { RoleScope } from './role-scope.ts';
-import { isNear, refuseTypo } from './typos.ts';
+import { isNear, refuseTypo, withSameWords } from './typos.ts';
 import { varsWithWords, withWordText } from './word-text.ts';
 
 const validLists = perRun((): ValidLists => new WeakMap());
@@ -144,6 +144,7 @@ export function refuseUnknownVars(
     throw inputError(`unknown variable ${name} for role ${owner.name}`, {
       where: place(),
       next:
+        withSameWords(name, known) ??
         didYouMean(name, known) ??
         didYouMean(name, former) ??
         `the role's variables are: ${namesOf(owner).join(', ')}`,
