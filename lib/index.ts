@@ -148,6 +148,7 @@ export {
   type Change,
   type Claims,
   type Download,
+  type GivenTaskOptions,
   type Handler,
   type Judge,
   type Pending,
@@ -206,6 +207,7 @@ export { type Interpolated, lines, type Script, sh } from './util/sh.ts';
 export { type ChangedText, unifiedDiff } from './util/text/diff.ts';
 export { didYouMean, nearest } from './util/text/nearest.ts';
 export { formatSize } from './util/text/size.ts';
+export type { WithUndefined } from './util/with-undefined.ts';
 export { workingDirectory } from './util/working-directory.ts';
 export { type ControllerFile, readControllerFile } from './vault/controller-file.ts';
 export { useVaultPasswords } from './vault/current.ts';

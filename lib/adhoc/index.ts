@@ -27,13 +27,14 @@ export { type Copy, copyPlaybook } from './copy.ts';
 export function execPlaybook(
   pattern: string,
   command: string | Script | readonly string[],
-  options: { readonly title?: string; readonly timeLimit?: number | undefined } = {},
+  options: { readonly title?: string | undefined; readonly timeLimit?: number | undefined } = {},
 ): Playbook {
   const script =
     command instanceof Script
       ? command
       : commandScript(typeof command === 'string' ? [command] : [command.map(quote).join(' ')]);
-  return workPlaybook('exec', pattern, execWork({ title: [command].flat().join(' '), ...options, script }));
+  const { title = [command].flat().join(' ') } = options;
+  return workPlaybook('exec', pattern, execWork({ ...options, title, script }));
 }
 
 /** Returns a playbook that rolls back a run. Run it with the same `become`. */

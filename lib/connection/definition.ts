@@ -1,4 +1,5 @@
 import type { Secret } from '../util/secrets/secret.ts';
+import type { WithUndefined } from '../util/with-undefined.ts';
 import type { Connection } from './connection.ts';
 import type { HostKeyChecking } from './ssh/target.ts';
 import type { VarReader } from './var-reader.ts';
@@ -60,6 +61,6 @@ export interface ConnectionType {
  * Defines your own connection type. Pass it to a run, `run(playbook, { connections: [multipass] })`, or add it to a
  * playbook, `definePlaybook({ connections: [multipass], … })`. The command line uses those of the playbook.
  */
-export function defineConnection(type: ConnectionType): ConnectionType {
-  return type;
+export function defineConnection(type: WithUndefined<ConnectionType>): ConnectionType {
+  return type as ConnectionType;
 }

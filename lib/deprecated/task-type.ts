@@ -1,6 +1,6 @@
 import { defineTask as defineFactTask } from '../model/define-task.ts';
 import type { Fact, Joint, Reply } from '../model/fact.ts';
-import type { TaskType as FactTaskType, Task, WrittenTaskOptions } from '../model/task.ts';
+import type { TaskType as FactTaskType, GivenTaskOptions, Task } from '../model/task.ts';
 import type { Script } from '../util/sh.ts';
 
 /**
@@ -28,7 +28,7 @@ export type TaskType<Want, State> = FactTaskType<Want, State> | (ProbeTaskType<W
  */
 export function defineTask<Want, State>(
   type: FactTaskType<Want, State> | ProbeTaskType<Want, State>,
-): (want: Want, options?: WrittenTaskOptions) => Task {
+): (want: Want, options?: GivenTaskOptions) => Task {
   return defineFactTask('fact' in type ? type : withFact(type), !type.argumentShape);
 }
 

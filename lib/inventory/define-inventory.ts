@@ -26,6 +26,29 @@ export interface InventoryGroup {
 /** The same data as an inventory in YAML: groups by name. */
 export type InventoryData = Readonly<Record<string, InventoryGroup | null>>;
 
+/** Lists, functions, promises, maps and dates have one of these keys. */
+type BuiltInKey = (typeof Symbol)['iterator' | 'hasInstance' | 'toStringTag' | 'toPrimitive'];
+
+type RowValue = GivenValue | Row | readonly RowValue[];
+
+/** Variables as a function accepts them. An interface has no index signature, so its values are checked only at run time. */
+export type Row = { readonly [name: string]: RowValue } | (object & { readonly [K in BuiltInKey]?: never });
+
+interface GivenGroup {
+  readonly hosts?: Readonly<Record<string, Row | null>> | undefined;
+  readonly vars?: Row | undefined;
+  readonly children?: GivenData | undefined;
+}
+
+/** {@link InventoryData} as a function accepts it. */
+export type GivenData = Readonly<Record<string, GivenGroup | null>>;
+
+/** The data, or a function that returns it. */
+export type GivenInventory = GivenData | (() => GivenData | Promise<GivenData>);
+
+/** Options whose `inventory` also accepts such data. */
+export type WithRows<T> = { [K in keyof T]: K extends 'inventory' ? T[K] | GivenInventory : T[K] };
+
 /** What an inventory file in TypeScript exports: a function that is called once for each run. */
 export type InventoryFunction = () => InventoryData | Promise<InventoryData>;
 
@@ -33,6 +56,6 @@ export type InventoryFunction = () => InventoryData | Promise<InventoryData>;
  * Defines an inventory in TypeScript, for example from a cloud provider's API. It is the default export of a file that
  * `-i` names. `docs/guide/inventory.md` has an example.
  */
-export function defineInventory(make: InventoryFunction): InventoryFunction {
-  return make;
+export function defineInventory(make: () => GivenData | Promise<GivenData>): InventoryFunction {
+  return make as InventoryFunction;
 }

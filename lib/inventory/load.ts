@@ -6,11 +6,12 @@ import { interruptible, runSignal } from '../util/interrupt.ts';
 import { isMap } from '../util/kinds.ts';
 import { readAll } from '../util/mistakes.ts';
 import { inNewScope } from '../util/run-scope.ts';
+import type { WithUndefined } from '../util/with-undefined.ts';
 import { absolutePath, processPath } from '../util/working-directory.ts';
 import { keepPasswords, useRunPasswords } from '../vault/current.ts';
 import type { VaultOptions } from '../vault/identities.ts';
 import type { AnsibleConfig } from './ansible-cfg/config.ts';
-import type { InventoryData, InventoryFunction } from './define-inventory.ts';
+import type { GivenData, GivenInventory, InventoryData, InventoryFunction } from './define-inventory.ts';
 import type { HashBehaviour, Inventory } from './inventory.ts';
 import { draftOf, inventoryOf } from './parts.ts';
 import { dataPart, type Part, refuse, textPart } from './sources/formats.ts';
@@ -65,11 +66,12 @@ export interface LoadOptions {
  * @throws PlayError of kind `input` with file, line and column; further mistakes are in its `others`. `aborted` for the signal.
  */
 export async function loadInventory(
-  given: InventorySource | readonly InventorySource[],
-  options: LoadOptions = {},
+  given: string | GivenInventory | readonly (string | GivenInventory)[],
+  loadOptions: WithUndefined<LoadOptions> = {},
 ): Promise<Inventory> {
+  const options = loadOptions as LoadOptions;
   const { vault, signal = runSignal() } = options;
-  const sources = [given].flat();
+  const sources = [given].flat() as readonly InventorySource[];
   if ((vault ?? options.signal ?? options.publicVars) === undefined) return readInventory(sources, options);
   return inNewScope(() =>
     interruptible(signal, async () => {
@@ -123,7 +125,7 @@ async function readInventory(given: readonly InventorySource[], options: LoadOpt
  * Parses an inventory from a YAML, JSON or INI string. It also accepts data, as {@link loadInventory} does. `file` is
  * the name that errors show.
  */
-export function parseInventory(text: string | InventoryData, file: string): Inventory {
+export function parseInventory(text: string | GivenData, file: string): Inventory {
   const parts = [typeof text === 'string' ? textPart(text, file) : valuePart('data', text, file)];
   return inventoryOf(draftOf(parts), { parts, sources: [file], folders: { inventory: [], playbook: [] } });
 }

@@ -1,4 +1,4 @@
-import type { InventoryData, InventoryFunction } from '../inventory/define-inventory.ts';
+import type { InventoryData, InventoryFunction, Row, WithRows } from '../inventory/define-inventory.ts';
 import type { Inventory } from '../inventory/inventory.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
@@ -6,6 +6,7 @@ import type { Reporter } from '../report/options.ts';
 import { kindsIn, RUN_OPTIONS } from '../run/option-table.ts';
 import type { RunOptions } from '../run/options.ts';
 import { callback, checkKinds, either, filled, having, listOf, object } from '../util/kinds.ts';
+import type { WithUndefined } from '../util/with-undefined.ts';
 
 /** The options of a run that are no data, or that are secret. */
 const PASSED = [
@@ -45,6 +46,10 @@ export interface RequestContext extends Pick<RunOptions, (typeof PASSED)[number]
   readonly executor?: Executor | undefined;
 }
 
+/** A request or a part of one, as a public function accepts it. */
+export type Given<T> = WithUndefined<T, Row>;
+export type GivenContext = WithUndefined<WithRows<RequestContext>>;
+
 export const FIELDS = kindsIn('request');
 
 export const CONTEXT = {
@@ -62,7 +67,7 @@ export function checkRequest(request: RunRequest): void {
 }
 
 /** @throws PlayError `input` for unknown fields and wrong values */
-export function checkContext(context: RequestContext): void {
+export function checkContext(context: GivenContext): void {
   checkKinds(context, "a request's context", CONTEXT);
 }
 

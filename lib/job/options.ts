@@ -8,6 +8,7 @@ import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { RUN_OPTIONS } from '../run/option-table.ts';
 import { defaultCacheDir, type RunOptions } from '../run/options.ts';
+import { withoutUndefined } from '../util/with-undefined.ts';
 import type { VaultOptions } from '../vault/identities.ts';
 import { fieldsIn } from './check-request.ts';
 
@@ -23,7 +24,8 @@ export function withSettings(asked: RunRequest, settings: object = {}): RunReque
     ...(namesPasswords(asked) && { vaultId: undefined }),
     ...(asked.ownInventory && { inventory: undefined }),
   });
-  return { playbook: asked.playbook, ...defaults, ...fieldsIn(asked) };
+  const vars = asked.vars && withoutUndefined(asked.vars);
+  return { playbook: asked.playbook, ...defaults, ...fieldsIn({ ...asked, vars }) };
 }
 
 /** The options that the engine shares with a request or with the settings keep their names. The caller loads the inventory and `-e`. */

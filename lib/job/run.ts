@@ -1,5 +1,6 @@
 import { isPromise } from 'node:util/types';
 import { readAnsibleConfig, withLoginUser } from '../inventory/ansible-cfg/config.ts';
+import type { WithRows } from '../inventory/define-inventory.ts';
 import type { Inventory } from '../inventory/inventory.ts';
 import { type InventorySource, loadInventory } from '../inventory/load.ts';
 import { type ExtraVars, noExtraVars, parseExtraVars } from '../inventory/vars/extra-vars.ts';
@@ -14,6 +15,7 @@ import { inputError } from '../util/errors.ts';
 import { findConfig } from '../util/files/find-config.ts';
 import { callback, checkKinds, either, type Kinds, object, someFilled, texts } from '../util/kinds.ts';
 import { warnLater } from '../util/late-warnings.ts';
+import { type WithUndefined, withoutUndefined } from '../util/with-undefined.ts';
 import { useWorkingDirectory, workingDirectory } from '../util/working-directory.ts';
 import { useRunPasswords } from '../vault/current.ts';
 import { CONTEXT, FIELDS, fieldsIn, type RequestContext } from './check-request.ts';
@@ -64,11 +66,12 @@ const INPUT: Kinds<RunOptions> = {
  * the events
  */
 export function run(
-  playbook: Playbook | ParametricPlaybook,
-  options: Offered<RunInput>,
-): Promise<RunResult & Partial<Recorded>>;
-export function run(playbook: Playbook | ParametricPlaybook, input: RunInput): Promise<RunResult> {
+  playbook: WithUndefined<Playbook | ParametricPlaybook>,
+  options: Offered<WithRows<RunInput>>,
+): Promise<RunResult & Partial<Recorded>> {
   return asRun(async () => {
+    const own = playbook as Playbook | ParametricPlaybook;
+    const input = withoutUndefined<RunInput>(options as RunInput);
     checkKinds(input, 'a run', INPUT, 'inventory');
     useWorkingDirectory(input.cwd);
     // The file is code, which `run` must not execute, so its level is unknown.
@@ -78,9 +81,9 @@ export function run(playbook: Playbook | ParametricPlaybook, input: RunInput): P
         `run does not read ${config}, so strict is off: use runRequest of 'ts-play/project', or pass the option strict`,
         'ignored-config',
       );
-    if (needsNoJob(input)) return execute(playbook, input);
+    if (needsNoJob(input)) return execute(own, input);
     const name = input.playbookName ?? playbook?.name ?? 'playbook';
-    return performOpened(name, () => jobOf(name, playbook, input), pick(input, CONTEXT));
+    return performOpened(name, () => jobOf(name, own, input), pick(input, CONTEXT));
   });
 }
 

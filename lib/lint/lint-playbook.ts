@@ -8,6 +8,7 @@ import type { RunOptions } from '../run/options.ts';
 import { hostsOf, type PlannedPlay } from '../run/prepare/plan.ts';
 import { prepareRun } from '../run/prepare/prepare.ts';
 import { inputError, messageOf } from '../util/errors.ts';
+import type { WithUndefined } from '../util/with-undefined.ts';
 
 /** A subset of the options of a run. */
 export type LintOptions = Pick<
@@ -21,10 +22,10 @@ export type LintOptions = Pick<
  * @throws PlayError `input` with all mistakes that `prepare` finds
  */
 export function lintPlaybook(
-  given: Playbook | ParametricPlaybook,
-  options: LintOptions,
+  given: WithUndefined<Playbook | ParametricPlaybook>,
+  options: WithUndefined<LintOptions>,
 ): Promise<readonly Finding[]> {
-  return asRun(() => findingsOf(given, options));
+  return asRun(() => findingsOf(given as Playbook | ParametricPlaybook, options as LintOptions));
 }
 
 /** The same within the current run. */

@@ -87,7 +87,8 @@ function advised(error: TypeError, site: Site): TypeError {
 
 function read(output: string): readonly TypeError[] {
   const errors: (TypeError & { readonly reasons: string[] })[] = [];
-  for (const line of output.split('\n')) {
+  // A parameter that accepts `undefined` is shown as the type that the manual names.
+  for (const line of output.replaceAll(/\bWidened<(.*?), (?:never|Row)>/g, '$1').split('\n')) {
     const [, file, row, column, code, text] = /^(.+?)\((\d+),(\d+)\): error (TS\d+): (.*)$/.exec(line) ?? [];
     if (file && code && text !== undefined) {
       const where = { file: shown(file), line: Number(row), column: Number(column) };
@@ -100,7 +101,7 @@ function read(output: string): readonly TypeError[] {
 /** The full type of a role's variables, or of a play, would fill a page. */
 function readable(text: string): string {
   return text
-    .replaceAll(/(?:type )?'GivenVars<\{.*?\}>'(?![\w;])/g, "the role's variables")
+    .replaceAll(/(?:type )?'GivenVars<\{.*?\}(?:, true|, false)?>'(?![\w;])/g, "the role's variables")
     .replaceAll(/(?<=[tT]ype )'([^']*)'/g, (whole, type: string) =>
       type.length > LONGEST_TYPE ? `'${type.slice(0, LONGEST_TYPE)}…'` : whole,
     );

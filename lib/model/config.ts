@@ -1,3 +1,4 @@
+import type { WithUndefined } from '../util/with-undefined.ts';
 import type { Strictness } from './results/warning-codes.ts';
 
 /** The defaults of a project. A setting has the name of the option that overrides it. */
@@ -39,6 +40,6 @@ export interface ProjectConfig {
 }
 
 /** Defines a project's defaults in `ts-play.config.ts`. `docs/reference/cli.md` describes them. */
-export function defineConfig(config: ProjectConfig): ProjectConfig {
-  return config;
+export function defineConfig(config: WithUndefined<ProjectConfig>): ProjectConfig {
+  return config as ProjectConfig;
 }

@@ -19,11 +19,11 @@ import type {
   Assessment,
   BuiltInType,
   Change,
+  GivenTaskOptions,
   Predicted,
   Task,
   TaskOptions,
   TaskType,
-  WrittenTaskOptions,
 } from './task.ts';
 import { CUSTOM_TYPE } from './type-traits.ts';
 import { placeholderType } from './unread-source.ts';
@@ -36,12 +36,12 @@ const unreadTasks = new WeakMap<object, Validated<unknown>>();
 export function defineTask<Want, State>(
   declared: BuiltInType<Want, State>,
   isCustom = false,
-): (want: Want, options?: WrittenTaskOptions) => Task {
+): (want: Want, options?: GivenTaskOptions) => Task {
   const mark = isCustom && { [CUSTOM_TYPE]: declared.name };
-  function make(given: Want, givenOptions: WrittenTaskOptions = {}): Task {
+  function make(given: Want, givenOptions: GivenTaskOptions = {}): Task {
     return collectingUnsetReads(create.bind(undefined, given, givenOptions));
   }
-  function create(given: Want, givenOptions: WrittenTaskOptions, unsetSecrets: readonly unknown[]): Task {
+  function create(given: Want, givenOptions: GivenTaskOptions, unsetSecrets: readonly unknown[]): Task {
     const checkedOptions = checkTaskOptions(givenOptions, declared.name);
     const options = checkedOptions.value;
     if (wouldWait(make, [given, options])) return draftOf(declared, make, given, checkedOptions, mark);

@@ -2,6 +2,7 @@ import { callerPlace } from '../util/caller.ts';
 import { inputError } from '../util/errors.ts';
 import { Mistakes } from '../util/mistakes.ts';
 import { didYouMean } from '../util/text/nearest.ts';
+import type { WithUndefined } from '../util/with-undefined.ts';
 import { shippedMark } from './built-at.ts';
 import type { Gate } from './flow/gate.ts';
 import type { HostView } from './host-view.ts';
@@ -51,13 +52,13 @@ const KEYS = keysOf<OperationDefinition<VarsSchema>>({
   allow: true,
 });
 
-type Options = { readonly tags?: readonly string[] };
+type Options = { readonly tags?: readonly string[] | undefined };
 
 /** The parameters are optional if none of them is required. */
 type Given<S extends VarsSchema> =
   NoVars extends GivenParams<S>
-    ? readonly [params?: GivenParams<S>, options?: Options]
-    : readonly [params: GivenParams<S>, options?: Options];
+    ? readonly [params?: GivenParams<S, true> | GivenParams<S>, options?: Options]
+    : readonly [params: GivenParams<S, true> | GivenParams<S>, options?: Options];
 
 /** An operation that a play can use: `roles: [grow({ node: 'mq4' })]`. */
 export interface Operation<S extends VarsSchema> {
@@ -73,7 +74,7 @@ export interface Operation<S extends VarsSchema> {
  * error.
  */
 export function defineOperation<const S extends VarsSchema>(
-  definition: OperationDefinition<S, WrittenStep<NoVars>>,
+  definition: WithUndefined<OperationDefinition<S, WrittenStep<NoVars>>>,
 ): Operation<S> {
   const { name, params: schema } = definition;
   const warnings = checkKeys(definition, { keys: KEYS, subject: `operation ${name}`, owner: 'operation' });
@@ -124,7 +125,7 @@ export function defineOperation<const S extends VarsSchema>(
 export function playSteps(
   name: string,
   steps: readonly WrittenStep<NoVars>[],
-  options: RoleOptions = {},
+  options: WithUndefined<RoleOptions> = {},
 ): RoleUse {
   const keys = keysOf<RoleOptions>({ selfContained: true, allow: true });
   const warnings = checkKeys(options, { keys, subject: name, owner: 'playSteps' });

@@ -1,6 +1,7 @@
 import type { ConnectionType } from '../connection/definition.ts';
 import type { Inventory, Vars } from '../inventory/inventory.ts';
 import type { Secret } from '../util/secrets/secret.ts';
+import type { WithUndefined } from '../util/with-undefined.ts';
 import type { PositiveInteger } from './arguments/scalars.ts';
 import type { Environment } from './environment.ts';
 import type { BranchPart } from './flow/branch.ts';
@@ -171,7 +172,7 @@ export interface ParametricPlaybook extends Pick<Playbook, 'description' | 'exam
 }
 
 /** Defines a playbook: the default export of a playbook file. */
-export function definePlaybook(playbook: Playbook<WrittenPlay>): Playbook {
+export function definePlaybook(playbook: WithUndefined<Playbook<WrittenPlay>>): Playbook {
   // The engine awaits and flattens the tasks.
   return withOrigin(playbook) as Playbook;
 }
@@ -188,29 +189,31 @@ type TasksOf<S> = TaskList | TaskFunction<TaskHost<PlayVars<S>>, OptionalTasks>;
  * the host, with the types that an inventory can contain.
  */
 export function definePlay<const S extends VarsSchema | undefined = undefined>(
-  play: Omit<Play, 'vars' | 'env' | 'preTasks' | 'tasks' | 'undo'> & {
-    readonly vars?: S;
+  play: WithUndefined<Omit<Play, 'vars' | 'env' | 'preTasks' | 'tasks' | 'undo'>> & {
+    readonly vars?: S | undefined;
     readonly env?:
       | Environment
       | ((host: TaskHost<PlayVars<S>>) => Environment | Partial<Vars> | undefined)
       | undefined;
-    readonly preTasks?: TasksOf<S>;
-    readonly tasks?: TasksOf<S>;
-    readonly undo?: TasksOf<S>;
+    readonly preTasks?: TasksOf<S> | undefined;
+    readonly tasks?: TasksOf<S> | undefined;
+    readonly undo?: TasksOf<S> | undefined;
   },
 ): Play {
   // The engine checks every host's variables against the schema first, so they have this type.
   return withOrigin(play) as unknown as Play;
 }
 
+type GivenPlays = WithUndefined<PlaybookMade<WrittenPlay>>;
+
 /** Defines a playbook whose plays depend on parameters. Make it the file's default export. */
 export function defineParametricPlaybook<const S extends VarsSchema>(playbook: {
   readonly name: string;
-  readonly description?: string;
-  readonly examples?: readonly string[];
+  readonly description?: string | undefined;
+  readonly examples?: readonly string[] | undefined;
   readonly params: S;
-  readonly printsReports?: boolean;
-  make(input: PlaybookInput<VarsOf<S>>): PlaybookMade<WrittenPlay> | Promise<PlaybookMade<WrittenPlay>>;
+  readonly printsReports?: boolean | undefined;
+  make(input: PlaybookInput<VarsOf<S>>): GivenPlays | Promise<GivenPlays>;
 }): ParametricPlaybook {
   // The engine checks the parameters against the schema first, so they have this type.
   return playbook as unknown as ParametricPlaybook;

@@ -2,6 +2,7 @@ import { brand, isBranded } from '../util/brand.ts';
 import { callerPlace } from '../util/caller.ts';
 import { inputError } from '../util/errors.ts';
 import { isMap } from '../util/kinds.ts';
+import type { WithUndefined } from '../util/with-undefined.ts';
 import { checkShape } from './arguments/check.ts';
 import { OPTION_SHAPES } from './arguments/option-shapes.ts';
 import { pickFields } from './arguments/shape.ts';
@@ -65,7 +66,8 @@ export interface RoleOptions extends AllowOption {
 }
 
 /** @throws PlayError `input` if the option is not a boolean */
-export function isSelfContained({ selfContained = false }: RoleOptions, subject: string): boolean {
+export function isSelfContained(options: WithUndefined<RoleOptions>, subject: string): boolean {
+  const { selfContained = false } = options;
   if (typeof selfContained === 'boolean') return selfContained;
   throw inputError(`selfContained of ${subject} must be true or false`);
 }
@@ -152,7 +154,10 @@ export interface RoleUse extends RoleRules<CheckedVars>, Omit<RoleSettings<VarsS
 
 /** A role that a play can use: `roles: [motd({ motd_text: 'hello' })]`. */
 export interface Role<S extends VarsSchema> {
-  (vars?: GivenVars<S>, options?: { readonly tags?: readonly string[] }): RoleUse;
+  (
+    vars?: GivenVars<S, true> | GivenVars<S>,
+    options?: { readonly tags?: readonly string[] | undefined },
+  ): RoleUse;
   readonly definition: RoleDefinition<S>;
 }
 
@@ -215,7 +220,7 @@ export function defineRole<
   D extends string | object | undefined = never,
   F extends VarsFiles = never,
   N extends string = string,
->(role: RoleInput<S, Z, D, F, N>): Role<RoleSchema<S, Z, D, F, N>> {
+>(role: WithUndefined<RoleInput<S, Z, D, F, N>>): Role<RoleSchema<S, Z, D, F, N>> {
   // The engine checks every host's variables against the schema first, so they have their type.
   const written = role as unknown as AnyRole;
   const warnings = checkKeys(written, { keys: KEYS, subject: `role ${written.name}`, owner: 'role' });

@@ -1,6 +1,7 @@
 import type { PlayError } from '../util/errors.ts';
 import type { Script } from '../util/sh.ts';
 import type { ChangedText } from '../util/text/diff.ts';
+import type { WithUndefined } from '../util/with-undefined.ts';
 import type { PositiveNumber } from './arguments/scalars.ts';
 import type { ObjectShape } from './arguments/shape.ts';
 import type { Call } from './call.ts';
@@ -353,6 +354,9 @@ type OptionalHandler = Handler | TaskHandler | false | 0 | '' | null | undefined
 export interface WrittenTaskOptions extends Omit<TaskOptions, 'notify'> {
   readonly notify?: OptionalHandler | readonly OptionalHandler[];
 }
+
+/** The second argument of a task's function. */
+export type GivenTaskOptions = WithUndefined<WrittenTaskOptions>;
 
 /** The part of a block that contains a task. */
 export interface BlockPart {

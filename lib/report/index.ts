@@ -1,5 +1,7 @@
 /** The views of the command line. A reporter shows one run, by default on the streams of the process. */
+
 import { callback, checkKinds, flag, having, type Kinds } from '../util/kinds.ts';
+import type { WithUndefined } from '../util/with-undefined.ts';
 import { adHocReporter as adHoc } from './ad-hoc.ts';
 import { driftReporter as drift } from './drift.ts';
 import { jsonReporter as json } from './json.ts';
@@ -12,28 +14,30 @@ import { forTerminal } from './text/printable.ts';
 export { junitReport } from './junit.ts';
 export type { Reporter, ReporterOptions };
 
+type Given = WithUndefined<Partial<ReporterOptions>>;
+
 /** Shows live progress in a terminal. On other streams it is {@link plainReporter}. */
-export function liveReporter(options: Partial<ReporterOptions> = {}): Reporter {
+export function liveReporter(options: Given = {}): Reporter {
   return started(options, (all) => forTerminal(canRedraw(all) ? live(all) : plain(all)));
 }
 
 /** Prints plain lines, suitable for log files. */
-export function plainReporter(options: Partial<ReporterOptions> = {}): Reporter {
+export function plainReporter(options: Given = {}): Reporter {
   return started(options, (all) => forTerminal(plain(all)));
 }
 
 /** Prints one line of JSON for each event. */
-export function jsonReporter(options: Partial<ReporterOptions> = {}): Reporter {
+export function jsonReporter(options: Given = {}): Reporter {
   return started(options, json);
 }
 
 /** Prints the drift of each host, like `ts-play drift`. */
-export function driftReporter(options: Partial<ReporterOptions> = {}): Reporter {
+export function driftReporter(options: Given = {}): Reporter {
   return started(options, (all) => forTerminal(drift(all)));
 }
 
 /** Prints the output of each host, like `ts-play exec`. */
-export function adHocReporter(options: Partial<ReporterOptions> = {}): Reporter {
+export function adHocReporter(options: Given = {}): Reporter {
   return started(options, (all) => forTerminal(adHoc(all, false)));
 }
 
@@ -49,7 +53,7 @@ const KINDS: Kinds<ReporterOptions> = {
 };
 
 /** The reporter starts with the first event, so a run that is refused leaves no listener on the streams. */
-function started(options: Partial<ReporterOptions>, create: (all: ReporterOptions) => Reporter): Reporter {
+function started(options: Given, create: (all: ReporterOptions) => Reporter): Reporter {
   checkKinds(options, 'a reporter', KINDS);
   const {
     stdout = process.stdout,
@@ -61,7 +65,14 @@ function started(options: Partial<ReporterOptions>, create: (all: ReporterOption
   let reporter: Reporter | undefined;
   return {
     onEvent(event) {
-      reporter ??= create({ ...options, stdout, stderr, verbosity, diff, colour });
+      reporter ??= create({
+        ...(options as Partial<ReporterOptions>),
+        stdout,
+        stderr,
+        verbosity,
+        diff,
+        colour,
+      });
       reporter.onEvent(event);
     },
     end: async () => reporter?.end(),

@@ -1,4 +1,4 @@
-import { checkContext, type RequestContext } from '../job/check-request.ts';
+import { checkContext, type Given, type GivenContext, type RequestContext } from '../job/check-request.ts';
 import type { Job, Project } from '../job/job.ts';
 import { performOpened, type RequestResult } from '../job/perform.ts';
 import { listRuns as listJournals, type RunSummary } from '../journal/list.ts';
@@ -11,6 +11,7 @@ import { asRun } from '../run/as-run.ts';
 import type { UndoOptions } from '../undo/restore/options.ts';
 import { inputError } from '../util/errors.ts';
 import { interruptible } from '../util/interrupt.ts';
+import { withoutUndefined } from '../util/with-undefined.ts';
 import { absolutePath, useWorkingDirectory, workingDirectory } from '../util/working-directory.ts';
 import { openJob } from './job.ts';
 import { openApplying, openPlanning, type PlanChanges } from './plans.ts';
@@ -26,26 +27,26 @@ export type { PlanChanges, Project, RecordedRun, RequestContext, RequestResult, 
  * and reports.
  * @throws PlayError `input` for mistakes that are found before any host is contacted
  */
-export function runRequest(request: RunRequest, context: RequestContext = {}): Promise<RequestResult> {
-  return performed(request?.playbook, context, () => openJob(request, context));
+export function runRequest(request: Given<RunRequest>, context: GivenContext = {}): Promise<RequestResult> {
+  return performed(request?.playbook, context, (own) => openJob(withoutUndefined(request), own));
 }
 
 /** Like `ts-play plan`: saves the result of a dry run to a file. @throws PlayError `input` */
 export function savePlan(
-  request: RunRequest,
+  request: Given<RunRequest>,
   file: string,
-  context: RequestContext = {},
+  context: GivenContext = {},
 ): Promise<RequestResult> {
-  return performed(request?.playbook, context, () => openPlanning(request, file, context));
+  return performed(request?.playbook, context, (own) => openPlanning(withoutUndefined(request), file, own));
 }
 
 /** Like `ts-play apply`: makes the changes of a plan. @throws PlayError `input` */
 export function applyPlan(
   file: string,
-  changes: PlanChanges = {},
-  context: RequestContext = {},
+  changes: Given<PlanChanges> = {},
+  context: GivenContext = {},
 ): Promise<RequestResult> {
-  return performed(file, context, () => openApplying(file, changes, context));
+  return performed(file, context, (own) => openApplying(file, withoutUndefined(changes), own));
 }
 
 /**
@@ -55,10 +56,10 @@ export function applyPlan(
  */
 export function resumeRun(
   run: number | string,
-  changes: Partial<RunRequest> = {},
-  context: RequestContext = {},
+  changes: Given<Partial<RunRequest>> = {},
+  context: GivenContext = {},
 ): Promise<RequestResult> {
-  return performed(`run ${run}`, context, async () => {
+  return performed(`run ${run}`, context, async (own) => {
     const recorded = await readJournal(
       String(run),
       /\D/.test(String(run)) ? '' : changes.journal || (await runsFolder()),
@@ -69,10 +70,8 @@ export function resumeRun(
       throw inputError(`can't resume run ${run} here: its paths are relative to ${start.folder}`, {
         next: 'pass that directory as cwd, or start the program there',
       });
-    return openJob(requestOf(start, { ...changes, resume: absolutePath(file) }), {
-      ...context,
-      origin: 'the journal',
-    });
+    const request = requestOf(start, withoutUndefined({ ...changes, resume: absolutePath(file) }));
+    return openJob(request, { ...own, origin: 'the journal' });
   });
 }
 
@@ -84,8 +83,8 @@ export function resumeRun(
  */
 export function undoRun(
   run?: number | string,
-  changes: Partial<RunRequest> = {},
-  options: RequestContext &
+  changes: Given<Partial<RunRequest>> = {},
+  options: GivenContext &
     Omit<UndoOptions, 'id' | 'store'> & {
       /** Overrides the server and the default queue of a run on Temporal. With `false`, this machine connects to the hosts. */
       readonly temporal?: RunStart['temporal'] | false;
@@ -93,20 +92,20 @@ export function undoRun(
 ): Promise<RequestResult> {
   const { approve, force, login, serial, within, temporal, ...context } = options;
   return performed('undo', context, async () =>
-    (await import('./undo.ts')).openUndoing(run, changes, options),
+    (await import('./undo.ts')).openUndoing(run, withoutUndefined(changes), options as RequestContext),
   );
 }
 
 /** Loads the configuration, the playbook, the inventory and the variables of a request. @throws PlayError `input` */
 export function loadProject(
-  asked: RunRequest,
-  context: Pick<RequestContext, 'playbook' | 'inventory' | 'vault' | 'signal' | 'cwd'> = {},
+  asked: Given<RunRequest>,
+  context: Pick<GivenContext, 'playbook' | 'inventory' | 'vault' | 'signal' | 'cwd'> = {},
 ): Promise<Project> {
   return asRun(async () => {
     checkContext(context);
     useWorkingDirectory(context.cwd);
     const { request, playbook, options } = await interruptible(context.signal, () =>
-      openJob(asked, { ...context, needsInventory: true }),
+      openJob(withoutUndefined(asked), { ...(context as RequestContext), needsInventory: true }),
     );
     return { request, playbook, options };
   });
@@ -136,10 +135,15 @@ export async function listRuns(folder?: string): Promise<readonly RunSummary[]> 
   return listJournals(folder ?? (await asRun(runsFolder)));
 }
 
-function performed(name: string, context: RequestContext, open: () => Promise<Job>): Promise<RequestResult> {
+function performed(
+  name: string,
+  given: GivenContext,
+  open: (context: RequestContext) => Promise<Job>,
+): Promise<RequestResult> {
+  const context = given as RequestContext;
   return asRun(async () => {
     checkContext(context);
     useWorkingDirectory(context.cwd);
-    return performOpened(name, open, context);
+    return performOpened(name, () => open(context), context);
   });
 }

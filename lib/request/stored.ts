@@ -1,9 +1,11 @@
 import { parseArgs } from 'node:util';
+import type { Vars } from '../inventory/inventory.ts';
 import { checkRequest, fieldsIn } from '../job/check-request.ts';
 import { namesPasswords } from '../job/options.ts';
 import type { RunStart } from '../model/results/recorded-run.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { inputError, messageOf } from '../util/errors.ts';
+import { withoutUndefined } from '../util/with-undefined.ts';
 
 /** The options of the releases that stored only their command line. `=` marks those with a value. This list never changes. */
 const RELEASED = `i,inventory= l,limit= role= t,tags= skip-tags= C,check start-at-task= resume= D,diff e,extra-vars= f,forks= u,user=
@@ -26,7 +28,7 @@ export function requestOf(start: RunStart, changes: Partial<RunRequest> = {}): R
     ...fieldsIn({
       ...changes,
       extraVars: [...(stored.extraVars ?? []), ...(changes.extraVars ?? [])],
-      vars: changes.vars && { ...stored.vars, ...changes.vars },
+      vars: changes.vars && { ...stored.vars, ...withoutUndefined<Vars>(changes.vars) },
     }),
   };
 }

@@ -1,5 +1,6 @@
 import type { Connection } from '../connection/connection.ts';
 import type { AskSecret, ConnectionType } from '../connection/definition.ts';
+import type { Row } from '../inventory/define-inventory.ts';
 import type { Inventory, InventoryHost } from '../inventory/inventory.ts';
 import type { ExtraVars } from '../inventory/vars/extra-vars.ts';
 import type { Basis, Listener, TaskRef } from '../model/results/events.ts';
@@ -8,6 +9,7 @@ import type { Change, Task } from '../model/task.ts';
 import type { PlayError } from '../util/errors.ts';
 import { userCacheDirectory } from '../util/files/cache-directory.ts';
 import type { Secret } from '../util/secrets/secret.ts';
+import type { WithUndefined } from '../util/with-undefined.ts';
 import type { VaultOptions } from '../vault/identities.ts';
 import type { PredictedChange } from './predict/basis.ts';
 
@@ -128,7 +130,8 @@ type InternalOption = 'basis' | 'basisOf' | 'earlierPlan' | 'refuse' | 'finished
  * The options of a public function, with the `@internal` ones accepted but absent from completion. The compiler allows the
  * properties of every member of a union, while editors skip a callable member.
  */
-export type Offered<Options> = Omit<Options, InternalOption> | (Options & (() => never));
+export type Offered<Options> =
+  WithUndefined<Omit<Options, InternalOption>, Row> | (WithUndefined<Options, Row> & (() => never));
 
 /** The default directory for files that are kept between runs. */
 export function defaultCacheDir(): string {

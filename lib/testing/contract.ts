@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { PassThrough, Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CommandOptions, Connection, Exit } from '../connection/connection.ts';
+import { type WithUndefined, withoutUndefined } from '../util/with-undefined.ts';
 
 /** Opens a connection to a host with /bin/sh. */
 export type OpenConnection = () => Promise<Connection>;
@@ -25,14 +26,14 @@ export interface Captured extends Exit {
 export async function capture(
   connection: Connection,
   command: string,
-  options: CommandOptions = {},
+  options: WithUndefined<CommandOptions> = {},
 ): Promise<Captured> {
   const stdout: Buffer[] = [];
   const stderr: Buffer[] = [];
   const exit = await connection.run(command, {
     onStdout: (chunk) => stdout.push(chunk),
     onStderr: (chunk) => stderr.push(chunk),
-    ...options,
+    ...withoutUndefined<CommandOptions>(options),
   });
   return { ...exit, stdout: Buffer.concat(stdout), stderr: Buffer.concat(stderr) };
 }

@@ -1,7 +1,9 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { CheckedVars, HostFacts, Reply, Report, RoleUse, Script, StepContext, Task } from '../index.ts';
+import type { WithRows } from '../inventory/define-inventory.ts';
 import { noExtraVars } from '../inventory/vars/extra-vars.ts';
+import type { Given } from '../job/check-request.ts';
 import { pick } from '../job/options.ts';
 import { loadInput, type RunInput } from '../job/run.ts';
 import { flatTasks, type HostQuery } from '../model/flow/task-list.ts';
@@ -46,7 +48,8 @@ export interface LaidOut {
  * changed.
  * @throws PlayError `input` for errors that a run would find before it contacts a host; Error for a missing answer
  */
-export async function layOut(use: RoleUse, options: LayOutOptions): Promise<LaidOut> {
+export async function layOut(use: RoleUse, settings: Given<WithRows<LayOutOptions>>): Promise<LaidOut> {
+  const options = settings as LayOutOptions;
   const { hosts: pattern = 'all' } = options;
   const warnings: string[] = [];
   const reports: Report[] = [];
@@ -119,7 +122,7 @@ export async function layOut(use: RoleUse, options: LayOutOptions): Promise<Laid
 
 function withFacts(host: object, { facts = {} }: LayOutOptions): object {
   const get = (given: object, name: string | symbol) => {
-    if (typeof name === 'symbol' || name in given) return Reflect.get(given, name);
+    if (typeof name === 'symbol' || Reflect.get(given, name) !== undefined) return Reflect.get(given, name);
     throw new Error(`the role reads facts.${name}: give it to layOut in the option facts`);
   };
   return { ...host, facts: new Proxy(facts, { get }) };

@@ -10,6 +10,7 @@ import {
   run,
 } from '../index.ts';
 import type { Offered } from '../run/options.ts';
+import type { WithUndefined } from '../util/with-undefined.ts';
 
 type Ran = RunResult['tasks'][number];
 
@@ -25,7 +26,7 @@ export interface ConvergedTwice {
  * @throws AssertionError that names each task that failed or changed again
  */
 export async function convergeTwice(
-  playbook: Playbook | ParametricPlaybook,
+  playbook: WithUndefined<Playbook | ParametricPlaybook>,
   options: Offered<RunOptions>,
 ): Promise<ConvergedTwice> {
   const first = await run(playbook, options);
@@ -94,7 +95,7 @@ export interface Refusal {
  */
 export async function assertRefused(
   attempt: () => unknown,
-  { kind = 'input', what, next, where = {} }: Refusal = {},
+  { kind = 'input', what, next, where = {} }: WithUndefined<Refusal> = {},
 ): Promise<PlayError> {
   const error = await thrownBy(attempt);
   if (!(error instanceof PlayError)) throw different('a PlayError', error);

@@ -1,4 +1,5 @@
 import { type ConnectionDefaults, type ConnectionType, type Route, VarReader, type Vars } from '../index.ts';
+import type { WithUndefined } from '../util/with-undefined.ts';
 
 /**
  * Prepares a connection from a host's variables, without connecting.
@@ -8,7 +9,7 @@ import { type ConnectionDefaults, type ConnectionType, type Route, VarReader, ty
 export function routeTo(
   type: ConnectionType,
   vars: Vars,
-  { name = 'host1', defaults = {} }: { readonly name?: string; readonly defaults?: ConnectionDefaults } = {},
+  { name = 'host1', defaults = {} }: WithUndefined<{ name?: string; defaults?: ConnectionDefaults }> = {},
 ): Route {
   const place = (variable: string) => ({ file: `variables of ${name}`, line: lineOf(vars, variable) });
   return type.prepare(new VarReader({ name, vars, groups: ['all'], place, definitions: () => [] }), defaults);

@@ -2,6 +2,7 @@ import { Readable } from 'node:stream';
 import type { CommandOptions, Connection, Exit } from '../connection/connection.ts';
 import { unmarked } from '../host/shell/channel-marks.ts';
 import { unreachableError } from '../util/errors.ts';
+import type { WithUndefined } from '../util/with-undefined.ts';
 import { readPayload, type SentBatch, type SentPart } from './sent-payload.ts';
 
 /** The answer of a {@link ScriptedHost} to one script: stdout, a whole reply, or a fault. */
@@ -24,13 +25,13 @@ export type ScriptAnswer =
  * @example new ScriptedHost(recorded([[/^hostname/, 'web1'], ['systemctl', { code: 3 }]]))
  */
 export function recorded(
-  rules: readonly (readonly [RegExp | string, ScriptAnswer])[],
+  rules: readonly (readonly [RegExp | string, WithUndefined<ScriptAnswer>])[],
 ): (part: SentPart) => ScriptAnswer {
   return ({ id, code }) => {
     const rule = rules.find(([pattern]) =>
       typeof pattern === 'string' ? code.includes(pattern) : pattern.test(code),
     );
-    if (rule !== undefined) return rule[1];
+    if (rule !== undefined) return rule[1] as ScriptAnswer;
     return /^\d+$/.test(id) ? { code: 127, stderr: `no recorded answer for: ${code}` } : '';
   };
 }

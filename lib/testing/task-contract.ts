@@ -9,6 +9,7 @@ import {
   type Task,
 } from '../index.ts';
 import { globRegex } from '../util/text/glob.ts';
+import type { WithUndefined } from '../util/with-undefined.ts';
 import { type ContractCase, capture, type OpenConnection } from './contract.ts';
 import { differences, type Snapshot, snapshotOf } from './host-snapshot.ts';
 import { assertNoChanges } from './matchers.ts';
@@ -54,8 +55,8 @@ export interface TaskContractOptions {
  * @example for (const { title, check } of taskContract(cases, { open, watch: ['/etc'] })) it(title, check);
  */
 export function taskContract(
-  cases: readonly TaskCase[],
-  options: TaskContractOptions,
+  cases: WithUndefined<readonly TaskCase[]>,
+  options: WithUndefined<TaskContractOptions>,
 ): readonly ContractCase[] {
   return cases.map((each) => ({
     title: each.title,
@@ -63,7 +64,7 @@ export function taskContract(
       const connection = await options.open();
       try {
         for (const script of [options.reset, each.given]) if (script) await output(connection, script);
-        await verify(each, connection, () => snapshotOf(connection, options.watch));
+        await verify(each as TaskCase, connection, () => snapshotOf(connection, options.watch));
       } finally {
         await connection.close();
       }

@@ -3,6 +3,7 @@ import { perRun } from '../util/run-scope.ts';
 import { DeferredSecret } from '../util/secrets/deferred-secret.ts';
 import { sha256Of } from '../util/sha256.ts';
 import { sharedValue } from '../util/shared.ts';
+import type { WithUndefined } from '../util/with-undefined.ts';
 import { isVaultText } from './envelope.ts';
 import {
   hasPasswords,
@@ -30,9 +31,9 @@ const decryptedTexts = new Set<string>();
  * `loadInventory` overrides them.
  * @throws PlayError `input` for a missing password file, or if there is no terminal to ask for a password
  */
-export async function useVaultPasswords(options: VaultOptions): Promise<void> {
-  ofProcess.vault = await openVault(withEnvironment(options));
-  defaultOptions = options;
+export async function useVaultPasswords(options: WithUndefined<VaultOptions>): Promise<void> {
+  ofProcess.vault = await openVault(withEnvironment(options as VaultOptions));
+  defaultOptions = options as VaultOptions;
 }
 
 /** What {@link useVaultPasswords} was given, for a process that works for this one. */

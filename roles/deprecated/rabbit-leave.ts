@@ -1,4 +1,4 @@
-import { defineHandoff, type Gate, type Task, type TaskOptions } from '../../lib/index.ts';
+import { defineHandoff, type Gate, type GivenTaskOptions, type Task } from '../../lib/index.ts';
 import { brokerNamed } from '../domain/haproxy/facts/servers.ts';
 import { serverDrained as drained } from '../domain/haproxy/tasks/server-drained.ts';
 import * as operation from '../operations/rabbit-leave/index.ts';
@@ -38,6 +38,6 @@ export const rabbitLeave = asRole(
 );
 
 /** @deprecated Use `noNewClients` of `ts-play/operations/rabbit-leave`. */
-export function serverDrained({ host }: { readonly host: string }, options?: TaskOptions): Task {
+export function serverDrained({ host }: { readonly host: string }, options?: GivenTaskOptions): Task {
   return drained(brokerNamed({ group: () => [] }, host), options);
 }

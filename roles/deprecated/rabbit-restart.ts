@@ -24,7 +24,7 @@ const rabbitMend = asRole('restart_', {
 /** @deprecated Use `rollOver` of `ts-play/operations/rabbit-restart`. */
 export function rollOver(
   inventory: Pick<Inventory, 'groups'>,
-  roll: operation.Roll,
+  roll: Parameters<typeof operation.rollOver>[1],
 ): ReturnType<typeof operation.rollOver> {
   const { lock, plays } = operation.rollOver(inventory, roll);
   const mend = rabbitMend();

@@ -105,7 +105,8 @@ export function newlyRequired(text: string, now: Surface): readonly string[] {
   });
 }
 
-function entriesOf(root: string): readonly (readonly [string, Entry])[] {
+/** Each specifier that can be imported, with its files. */
+export function entriesOf(root: string): readonly (readonly [string, Entry])[] {
   const exports: Record<string, string | Entry> = JSON.parse(
     readFileSync(join(root, 'package.json'), 'utf8'),
   ).exports;

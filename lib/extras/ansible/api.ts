@@ -1,5 +1,7 @@
 /** `ts-play/ansible`: the modules, roles and playbooks of the Ansible that is installed on the controller. */
+
 import type { TaskWithData } from '../../model/task.ts';
+import type { WithUndefined } from '../../util/with-undefined.ts';
 import type { ModuleResult } from './module/result.ts';
 import { type ModuleOptions, moduleTask } from './module/task.ts';
 
@@ -29,7 +31,7 @@ type ResultOf<Name> = ModuleResult & TypeOf<Name, 'result', unknown>;
 export function ansibleModule<Name extends keyof AnsibleModules | (string & {})>(
   name: Name,
   args: NoInfer<TypeOf<Name, 'args', Readonly<Record<string, unknown>>>>,
-  options: NoInfer<ModuleOptions<ResultOf<Name>>> = {},
+  options: NoInfer<WithUndefined<ModuleOptions<ResultOf<Name>>>> = {},
 ): TaskWithData<ResultOf<Name>> {
   const task = moduleTask(name, args as Readonly<Record<string, unknown>>, options as ModuleOptions);
   return Object.assign(task, { hasData: true } as const);

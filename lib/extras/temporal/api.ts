@@ -1,4 +1,4 @@
-import { checkContext, type RequestContext } from '../../job/check-request.ts';
+import { checkContext, type Given, type RequestContext } from '../../job/check-request.ts';
 import { perform, performOpened, type RequestResult } from '../../job/perform.ts';
 import type { RunRequest } from '../../model/results/run-request.ts';
 import { asRun } from '../../run/as-run.ts';
@@ -23,16 +23,14 @@ export type FleetContext = Pick<RequestContext, 'reporters' | 'onEvent' | 'signa
  * @throws PlayError `input` for mistakes that are found before any host is contacted, and if the server or a worker is missing
  */
 export function runOnTemporal(
-  request: RunRequest,
+  request: Given<RunRequest>,
   options: FleetOptions = {},
-  context: FleetContext = {},
+  context: Given<FleetContext> = {},
 ): Promise<RequestResult> {
   return asRun(async () => {
     check(options, FLEET_OPTIONS, context);
-    return performOpened(request?.playbook, () => openForWorkers(request, context, options), {
-      ...context,
-      executor: executorOn(options),
-    });
+    const open = () => openForWorkers(request as RunRequest, context, options);
+    return performOpened(request?.playbook, open, { ...context, executor: executorOn(options) });
   });
 }
 
@@ -41,14 +39,14 @@ export function runOnTemporal(
  * @throws PlayError `input`
  */
 export function startOnTemporal(
-  request: RunRequest,
+  request: Given<RunRequest>,
   options: FleetOptions = {},
-  context: Pick<FleetContext, 'signal' | 'vault'> = {},
+  context: Given<Pick<FleetContext, 'signal' | 'vault'>> = {},
 ): Promise<string> {
   return asRun(async () => {
     check(options, FLEET_OPTIONS, context);
     return detach(
-      await interruptible(context.signal, () => openForWorkers(request, context, options)),
+      await interruptible(context.signal, () => openForWorkers(request as RunRequest, context, options)),
       options,
       context.signal,
     );
@@ -58,18 +56,20 @@ export function startOnTemporal(
 /** Like `ts-play attach`: follows an active or finished run from its first event. @throws PlayError `input` */
 export function attachRun(
   id: string,
-  options: TemporalOptions & Records = {},
-  context: FleetContext = {},
+  options: Given<TemporalOptions & Records> = {},
+  context: Given<FleetContext> = {},
 ): Promise<RequestResult> {
   return asRun(async () => {
     const journal = either(text, [(value) => value === false, 'false']);
     check(options, { ...TEMPORAL_OPTIONS, journal, report: text, junit: text }, context);
     const { address, namespace, queue: _queue, ...records } = options;
-    return perform(await attachedJob(id, { address, namespace }, records), context);
+    return perform(await attachedJob(id, { address, namespace }, records as Records), context);
   });
 }
 
-function check(options: unknown, kinds: Parameters<typeof checkKinds>[2], context: FleetContext): void {
+type Kinds = Parameters<typeof checkKinds>[2];
+
+function check(options: unknown, kinds: Kinds, context: object): asserts context is FleetContext {
   checkKinds(options, 'a run on Temporal', kinds);
   checkContext(context);
   const local = Object.entries(context).find(

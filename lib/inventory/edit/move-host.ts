@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { inputError } from '../../util/errors.ts';
 import { unifiedDiff } from '../../util/text/diff.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
+import type { WithUndefined } from '../../util/with-undefined.ts';
 import { isVaultText } from '../../vault/envelope.ts';
 import type { Draft } from '../draft.ts';
 import type { Inventory } from '../inventory.ts';
@@ -33,7 +34,12 @@ export type { HostMove };
  * its text, and the patch covers both changes.
  * @throws PlayError `input` when the host is in neither group, or no file can be edited
  */
-export function moveHost(given: Inventory | InventoryEdit, host: string, move: HostMove): InventoryEdit {
+export function moveHost(
+  given: Inventory | InventoryEdit,
+  host: string,
+  hostMove: WithUndefined<HostMove>,
+): InventoryEdit {
+  const move = hostMove as HostMove;
   const inventory = 'text' in given ? given.inventory : given;
   const made = partsOf(inventory);
   const files = made?.parts.filter(({ kind }) => kind !== 'hosts') ?? [];

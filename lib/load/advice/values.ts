@@ -110,7 +110,7 @@ const wrongWord: Rule = ({ given, wanted, key, call }) => {
 const byKey: Rule = ({ key, given, wanted, said, text }) => {
   const rows: readonly (readonly [boolean, string, string])[] = [
     [
-      /^(?:readonly )?(?:Optional)?Handler\b/.test(wanted),
+      /^(?:readonly )?Handler\b|\bTaskHandler\b/.test(wanted),
       'notify takes a handler',
       "write notify: restart('nginx'), reload('nginx') or { name, script: sh`…` }",
     ],

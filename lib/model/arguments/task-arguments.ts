@@ -2,7 +2,7 @@ import { UnsetValue } from '../../util/unset-value.ts';
 import { checkEnvironment } from '../environment.ts';
 import { asHandler } from '../flow/task-handler.ts';
 import { checkKeys, isPlainObject } from '../mistakes/unknown-keys.ts';
-import type { TaskOptions, TaskType, WrittenTaskOptions } from '../task.ts';
+import type { GivenTaskOptions, TaskOptions, TaskType, WrittenTaskOptions } from '../task.ts';
 import { type Checked, checkShape } from './check.ts';
 import { checkSchema } from './custom-schema.ts';
 import { OPTION_SHAPES } from './option-shapes.ts';
@@ -26,9 +26,9 @@ export function checkTaskArguments<Want>(given: Want, type: Declared): Checked<W
 }
 
 /** Checks the second argument of a task. Throws like {@link checkShape}. */
-export function checkTaskOptions(given: WrittenTaskOptions, type: string): Checked<TaskOptions> {
+export function checkTaskOptions(given: GivenTaskOptions, type: string): Checked<TaskOptions> {
   // In JavaScript, `items.map(file)` passes an index, and `condition && { … }` may pass false.
-  const options = typeof given === 'number' || !given ? {} : withPlainHandlers(given);
+  const options = typeof given === 'number' || !given ? {} : withPlainHandlers(given as WrittenTaskOptions);
   const context = { subject: `the options of task ${type}`, owner: 'options' };
   const checked = checkShape(options, OPTION_SHAPES.TaskOptions, context);
   const { env, as, become } = checked.value;

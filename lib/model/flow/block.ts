@@ -1,3 +1,4 @@
+import type { WithUndefined } from '../../util/with-undefined.ts';
 import { checkShape } from '../arguments/check.ts';
 import { OPTION_SHAPES } from '../arguments/option-shapes.ts';
 import { type ObjectShape, pickFields } from '../arguments/shape.ts';
@@ -43,9 +44,9 @@ const SHAPE: ObjectShape = {
  * If the connection to the host is lost in a block, only the tasks of `rescue` and `always` that run on another host
  * (`on`) still run, and the host is unreachable in any case.
  */
-export function block(given: Block<TaskList>): readonly Task[] {
+export function block(given: WithUndefined<Block<TaskList>>): readonly Task[] {
   const context = { subject: 'a block', owner: 'block' };
-  const { value, warnings } = checkShape(given, SHAPE, context);
+  const { value, warnings } = checkShape(given as Block<TaskList>, SHAPE, context);
   const { tasks, rescue = [], always = [], tags, env, become } = value;
   const inherited = {
     ...(env && { env: checkEnvironment(env, context) }),

@@ -1,11 +1,13 @@
+import type { WithUndefined } from '../../util/with-undefined.ts';
 import type { Play, WrittenPlay } from '../play.ts';
 import { asRoleUse, isRoleUse, type RoleUse } from '../role.ts';
 import type { BranchPart } from './branch.ts';
 
-type Part = WrittenPlay | RoleUse;
+type GivenPlay = WithUndefined<WrittenPlay>;
+type Part = GivenPlay | RoleUse;
 
 /** A play or a role, or several that run one after the other. */
-export type Branch<T extends WrittenPlay | RoleUse = Play> = T | readonly T[];
+export type Branch<T extends Part = Play> = T | readonly T[];
 
 /**
  * Runs plays concurrently. Its result is a list of plays, which is inserted with `...`:
@@ -16,7 +18,7 @@ export type Branch<T extends WrittenPlay | RoleUse = Play> = T | readonly T[];
  * it out.
  * @throws Error if two branches have a play with the same name, because the output could not tell them apart
  */
-export function parallel(...branches: readonly Branch<WrittenPlay>[]): readonly Play[];
+export function parallel(...branches: readonly Branch<GivenPlay>[]): readonly Play[];
 /**
  * Runs roles of a play side by side: `roles: [...parallel(database(), sequence(build(), test())), web()]`. A host that fails in
  * one branch finishes its current step in the others, and then leaves the play.
@@ -39,7 +41,7 @@ export function parallel(...branches: readonly Branch<Part>[]): readonly Part[] 
 }
 
 /** Plays that run one after the other, as one branch of {@link parallel}. It can contain another `parallel(…)`. */
-export function sequence(...parts: readonly Branch<WrittenPlay>[]): readonly Play[];
+export function sequence(...parts: readonly Branch<GivenPlay>[]): readonly Play[];
 /** Roles that run one after the other, as one branch of {@link parallel}. It can contain another `parallel(…)`. */
 export function sequence(...parts: readonly Branch<RoleUse>[]): readonly RoleUse[];
 export function sequence(...parts: readonly Branch<Part>[]): readonly Part[] {

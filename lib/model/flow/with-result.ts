@@ -25,7 +25,7 @@ const SHARED = Symbol.for('ts-play.shared-result');
 export function withResult<T extends Task>(
   task: T,
   next: (result: ResultOf<T>) => OptionalTasks | Promise<OptionalTasks>,
-  options?: { readonly shared?: boolean },
+  options?: { readonly shared?: boolean | undefined },
 ): readonly Task[] {
   const isTask = isUnmade(task) || task?.probe !== undefined;
   if (!isTask || task.continuation !== undefined || typeof next !== 'function')

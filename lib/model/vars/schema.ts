@@ -70,41 +70,41 @@ export interface VarsSchema {
   readonly additionalProperties?: false;
 }
 
-/** The TypeScript type of a value that matches its schema. */
-export type TypeOf<S> = S extends { readonly '~type': infer T }
+/** The TypeScript type of a value that matches its schema. With `IsGiven`, before it gets its defaults and secrets. */
+export type TypeOf<S, IsGiven = false> = S extends { readonly '~type': infer T }
   ? T
   : S extends { readonly type: infer N }
-    ? Named<S, N extends string ? N : N extends readonly unknown[] ? N[number] : N>
+    ? Named<S, N extends string ? N : N extends readonly unknown[] ? N[number] : N, IsGiven>
     : S extends { readonly anyOf: readonly (infer M)[] } | { readonly oneOf: readonly (infer M)[] }
       ? Schema extends M
         ? unknown
-        : TypeOf<M>
+        : TypeOf<M, IsGiven>
       : Chosen<S, Value>;
 
 /** The values of the type `N`. Where a schema is known only as `Schema`, the recursion ends. */
-type Named<S, N> = N extends 'string'
+type Named<S, N, G> = N extends 'string'
   ? S extends { readonly format: 'secret' }
-    ? Secret
+    ? Secret | (G extends true ? string : never)
     : Chosen<S, string>
   : N extends 'boolean'
     ? Chosen<S, boolean>
     : N extends 'integer' | 'number'
       ? Chosen<S, number>
       : N extends 'array'
-        ? readonly (S extends { readonly items: infer I } ? TypeOf<I> : Value)[]
+        ? readonly (S extends { readonly items: infer I } ? TypeOf<I, G> : Value)[]
         : N extends 'object'
           ? S extends { readonly properties: infer P }
             ? S extends { readonly additionalProperties: true | object }
-              ? ObjectOf<P, RequiredOf<S>> & Readonly<Record<string, unknown>>
-              : ObjectOf<P, RequiredOf<S>>
-            : Readonly<Record<string, EntryOf<S>>>
+              ? ObjectOf<P, RequiredOf<S>, G> & Readonly<Record<string, unknown>>
+              : ObjectOf<P, RequiredOf<S>, G>
+            : Readonly<Record<string, EntryOf<S, G>>>
           : null;
 
 /** TypeBox describes a record by a pattern of its keys. */
-type EntryOf<S> = S extends { readonly patternProperties: infer P }
-  ? TypeOf<P[keyof P]>
+type EntryOf<S, G> = S extends { readonly patternProperties: infer P }
+  ? TypeOf<P[keyof P], G>
   : S extends { readonly additionalProperties: infer A extends object }
-    ? TypeOf<A>
+    ? TypeOf<A, G>
     : Value;
 
 type Chosen<S, All> = S extends { readonly enum: readonly (infer E)[] }
@@ -115,13 +115,19 @@ type Chosen<S, All> = S extends { readonly enum: readonly (infer E)[] }
 
 type RequiredOf<S> = S extends { readonly required: readonly (infer R)[] } ? R : never;
 
-/** The names that always have a value after the check: required ones and those with a default. */
-type Present<P, R> = {
-  [K in keyof P]: K extends R ? K : P[K] extends { readonly default: unknown } ? K : never;
+/** The names that always have a value after the check: required ones and those with a default. Before it, only the former. */
+type Present<P, R, G> = {
+  [K in keyof P]: P[K] extends { readonly default: unknown }
+    ? G extends true
+      ? never
+      : K
+    : K extends R
+      ? K
+      : never;
 }[keyof P];
 
-type ObjectOf<P, R> = { readonly [K in Present<P, R>]: TypeOf<P[K]> } & {
-  readonly [K in Exclude<keyof P, Present<P, R>>]?: TypeOf<P[K]> | undefined;
+type ObjectOf<P, R, G> = { readonly [K in Present<P, R, G>]: TypeOf<P[K], G> } & {
+  readonly [K in Exclude<keyof P, Present<P, R, G>>]?: TypeOf<P[K], G> | undefined;
 };
 
 /** The variables that a role receives: checked, with defaults. */
@@ -142,10 +148,10 @@ type FormerOf<P> = P extends { readonly formerly: readonly (infer N extends stri
 
 type GivenOf<T> = T extends Secret ? Secret | string : T;
 
-/** The variables that a playbook can set: any of them. The others come from the inventory. */
-export type GivenVars<S extends VarsSchema> = {
+/** The variables that a playbook can set: any of them. The others come from the inventory. With `IsNested`, nested defaults and secrets count too. */
+export type GivenVars<S extends VarsSchema, IsNested = false> = {
   readonly [K in keyof S['properties'] as K | FormerOf<S['properties'][K]>]?:
-    | GivenOf<TypeOf<S['properties'][K]>>
+    | GivenOf<TypeOf<S['properties'][K], IsNested>>
     | (S['properties'][K] extends { readonly '~given'?: infer T; readonly '~type': unknown }
         ? unknown extends T
           ? never
@@ -155,10 +161,12 @@ export type GivenVars<S extends VarsSchema> = {
 };
 
 /** The parameters for an operation: all required ones, and any of the others. */
-export type GivenParams<S extends VarsSchema> = {
-  readonly [K in Extract<keyof S['properties'], RequiredOf<S>>]: GivenOf<TypeOf<S['properties'][K]>>;
+export type GivenParams<S extends VarsSchema, IsNested = false> = {
+  readonly [K in Extract<keyof S['properties'], RequiredOf<S>>]: GivenOf<
+    TypeOf<S['properties'][K], IsNested>
+  >;
 } & {
   readonly [K in Exclude<keyof S['properties'], RequiredOf<S>>]?:
-    | GivenOf<TypeOf<S['properties'][K]>>
+    | GivenOf<TypeOf<S['properties'][K], IsNested>>
     | undefined;
 };

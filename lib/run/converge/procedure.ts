@@ -51,7 +51,7 @@ function layOut({ task }: Entry, step: HostStep): Promise<readonly Task[]> {
   const { on } = task.options;
   const tasks = (tasksOfHandler(task) ?? [])
     .map(renewed)
-    .map((each) => (on ? { ...each, options: { on, ...each.options } } : each));
+    .map((each) => (on ? { ...each, options: { ...each.options, on: each.options.on ?? on } } : each));
   return expand({ ...task, options: {}, blocks: [{ block: HANDLER_BLOCK, part: 'tasks' }] }, tasks, [], step);
 }
 

@@ -31,8 +31,9 @@ export async function makePlaybook(
         describeRun: () => describeRun(options),
       }),
     );
+    const { name = playbook.name } = made;
     return {
-      playbook: { name: playbook.name, ...made, ...(former.length > 0 && { formerParams: former }) },
+      playbook: { ...made, name, ...(former.length > 0 && { formerParams: former }) },
       options: { ...options, inventory: made.inventory ?? options.inventory },
     };
   } catch (thrown) {

@@ -19,6 +19,7 @@ import { runRedactor } from '../../util/secrets/redact.ts';
 import { redactConsole } from '../../util/secrets/redacted-console.ts';
 import { secretsIn } from '../../util/secrets/secret.ts';
 import { loadSecrets } from '../../util/secrets/slow-secrets.ts';
+import type { WithUndefined } from '../../util/with-undefined.ts';
 import { inheritPasswords, useRunPasswords } from '../../vault/current.ts';
 import { asRun } from '../as-run.ts';
 import { checkOptions } from '../check-options.ts';
@@ -55,13 +56,14 @@ export interface Prepared {
  * @throws PlayError `input` with all mistakes; `aborted` if the signal aborts
  */
 export function prepare(
-  playbook: Playbook | ParametricPlaybook,
-  options: Offered<RunOptions>,
+  playbook: WithUndefined<Playbook | ParametricPlaybook>,
+  runOptions: Offered<RunOptions>,
 ): Promise<Prepared> {
+  const options = runOptions as RunOptions;
   return asRun(async () => {
     checkOptions(options);
     return interruptible(options.signal, async () => {
-      const prepared = await prepareRun(playbook, { ...options, write: false }, false, 'prepare');
+      const prepared = await prepareRun(playbook as Playbook, { ...options, write: false }, false, 'prepare');
       return { plays: await listPlays(prepared), warnings: prepared.warnings.events };
     });
   });

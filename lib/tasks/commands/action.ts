@@ -1,6 +1,6 @@
 import { defineTask } from '../../model/define-task.ts';
 import { unexpandedReferences } from '../../model/environment.ts';
-import type { TaskType, WrittenTaskOptions } from '../../model/task.ts';
+import type { GivenTaskOptions, TaskType } from '../../model/task.ts';
 import type { Script } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { NO_STATE } from '../support/no-state.ts';
@@ -40,5 +40,5 @@ export const actionType: TaskType<ActionWant, null> = {
  */
 export const action = defineTask(actionType) as <IsSecret extends boolean = false>(
   want: ActionWant & { readonly secret?: IsSecret | undefined },
-  options?: WrittenTaskOptions,
+  options?: GivenTaskOptions,
 ) => ScriptTask<IsSecret>;

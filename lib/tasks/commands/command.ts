@@ -5,9 +5,10 @@ import { defineFact, type Reply } from '../../model/fact.ts';
 import { endOfGuard, withoutDeclaredCodes } from '../../model/guard.ts';
 import { desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { HIDDEN_OUTPUT } from '../../model/secret-output.ts';
-import type { Change, Pending, TaskType, WrittenTaskOptions } from '../../model/task.ts';
+import type { Change, GivenTaskOptions, Pending, TaskType } from '../../model/task.ts';
 import { shortenedTitle } from '../../util/secrets/plain-values.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import type { WithUndefined } from '../../util/with-undefined.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { hostPath } from '../support/paths.ts';
 import { willExist } from '../support/pending.ts';
@@ -138,11 +139,11 @@ const unguarded = defineTask({ ...commandType, always: true, diff: () => [{ what
  * command({ run: sh`make install`, cwd: '/usr/src/app', env: { PREFIX: '/opt/app' }, creates: '/opt/app' })
  */
 export function command<IsSecret extends boolean = false>(
-  want: CommandWant & { readonly secret?: IsSecret | undefined },
-  options?: WrittenTaskOptions,
+  want: WithUndefined<CommandWant> & { readonly secret?: IsSecret | undefined },
+  options?: GivenTaskOptions,
 ): ScriptTask<IsSecret> {
-  const { value } = checkTaskArguments<CommandWant>(want, commandType);
-  return (hasGuard(value) ? guarded : unguarded)(want, options) as ScriptTask<IsSecret>;
+  const { value } = checkTaskArguments(want as CommandWant, commandType);
+  return (hasGuard(value) ? guarded : unguarded)(want as CommandWant, options) as ScriptTask<IsSecret>;
 }
 
 function withAbsoluteGuards(want: CommandWant): CommandWant {

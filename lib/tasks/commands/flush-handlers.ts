@@ -1,6 +1,6 @@
 import { checkTaskOptions } from '../../model/arguments/task-arguments.ts';
 import { idleTask } from '../../model/idle-task.ts';
-import type { Task, TaskOptions } from '../../model/task.ts';
+import type { GivenTaskOptions, Task } from '../../model/task.ts';
 
 // Skipped by its tags, it runs no handlers. Like Ansible's `meta: flush_handlers`.
 /**
@@ -8,7 +8,7 @@ import type { Task, TaskOptions } from '../../model/task.ts';
  * @example
  * flushHandlers()
  */
-export function flushHandlers(given: Pick<TaskOptions, 'title' | 'tags'> = {}): Task {
+export function flushHandlers(given: Pick<GivenTaskOptions, 'title' | 'tags'> = {}): Task {
   const { value: options, warnings } = checkTaskOptions(given, 'flushHandlers');
   const task = idleTask('flush handlers', options.title ?? 'flush handlers', options);
   return { ...task, flushesHandlers: true, warnings };

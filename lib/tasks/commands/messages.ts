@@ -2,7 +2,7 @@ import { checkTaskOptions } from '../../model/arguments/task-arguments.ts';
 import { builtAt } from '../../model/built-at.ts';
 import { addGuard } from '../../model/flow/guards.ts';
 import { idleTask } from '../../model/idle-task.ts';
-import type { Task, TaskOptions } from '../../model/task.ts';
+import type { GivenTaskOptions, Task } from '../../model/task.ts';
 import { failedError, isError } from '../../util/errors.ts';
 import { callSite } from '../../util/stack.ts';
 
@@ -12,7 +12,7 @@ import { callSite } from '../../util/stack.ts';
  * @example
  * fail('the release does not answer, so it was rolled back')
  */
-export function fail(message: string, options: Omit<TaskOptions, 'notify'> = {}): Task {
+export function fail(message: string, options: Omit<GivenTaskOptions, 'notify'> = {}): Task {
   if (typeof message !== 'string' || message.trim() === '')
     throw new Error("fail needs a string: write fail('the reason')");
   const task = saying('fail', options, message, () => {
@@ -27,7 +27,7 @@ export function fail(message: string, options: Omit<TaskOptions, 'notify'> = {})
  * @example
  * debug({ port: 8080, users: ['ann'] }, { title: 'the settings' })
  */
-export function debug(value: unknown, options: Omit<TaskOptions, 'notify'> = {}): Task {
+export function debug(value: unknown, options: Omit<GivenTaskOptions, 'notify'> = {}): Task {
   const text = typeof value === 'string' ? value : (JSON.stringify(value, plain, 2) ?? String(value));
   return saying('debug', options, undefined, () => text);
 }
@@ -39,7 +39,7 @@ function plain(_key: string, value: unknown): unknown {
   return typeof value === 'bigint' || isError(value) ? String(value) : value;
 }
 
-function saying(type: string, written: TaskOptions, given: unknown, say: () => string): Task {
+function saying(type: string, written: GivenTaskOptions, given: unknown, say: () => string): Task {
   const { value: options, warnings } = checkTaskOptions(written, type);
   return {
     ...idleTask(type, options.title ?? type, options),

@@ -1,5 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
-import type { Task, TaskOptions } from '../../model/task.ts';
+import type { GivenTaskOptions, Task } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
 import { NO_STATE } from '../support/no-state.ts';
 
@@ -18,6 +18,6 @@ const reset = defineTask<object, null>({
  * @example
  * resetConnection()
  */
-export function resetConnection(options: Pick<TaskOptions, 'title' | 'tags'> = {}): Task {
+export function resetConnection(options: Pick<GivenTaskOptions, 'title' | 'tags'> = {}): Task {
   return reset({}, options);
 }

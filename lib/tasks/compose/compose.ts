@@ -1,6 +1,6 @@
 import { checkTaskArguments, checkTaskOptions } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
-import type { Change, Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
+import type { Change, GivenTaskOptions, Task, TaskType } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { apply, hasChanged, prepareWait } from './apply.ts';
@@ -69,7 +69,7 @@ const health = defineTask<ComposeWant, Project>({
  * @example
  * compose({ path: '/srv/shop', profiles: ['monitoring'] })
  */
-export function compose(want: ComposeWant, options?: WrittenTaskOptions): Task {
+export function compose(want: ComposeWant, options?: GivenTaskOptions): Task {
   const { timeLimit = 600 } = checkTaskOptions(options ?? {}, 'compose').value;
   const type: ComposeType = {
     ...composeType,

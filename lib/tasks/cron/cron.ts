@@ -3,11 +3,12 @@ import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import type { Reply } from '../../model/fact.ts';
 import type { Removable } from '../../model/resources/removable.ts';
-import type { BuiltInType, Task, WrittenTaskOptions } from '../../model/task.ts';
+import type { BuiltInType, GivenTaskOptions, Task } from '../../model/task.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { lines, Script, sh } from '../../util/sh.ts';
 import { bytesOf, textOf } from '../../util/text/bytes.ts';
+import type { WithUndefined } from '../../util/with-undefined.ts';
 import { editType, type FileEdit } from '../edits/edited-file.ts';
 import { type HostText, shownTexts } from '../edits/host-text.ts';
 import { lostLines } from '../edits/lost-lines.ts';
@@ -163,9 +164,9 @@ const [inCrontab, inFile] = [defineTask(crontabType), defineTask(cronFileType)];
  * @example
  * cron({ name: 'backup', schedule: '30 2 * * *', run: '/usr/local/bin/backup', user: 'app' })
  */
-export function cron(want: CronWant, options?: WrittenTaskOptions): Task {
+export function cron(want: WithUndefined<CronWant>, options?: GivenTaskOptions): Task {
   const { value } = checkTaskArguments(want, crontabType);
-  return (value.file === undefined ? inCrontab : inFile)(want, options);
+  return (value.file === undefined ? inCrontab : inFile)(want as CronWant, options);
 }
 
 function validate(want: CronWant): void {

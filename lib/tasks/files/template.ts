@@ -1,6 +1,6 @@
 import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
-import type { Task, WrittenTaskOptions } from '../../model/task.ts';
+import type { GivenTaskOptions, Task } from '../../model/task.ts';
 import type { TemplatedTask } from '../../model/vars/templated-task.ts';
 import { refuseDeep } from '../../util/limits.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
@@ -37,7 +37,7 @@ const DECLARED = { name: 'template', argumentShape: SHAPES.TemplateWant };
  * @example
  * template({ source: 'templates/site.conf.j2', path: '/etc/nginx/conf.d/site.conf', vars: { port: 8080 } })
  */
-export function template(want: TemplateWant, options: WrittenTaskOptions = {}): Task {
+export function template(want: TemplateWant, options: GivenTaskOptions = {}): Task {
   const { value } = checkTaskArguments(want, DECLARED);
   const { vars = {}, state, trimBlocks = true, lstripBlocks = false } = value;
   // `file` converts the other arguments itself.
@@ -66,7 +66,7 @@ export function template(want: TemplateWant, options: WrittenTaskOptions = {}): 
 /** Checks the arguments. The task is what lists show, and what a run skips. */
 function unrendered(
   given: TemplateWant,
-  options: WrittenTaskOptions,
+  options: GivenTaskOptions,
 ): { readonly task: Task; readonly source: string } {
   let { source } = given;
   const refuse = () => {

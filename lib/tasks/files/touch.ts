@@ -1,7 +1,7 @@
 import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { newPath } from '../../model/new-path.ts';
-import type { Change, Pending, Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
+import type { Change, GivenTaskOptions, Pending, Task, TaskType } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { leftText } from '../support/path-resource.ts';
@@ -59,7 +59,7 @@ const everyTime = defineTask<TouchWant, Entry>({ ...touchType, always: true });
  * @example
  * touch({ path: '/var/log/app.log', owner: 'app', mode: '0640' })
  */
-export function touch(want: TouchWant, options?: WrittenTaskOptions): Task {
+export function touch(want: TouchWant, options?: GivenTaskOptions): Task {
   const { value } = checkTaskArguments(want, touchType);
   return (value.updateTimes ? everyTime : once)(want, options);
 }

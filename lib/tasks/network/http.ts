@@ -2,7 +2,7 @@ import type { PositiveNumber } from '../../model/arguments/scalars.ts';
 import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import type { Reply } from '../../model/fact.ts';
-import type { Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
+import type { GivenTaskOptions, Task, TaskType } from '../../model/task.ts';
 import { judgeOf } from '../commands/result-rules.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { NO_STATE } from '../support/no-state.ts';
@@ -88,7 +88,7 @@ const [check, send] = [defineTask(checkType), defineTask(sendType)];
  * @example
  * http({ url: 'http://localhost:8080/health', contains: 'ok', within: 30 })
  */
-export function http(want: HttpWant, options?: WrittenTaskOptions): Task {
+export function http(want: HttpWant, options?: GivenTaskOptions): Task {
   const { value } = checkTaskArguments(want, checkType);
   return (isCheck(value) ? check : send)(want, options);
 }

@@ -1,5 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
-import type { Task, WrittenTaskOptions } from '../../model/task.ts';
+import type { GivenTaskOptions, Task } from '../../model/task.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { plannedType } from './planned-change.ts';
 
@@ -29,6 +29,6 @@ const autoremove = defineTask(
  * @example
  * packageAutoremove({ purge: true })
  */
-export function packageAutoremove(want: PackageAutoremoveWant = {}, options?: WrittenTaskOptions): Task {
+export function packageAutoremove(want: PackageAutoremoveWant = {}, options?: GivenTaskOptions): Task {
   return autoremove(want, options);
 }

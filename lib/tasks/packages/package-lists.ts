@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { pendingStates } from '../../model/resources/predicted.ts';
-import type { Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
+import type { GivenTaskOptions, Task, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { definePatient } from './managers/apt-get.ts';
@@ -85,7 +85,7 @@ const everyTime = defineTask<PackageListsWant, ListsState>({ ...listsType, alway
  * @example
  * packageLists({ maxAge: 86_400 })
  */
-export function packageLists(want: PackageListsWant = {}, options?: WrittenTaskOptions): Task {
+export function packageLists(want: PackageListsWant = {}, options?: GivenTaskOptions): Task {
   const { value } = checkTaskArguments(want, listsType);
   return (value.maxAge === 0 ? everyTime : whenOld)(want, options);
 }

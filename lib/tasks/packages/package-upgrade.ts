@@ -1,5 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
-import type { Task, WrittenTaskOptions } from '../../model/task.ts';
+import type { GivenTaskOptions, Task } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import type { ManagerName } from './managers/manager.ts';
@@ -45,8 +45,8 @@ const upgrade = defineTask(upgradeType);
  * @example
  * packageUpgrade({ full: true })
  */
-export function packageUpgrade(want: PackageUpgradeWant = {}, options?: WrittenTaskOptions): Task {
-  return upgrade(want, { timeLimit: 3600, ...options });
+export function packageUpgrade(want: PackageUpgradeWant = {}, options?: GivenTaskOptions): Task {
+  return upgrade(want, { ...options, timeLimit: options?.timeLimit ?? 3600 });
 }
 
 /** Preferences only for this script. apt reads the main file first, and the first rule for a package counts. */

@@ -9,6 +9,7 @@ import { flatTasks, type TaskList } from '../../model/flow/task-list.ts';
 import type { Handler, Task, TaskHandler } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
 import { sha256Of } from '../../util/sha256.ts';
+import type { WithUndefined } from '../../util/with-undefined.ts';
 import { validateName } from '../support/names.ts';
 import { requireRemovable } from './items.ts';
 import { StepPruner } from './pruner.ts';
@@ -61,8 +62,8 @@ const end = defineTask<{ readonly name: string; readonly list: string }, Records
  * `pruned({ name: 'team', tasks: people.map((name) => user({ name })) })`.
  * @throws PlayError `input` for a task whose resource can't be removed
  */
-export function pruned(given: Pruned): readonly Task[] {
-  const { value, warnings } = checkShape(given, SHAPE, { subject: 'pruned', owner: 'pruned' });
+export function pruned(given: WithUndefined<Pruned>): readonly Task[] {
+  const { value, warnings } = checkShape(given as Pruned, SHAPE, { subject: 'pruned', owner: 'pruned' });
   const { name, adopt = false, force = false, maxRemoved, handlers = [] } = value;
   const block: PrunedBlock = {
     name,

@@ -3,7 +3,7 @@ import { defineTask } from '../../model/define-task.ts';
 import { pendingStates, predicted } from '../../model/resources/predicted.ts';
 import type { Removable } from '../../model/resources/removable.ts';
 import type { Restorable, Undo } from '../../model/resources/undo.ts';
-import type { BuiltInType, Change, Pending, Task, WrittenTaskOptions } from '../../model/task.ts';
+import type { BuiltInType, Change, GivenTaskOptions, Pending, Task } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { willExist } from '../support/pending.ts';
@@ -85,7 +85,7 @@ const everyTime = defineTask<ServiceWant, UnitState>({ ...serviceType, always: t
  * @example
  * service({ name: 'nginx', state: 'started', enabled: true })
  */
-export function service(want: ServiceWant, options?: WrittenTaskOptions): Task {
+export function service(want: ServiceWant, options?: GivenTaskOptions): Task {
   const { value } = checkTaskArguments(want, serviceType);
   const again = value.state === 'restarted' || value.state === 'reloaded';
   const user = value.scope === 'user' && value.user === undefined && options?.as;

@@ -3,16 +3,9 @@ import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
 import { pendingStates } from '../../model/resources/predicted.ts';
-import type {
-  Apply,
-  Change,
-  Handler,
-  Pending,
-  Task,
-  TaskType,
-  WrittenTaskOptions,
-} from '../../model/task.ts';
+import type { Apply, Change, GivenTaskOptions, Handler, Pending, Task, TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
+import type { WithUndefined } from '../../util/with-undefined.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { newerKernel } from './kernels.ts';
 
@@ -105,11 +98,11 @@ const always = defineTask(inEveryRun);
  * @example
  * reboot({ within: 900 })
  */
-export function reboot(want: RebootWant = {}, options: WrittenTaskOptions = {}): Task {
+export function reboot(want: WithUndefined<RebootWant> = {}, options: GivenTaskOptions = {}): Task {
   const { value } = checkTaskArguments(want, whenNeeded);
   const make = value.when === 'always' ? always : needed;
   // A handler may require the reboot, or prepare it.
-  return { ...make(want, options), flushesHandlers: true };
+  return { ...make(want as RebootWant, options), flushesHandlers: true };
 }
 
 /**

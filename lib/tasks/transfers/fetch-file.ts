@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { defineTask } from '../../model/define-task.ts';
-import type { Change, Pending, Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
+import type { Change, GivenTaskOptions, Pending, Task, TaskType } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { localFile } from '../files/support/checksum.ts';
 import { entryProbe, exists, parseEntry } from '../files/support/entry.ts';
@@ -57,7 +57,7 @@ const make = defineTask(fetchFileType);
  * @example
  * fetchFile({ path: '/etc/ssl/certs/ca.pem', to: 'fetched/ca.pem' }, { once: true })
  */
-export function fetchFile(want: FetchFileWant, options?: WrittenTaskOptions): Task {
+export function fetchFile(want: FetchFileWant, options?: GivenTaskOptions): Task {
   if (options?.as !== undefined)
     throw new Error(`fetch ${want.path} does not support the option "as": set become on its play`);
   return make(want, options);

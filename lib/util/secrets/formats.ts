@@ -41,7 +41,7 @@ const YAML_CONTROLS = /[\u007f-\u009f\u2028\u2029\ufffe\uffff]/g;
  */
 export function secretEnv(
   variables: Readonly<Record<string, string | number | boolean | Secret | undefined>>,
-  options: { readonly format?: 'shell' | 'docker' | 'compose' } = {},
+  options: { readonly format?: 'shell' | 'docker' | 'compose' | undefined } = {},
 ): Secret {
   // `list.map(secretEnv)` passes an index.
   if (typeof options !== 'number')

@@ -1,4 +1,5 @@
 import { createTwoFilesPatch, OMIT_HEADERS } from 'diff';
+import type { WithUndefined } from '../with-undefined.ts';
 
 /** Larger texts (in bytes) are not fetched or shown as a diff. */
 export const DIFF_LIMIT = 64 * 1024;
@@ -24,7 +25,7 @@ export interface ChangedText {
  * Returns a unified diff of two strings. The diff has three lines of context and no final newline, and is empty if the
  * strings are equal. A missing newline at the end of a text is marked. A diff is cut after 200 lines, with a note.
  */
-export function unifiedDiff({ before, after, path = 'text' }: ChangedText): string {
+export function unifiedDiff({ before, after, path = 'text' }: WithUndefined<ChangedText>): string {
   if (before === after) return '';
   const patch = createTwoFilesPatch(path, path, before, after, '', '', {
     context: 3,

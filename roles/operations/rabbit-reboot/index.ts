@@ -7,6 +7,7 @@ import {
   type Play,
   packageLists,
   type Task,
+  type WithUndefined,
 } from '../../../lib/index.ts';
 import { bookkeeping, putBack } from '../../domain/markers/out-of-service.ts';
 import { keepalived } from '../../domain/rolling/brokers/components.ts';
@@ -45,7 +46,7 @@ export interface RebootRoll extends GivenParams<typeof params> {
  */
 export function rebootRolling(
   { groups }: Pick<Inventory, 'groups'>,
-  { tasks, reboot, ...given }: RebootRoll = {},
+  { tasks, reboot, ...given }: WithUndefined<RebootRoll> = {},
 ): { readonly lock: Lock; readonly plays: readonly Play[] } {
   const roles = [operationWith({ tasks: typeof tasks === 'object' ? () => tasks : tasks, reboot })(given)];
   const { default: usual } = params.properties.proxy_group;

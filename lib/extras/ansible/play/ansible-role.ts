@@ -9,6 +9,7 @@ import { ansibleProgram } from '../../../util/ansible-program.ts';
 import { callerPlace } from '../../../util/caller.ts';
 import { inputError, type Place } from '../../../util/errors.ts';
 import { Secret, secretsIn } from '../../../util/secrets/secret.ts';
+import type { WithUndefined } from '../../../util/with-undefined.ts';
 import { workingDirectory } from '../../../util/working-directory.ts';
 import { projectFolders } from '../catalog/folders.ts';
 import { reportPortedRole } from './ported-roles.ts';
@@ -51,7 +52,7 @@ const KEYS = keysOf<AnsibleRoleOptions>({
  * @example
  * roles: [ansibleRole('geerlingguy.postgresql', { vars: { postgresql_databases: [{ name: 'shop' }] } })]
  */
-export function ansibleRole(name: string, options: AnsibleRoleOptions = {}): RoleUse {
+export function ansibleRole(name: string, options: WithUndefined<AnsibleRoleOptions> = {}): RoleUse {
   const place = callerPlace(ansibleRole);
   refuseMalformed(name, options, place);
   const { vars = {}, varsFiles = [], tags = [], when = true, gatherFacts } = options;

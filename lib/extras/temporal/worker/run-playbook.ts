@@ -1,5 +1,6 @@
 import type { RunRequest } from '../../../model/results/run-request.ts';
 import { someOf } from '../../../util/text/some-of.ts';
+import type { WithUndefined } from '../../../util/with-undefined.ts';
 import type { VaultOptions } from '../../../vault/identities.ts';
 import { publicKeyOf, unpack, userKey } from '../sealed.ts';
 import type { Checkpoint } from './attempt.ts';
@@ -32,7 +33,8 @@ export interface ActivityOptions {
  * Creates the Temporal activities for a custom worker, which must run in the project directory. `ts-play worker` has
  * them, too.
  */
-export function createActivities({ vault, signal }: ActivityOptions = {}): PlaybookActivities {
+export function createActivities(options: WithUndefined<ActivityOptions> = {}): PlaybookActivities {
+  const { vault, signal } = options as ActivityOptions;
   return {
     runPlaybook: (request) =>
       attempted(signal, OFFERS, async (beats) => {

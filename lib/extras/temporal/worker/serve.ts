@@ -1,5 +1,6 @@
 import type { WorkerOptions as SdkOptions } from '@temporalio/worker';
 import { callback, checkKinds, count, having, object } from '../../../util/kinds.ts';
+import type { WithUndefined } from '../../../util/with-undefined.ts';
 import { reach } from '../client/reach.ts';
 import { programPrint } from '../fingerprint.ts';
 import { TEMPORAL_OPTIONS, type TemporalOptions } from '../options.ts';
@@ -30,7 +31,8 @@ export interface WorkerOptions extends TemporalOptions, ActivityOptions {
  * Runs a Temporal worker, like `ts-play worker`. It stops when the signal aborts.
  * @throws PlayError `input` if a package or the server is missing
  */
-export async function runWorker(options: WorkerOptions = {}): Promise<void> {
+export async function runWorker(settings: WithUndefined<WorkerOptions> = {}): Promise<void> {
+  const options = settings as WorkerOptions;
   const own = { slots: count, onReady: callback, vault: object, signal: having('an AbortSignal', 'aborted') };
   checkKinds(options, 'a worker', { ...TEMPORAL_OPTIONS, ...own });
   const { queue = DEFAULT_QUEUE, slots = SLOTS, vault, signal = new AbortController().signal } = options;

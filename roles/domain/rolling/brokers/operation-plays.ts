@@ -6,6 +6,7 @@ import {
   type PlayHost,
   type RoleUse,
   step,
+  type WithUndefined,
 } from '../../../../lib/index.ts';
 import { keepsDeadLetters } from '../../rabbitmq/dead-letters/gate.ts';
 import { healthy, healthyFor, survives } from '../../rabbitmq/gates/cluster.ts';
@@ -49,8 +50,9 @@ export interface Roll {
  */
 export function rollOver(
   { groups }: Pick<Inventory, 'groups'>,
-  { first = {}, gates = [], roles, last, proxyGroup = 'proxies' }: Roll,
+  roll: WithUndefined<Roll>,
 ): { readonly lock: Lock; readonly plays: readonly Play[] } {
+  const { first = {}, gates = [], roles, last, proxyGroup = 'proxies' } = roll as Roll;
   // Any error ends the run, so that the records remain and the next run can continue.
   const all = { hosts: 'brokers', become: true, anyErrorsFatal: true };
   const proxies = groups.get(proxyGroup) ?? [];
