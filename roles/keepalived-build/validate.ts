@@ -19,7 +19,7 @@ export function validateKeepalived(hosts: Hosts, context: Context): void {
     ...hosts.flatMap(({ name, vars }) => [
       () => validateInstall(vars, context),
       () => validateInstances(vars, context),
-      () => validateVips(vars, context),
+      () => validateVips(name, vars, context),
       () => globalDefs(vars, vars.keepalived_router_id ?? name),
       () => validateState(name, vars),
     ]),
@@ -74,24 +74,30 @@ function validateInstances(vars: KeepalivedVars, { playHosts }: Context): void {
   }
 }
 
-function validateVips(vars: KeepalivedVars, { playHosts, group }: Context): void {
+function validateVips(name: string, vars: KeepalivedVars, { playHosts, group, placeOf }: Context): void {
   const brokers = playHosts.flatMap(
     (host) => group?.(host.setting(haproxySettings, 'haproxy_backend_group')) ?? [],
   );
   const vips = allVips(vars);
+  const refuse = (vip: string, what: string) =>
+    inputError(what, {
+      where: placeOf?.(name, vars.keepalived_vips.includes(vip) ? 'keepalived_vips' : 'keepalived_instances'),
+    });
   for (const vip of vips) {
     if (!isVip(vip)) {
-      throw inputError(
+      throw refuse(
+        vip,
         `"${vip}" in keepalived_vips is not an IPv4 address, such as 192.0.2.200 or 192.0.2.200/24`,
       );
     }
     const [address] = vip.split('/');
     const owner = [...playHosts, ...brokers].find((host) => host.address === address);
-    if (owner) throw inputError(`${vip} in keepalived_vips is the address of the host ${owner.name}`);
+    if (owner) throw refuse(vip, `${vip} in keepalived_vips is the address of the host ${owner.name}`);
   }
   const addresses = vips.map((vip) => vip.split('/')[0]);
-  const duplicate = addresses.find((address, index) => addresses.indexOf(address) !== index);
-  if (duplicate !== undefined) throw inputError(`keepalived_vips contains ${duplicate} twice`);
+  const duplicate = vips.find((_, index) => addresses.indexOf(addresses[index]) !== index);
+  if (duplicate !== undefined)
+    throw refuse(duplicate, `keepalived_vips contains ${duplicate.split('/')[0]} twice`);
 }
 
 /** Hosts that differ in one of these would ignore each other's announcements, and all would hold the addresses. */

@@ -107,7 +107,7 @@ describe('a role with only defaults and tasks', () => {
     ['web_port: http', 'web_port of role web must be number', 'correct', 4],
     ['web_prot: 81', 'unknown variable web_prot', '"web_port"', 4],
     ['web_tls:\n  enabled: true\n  port: https', 'web_tls.port of role web must be number', 'correct', 6],
-    ['web_sites:\n- name: a\n- 5', 'web_sites.1 of role web must be object', 'correct', 6],
+    ['web_sites:\n- name: a\n- 5', 'web_sites.1 of role web must be object', 'write a map', 6],
   ] as const)
     it(`refuses ${JSON.stringify(vars)} at its line`, () =>
       assertRefused(() => varsOf(web(), vars), { what, next, where: { line } }));

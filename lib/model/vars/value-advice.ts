@@ -1,4 +1,5 @@
 import type { ErrorObject } from 'ajv';
+import { isMap } from '../../util/kinds.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 
@@ -8,13 +9,21 @@ const FALSE = /^(?:no|off|n)$/i;
 
 /** What to write instead of a value that doesn't match its schema. @param whole the variable's value, which contains the wrong one */
 export function adviceFor(
-  { keyword, params, instancePath }: ErrorObject,
+  { keyword, params, instancePath, schemaPath, parentSchema }: ErrorObject,
   whole: unknown,
   hasDefault: boolean,
 ): string {
   const value = instancePath.split('/').slice(1).reduce(partAt, whole);
   const typed = keyword === 'type' && typeAdvice(params['type'], value);
   if (typed) return typed;
+  if (keyword === 'type' && params['type'] === 'object') {
+    const [first = 'key'] = Object.keys(parentSchema?.['properties'] ?? {});
+    const keys: readonly string[] = parentSchema?.['required']?.length ? parentSchema['required'] : [first];
+    return `write a map, such as { ${keys.map((key) => `${key}: …`).join(', ')} }`;
+  }
+  const [inner] = isMap(value) && !(value instanceof Secret) ? Object.keys(value) : [];
+  if (inner && params['type'] === 'string' && schemaPath.endsWith('/additionalProperties/type'))
+    return `write one value for each key, without nesting, such as ${instancePath.split('/').at(-1)}.${inner}: …`;
   const allowed = keyword === 'enum' ? (params['allowedValues'] as readonly unknown[]).map(String) : [];
   const near = typeof value === 'string' ? didYouMean(value, allowed) : undefined;
   return near ?? (hasDefault ? 'correct the value, or remove it to use the default' : 'correct the value');

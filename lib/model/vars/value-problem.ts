@@ -31,7 +31,13 @@ export function brokenRule(first: ErrorObject, errors: readonly ErrorObject[]): 
   if (keyword === 'additionalProperties') {
     const key = String(params['additionalProperty']);
     const known = Object.keys(parentSchema?.['properties'] ?? {});
-    const next = didYouMean(key, known) ?? `remove it; the keys are: ${known.join(', ') || 'none'}`;
+    const missing = errors.find(
+      (each) => each.keyword === 'required' && each.instancePath === error.instancePath,
+    );
+    const action = missing
+      ? `rename it to "${missing.params['missingProperty']}", which is missing, or remove it`
+      : 'remove it';
+    const next = didYouMean(key, known) ?? `${action}; the keys are: ${known.join(', ') || 'none'}`;
     return { error, keys: [...keys, key], rule: 'is an unknown key', next };
   }
   if (keyword === 'required')

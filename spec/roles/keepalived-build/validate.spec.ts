@@ -12,13 +12,18 @@ import { holder, proxies } from './hosts.ts';
 function validate(both: Partial<KeepalivedVars> = {}, second: Partial<KeepalivedVars> = {}): void {
   const [a, b] = proxies;
   const hosts = [holder(a, both), holder(b, { ...both, ...second })];
-  validateKeepalived(hosts, { playHosts: hosts });
+  validateKeepalived(hosts, { playHosts: hosts, placeOf: (_, file) => ({ file }) });
 }
 
 describe('the variables of keepalived-build', () => {
   it('are valid by default', () => {
     validate();
     validate({ keepalived_preempt: true }, { keepalived_state: 'MASTER' });
+  });
+
+  it('report the place of a wrong virtual address', () => {
+    for (const vips of [['192.0.2.300'], ['192.0.2.12/24'], ['192.0.2.200', '192.0.2.200/24']])
+      assert.throws(() => validate({ keepalived_vips: vips }), { where: { file: 'keepalived_vips' } });
   });
 
   it('must contain valid virtual addresses', () => {
