@@ -5,6 +5,7 @@ import type { Task } from '../model/task.ts';
 import { type Attributes, file } from '../tasks/files/file.ts';
 import { tree } from '../tasks/transfers/tree.ts';
 import { inputError, messageOf } from '../util/errors.ts';
+import { quote } from '../util/sh.ts';
 import { absolutePath } from '../util/working-directory.ts';
 
 /** What to copy to each host. */
@@ -30,7 +31,7 @@ export function copyPlaybook(pattern: string, copy: Copy): Playbook {
 function copyTasks({ from, to, backup, ...attributes }: Copy): readonly Task[] {
   if (!to.startsWith('/')) {
     throw inputError(`the destination must be an absolute path on the hosts, not ${JSON.stringify(to)}`, {
-      next: `ts-play copy PATTERN ${from} /tmp/`,
+      next: `ts-play copy PATTERN ${quote(from)} /tmp/`,
     });
   }
   const source = absolutePath(from);

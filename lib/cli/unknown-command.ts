@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { inputError } from '../util/errors.ts';
+import { quote } from '../util/sh.ts';
 import { isCloseTypo } from '../util/text/nearest.ts';
 import { COMMANDS } from './commands.ts';
 
@@ -21,7 +22,7 @@ function alternativeTo(word: string, [argument = '', ...options]: readonly strin
   const undo = /^[\da-f]+$/.test(argument)
     ? `to roll back that run: ts-play undo ${argument}`
     : 'to roll back the last run: ts-play undo\nto roll back an earlier run: ts-play undo RUN';
-  const check = `for a dry run: ts-play ${playbook} --check`;
+  const check = `for a dry run: ts-play ${quote(playbook)} --check`;
   return new Map([
     ['rollback', undo],
     ['revert', undo],
@@ -29,7 +30,7 @@ function alternativeTo(word: string, [argument = '', ...options]: readonly strin
     ['check', check],
     [
       'run',
-      `give the playbook without a command: ts-play ${playbook}${options.length > 0 ? ' OPTIONS' : ''}`,
+      `give the playbook without a command: ts-play ${quote(playbook)}${options.length > 0 ? ' OPTIONS' : ''}`,
     ],
     ['history', 'to list earlier runs: ts-play runs'],
     ['version', 'to print the version: ts-play --version'],

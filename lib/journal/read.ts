@@ -57,7 +57,7 @@ export function readStart(line: string, file: string): RunStart {
   if (start.version > FORMAT) {
     throw inputError(`the journal has the format ${start.version}, but this ts-play reads ${FORMAT}`, {
       where: { file },
-      next: `use ts-play ${start.program ?? ''} or later`,
+      next: /* verbatim */ `use ts-play ${start.program ?? ''} or later`,
     });
   }
   const why = flawOf(start);

@@ -6,6 +6,7 @@ import { build } from 'esbuild';
 import { bundleErlang } from './erlang.mjs';
 import { withLazyConstants } from './lazy-constants.mjs';
 import { notices } from './notices.mjs';
+import { printedCommands } from './printed-commands.mjs';
 
 /**
  * In a program's bundle of the format `esm`, esbuild's `require` throws as soon as a dependency loads. Each file of the library
@@ -60,7 +61,7 @@ async function commandLine(source, common) {
     entryPoints: [{ in: source, out: 'cli' }],
     outExtension: { '.js': '.cjs' },
     format: 'cjs',
-    plugins: [lazyShipped, withoutUnused],
+    plugins: [lazyShipped, withoutUnused, printedCommands(common.absWorkingDir)],
     // Loaded from node_modules: they need files of their own next to them, or are optional.
     external: ['jiti', 'typescript', 'cpu-features', '*.node'],
     // Less to read and to checksum. Names stay, because stacks show them.
@@ -159,6 +160,7 @@ function library(root, programs, common) {
     ],
     // Classes keep their names, also where esbuild has to rename them.
     keepNames: true,
+    plugins: [printedCommands(root)],
     splitting: true,
     format: 'esm',
     packages: 'external',

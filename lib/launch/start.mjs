@@ -39,6 +39,7 @@ export async function start(args) {
   // During a long run, V8 would drop the code of the start, which the next run needs most.
   if (isMissing) setV8Flag('--no-flush-bytecode');
   else if (!isWorker) tuneForShortRuns();
+  Reflect.set(process, Symbol.for('ts-play.invocation'), invocation());
   const module = { exports: {} };
   script.runInThisContext()(module.exports, createRequire(path), module, path, dirname(path));
   const { main, hasRun } = module.exports;
@@ -51,6 +52,17 @@ export async function start(args) {
     keepCompiled(source, Buffer.concat([playbooks, script.createCachedData()]));
   }
   return exitCode;
+}
+
+/** What the user must type to start this program again. printed-commands.mjs puts it into messages. @returns {string} */
+function invocation() {
+  const { npm_config_user_agent: agent, npm_lifecycle_script: script = '', PATH = '' } = process.env;
+  const isInProject = process.argv[1]?.includes('/node_modules/') || script.includes('lib/bin.mjs');
+  // A package manager extends PATH only for the programs that it starts.
+  const isOnPath = () => !agent && PATH.split(':').some((folder) => existsSync(`${folder}/ts-play`));
+  if (!isInProject || isOnPath()) return 'ts-play';
+  if (agent?.startsWith('pnpm/')) return 'pnpm exec ts-play';
+  return agent?.startsWith('yarn/') ? 'yarn ts-play' : 'npx ts-play';
 }
 
 /**

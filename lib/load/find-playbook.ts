@@ -3,6 +3,7 @@ import { basename, dirname, extname, join } from 'node:path';
 import { inputError, type PlayError } from '../util/errors.ts';
 import { orUndefined } from '../util/or-undefined.ts';
 import { packageRoot } from '../util/package.ts';
+import { quote } from '../util/sh.ts';
 import { nearest } from '../util/text/nearest.ts';
 import { absolutePath, processPath } from '../util/working-directory.ts';
 
@@ -89,7 +90,7 @@ function missing(given: string, path: string): PlayError {
   return inputError(`no such playbook: ${given}`, {
     next: meant
       ? `did you mean ${meant}?`
-      : `give the path of a .ts file${/[./]/.test(given) ? '' : `\nto run a command on hosts: ts-play exec ${given} -i inventory.yml -- uptime`}`,
+      : `give the path of a .ts file${/[./]/.test(given) ? '' : `\nto run a command on hosts: ts-play exec ${quote(given)} -i inventory.yml -- uptime`}`,
   });
 }
 
@@ -100,7 +101,7 @@ function isFolder(given: string, path: string): PlayError {
     next:
       first === undefined
         ? 'give the path of a .ts file'
-        : `give one of its files: ts-play ${first} -i inventory.yml${more.length > 0 ? `\nothers are ${more.join(', ')}` : ''}`,
+        : `give one of its files: ts-play ${quote(first)} -i inventory.yml${more.length > 0 ? `\nothers are ${more.join(', ')}` : ''}`,
   });
 }
 

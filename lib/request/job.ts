@@ -10,6 +10,7 @@ import type { RunOptions } from '../run/options.ts';
 import { earlierRuns, withEarlierRuns } from '../run/prepare/earlier-runs.ts';
 import { inputError } from '../util/errors.ts';
 import { readAll } from '../util/mistakes.ts';
+import { quote } from '../util/sh.ts';
 import { finishedBy } from './resume.ts';
 import { readSources, restoredVars, type Settled, type Sources, settle } from './sources.ts';
 
@@ -32,7 +33,7 @@ export async function openJob(wanted: RunRequest, opening: Opening): Promise<Job
   // Without the mark, a resumed run or a plan would go to the hosts of the project's inventory.
   const asked = opening.inventory === undefined ? wanted : { ...wanted, ownInventory: true };
   const { playbook: given } = asked;
-  const { usage = `ts-play ${given}`, origin = 'the request' } = opening;
+  const { usage = `ts-play ${quote(given)}`, origin = 'the request' } = opening;
   const settled = await settle(asked, opening.vault);
   opening.onSettled?.(settled);
   const { request } = settled;

@@ -8,6 +8,7 @@ import { runOfPlan } from '../saved-plan/apply.ts';
 import { earlierStages } from '../saved-plan/earlier-stages.ts';
 import { planAt, readPlan, refuseOtherSources } from '../saved-plan/file.ts';
 import { inputError } from '../util/errors.ts';
+import { quote } from '../util/sh.ts';
 import { processPath } from '../util/working-directory.ts';
 import { type Opening, openJob } from './job.ts';
 import { requestOf } from './stored.ts';
@@ -64,7 +65,7 @@ export async function openApplying(file: string, changes: PlanChanges, opening: 
     ...opening,
     playbook: loaded.playbook,
     origin: 'the plan',
-    usage: `ts-play apply ${file}`,
+    usage: `ts-play apply ${quote(file)}`,
   });
   const isLimited = changes.limit !== undefined;
   const { hosts, results } = await earlierStages(plan, job.request.journal);

@@ -1,5 +1,6 @@
 import { inputError } from '../util/errors.ts';
 import { readBytes, STREAM, writeBytes } from '../util/files/file-bytes.ts';
+import { quote } from '../util/sh.ts';
 import { editText } from './editor.ts';
 import { isVaultText } from './envelope.ts';
 import { type Identity, type Opened, seal, type Vault } from './vault.ts';
@@ -32,7 +33,7 @@ export function readEncrypted(files: readonly string[]): readonly Content[] {
     if (isVaultText(bytes.toString('latin1'))) return { file, bytes };
     throw inputError(`the file ${file} is not encrypted`, {
       where: { file },
-      next: `ts-play vault encrypt ${file}`,
+      next: `ts-play vault encrypt ${quote(file)}`,
     });
   });
 }

@@ -40,7 +40,7 @@ export function adopt(seen: Seen): Adopted {
   return {
     title: [
       `The cluster ${live.clusterName ?? live.node}: RabbitMQ ${live.version ?? '?'} on ${size}, as ts-play found it.`,
-      'With the password filled in, this shows what site.ts would change: ts-play site.ts -i FILE --check',
+      /* verbatim */ 'With the password filled in, this shows what site.ts would change: ts-play site.ts -i FILE --check',
     ],
     groups: [
       groupOf('brokers', brokers, [

@@ -88,7 +88,7 @@ function warningOf(
     JSON.stringify(vhost === undefined ? name : { name, vhost }),
   );
   const verb = list === 'queues' ? 'created or bound' : 'created';
-  return `ts-play ${verb} ${plural} that the inventory no longer lists, and they stay because ${reason}: ${few(items)}. To delete them, add them to rabbit_entities_${list}_absent; to keep them, to rabbit_entities_${list}`;
+  return /* verbatim */ `ts-play ${verb} ${plural} that the inventory no longer lists, and they stay because ${reason}: ${few(items)}. To delete them, add them to rabbit_entities_${list}_absent; to keep them, to rabbit_entities_${list}`;
 }
 
 function obstacle({ item, removal }: Leftover, state: Entities): string | undefined {

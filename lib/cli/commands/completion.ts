@@ -7,7 +7,7 @@ export function completionCommand(): Command {
     .addArgument(new Argument('<shell>').choices(Object.keys(SCRIPTS)))
     .addHelpText(
       'after',
-      `
+      /* verbatim */ `
 Add it to the configuration of your shell:
   bash, in ~/.bashrc:                eval "$(ts-play completion bash)"
   zsh, in ~/.zshrc after compinit:   eval "$(ts-play completion zsh)"

@@ -2,6 +2,7 @@ import { Command, Option } from 'commander';
 import type { RunEvent } from '../../model/results/events.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
 import { driftReporter, isUnchecked } from '../../report/drift.ts';
+import { quote } from '../../util/sh.ts';
 import type { CommandContext, RunFlags } from '../context.ts';
 import { NOT_IN_CHECKS, withOptionsOfRun, withUnused } from '../options/run-options.ts';
 import { addTemporalOptions } from '../options/temporal-options.ts';
@@ -21,7 +22,7 @@ export function driftCommand({ args, exit }: CommandContext): Command {
     .action(async (given: string, { strict, ...flags }: RunFlags & { readonly strict?: boolean }) => {
       const how = {
         args,
-        usage: `ts-play drift ${given}`,
+        usage: `ts-play drift ${quote(given)}`,
         reporter: driftReporter,
         ...(strict && { mapEvent: failIfUnchecked() }),
       };

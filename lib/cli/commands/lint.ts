@@ -8,6 +8,7 @@ import { printable } from '../../report/text/printable.ts';
 import { openJob } from '../../request/job.ts';
 import { inputError } from '../../util/errors.ts';
 import { jsonWithoutSecrets, withoutSecrets } from '../../util/secrets/redact.ts';
+import { quote } from '../../util/sh.ts';
 import type { CommandContext } from '../context.ts';
 import { requestFields } from '../options/request.ts';
 import { oneInventory, several } from '../options/run-flags.ts';
@@ -87,7 +88,7 @@ async function ofPlaybook(given: string | undefined, flags: LintFlags): Promise<
   }
   const request = { playbook: given, ...requestFields(flags) };
   const { playbook, options } = await openJob(request, {
-    usage: `ts-play lint ${given}`,
+    usage: `ts-play lint ${quote(given)}`,
     needsInventory: true,
   });
   for (const text of options.inventory.warnings ?? []) writeErr(`warning: ${text}\n`);

@@ -21,7 +21,7 @@ export function planCommand({ args, exit }: CommandContext): Command {
     .action(async (given: string, flags: RunFlags & { readonly out: string }) => {
       const code = await runCommand(given, flags, {
         args,
-        usage: `ts-play plan ${given} -o ${flags.out}`,
+        usage: `ts-play plan ${quote(given)} -o ${quote(flags.out)}`,
         open: (request, opening) => openPlanning(request, flags.out, opening),
       });
       if (code === EXIT.ok && process.stderr.isTTY)

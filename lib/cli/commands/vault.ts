@@ -4,6 +4,7 @@ import { projectSettings } from '../../load/configuration.ts';
 import { inputError } from '../../util/errors.ts';
 import { readBytes, STREAM, writeBytes } from '../../util/files/file-bytes.ts';
 import { askSecret } from '../../util/secrets/ask-secret.ts';
+import { quote } from '../../util/sh.ts';
 import {
   decrypted,
   editFile,
@@ -83,7 +84,7 @@ export function vaultCommand(): Command {
     .option('--encrypt-vault-id <id>', 'the vault id to encrypt with, if there are several')
     .action(async (file: string, flags: Flags) => {
       if (existsSync(file))
-        throw inputError(`${file} already exists`, { next: `ts-play vault edit ${file}` });
+        throw inputError(`${file} already exists`, { next: `ts-play vault edit ${quote(file)}` });
       const identity = await newIdentity(flags);
       const bytes = await editText(Buffer.alloc(0), file);
       writeFiles(encrypted([{ file, bytes }], identity));

@@ -40,7 +40,7 @@ _ts_play() {
 if [[ $funcstack[1] == _ts_play ]]; then _ts_play "$@"; else compdef _ts_play ts-play; fi
 `;
 
-const FISH = `# Completion of ts-play for fish.
+const FISH = /* verbatim */ `# Completion of ts-play for fish.
 function __ts_play_complete
     set -l program (commandline -opc)[1]
     type -q -- $program; or set program node_modules/.bin/ts-play

@@ -79,10 +79,11 @@ function manifest(name: string, tsPlay: string, scripts: Project['scripts']): ob
     private: true,
     type: 'module',
     scripts: {
-      check: 'tsc && ts-play site.ts --syntax-check',
+      check: /* verbatim */ 'tsc && ts-play site.ts --syntax-check',
       ...scripts,
-      types: 'ts-play types',
-      schema: 'ts-play schema > inventory.schema.json && ts-play schema --vars > vars.schema.json',
+      types: /* verbatim */ 'ts-play types',
+      schema:
+        /* verbatim */ 'ts-play schema > inventory.schema.json && ts-play schema --vars > vars.schema.json',
     },
     dependencies: { 'ts-play': tsPlay },
     devDependencies: { '@types/node': nodeTypes, jiti, typescript },

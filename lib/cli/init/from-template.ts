@@ -9,7 +9,7 @@ export function templateProject({ inventory, playbook, passwords }: TemplateCont
   const project = {
     files: { 'inventory.yml': text, 'site.ts': playbook },
     inventory: text,
-    scripts: { lint: 'ts-play lint site.ts' },
+    scripts: { lint: /* verbatim */ 'ts-play lint site.ts' },
     next: FIRST_COMMANDS,
   };
   return withVault(project, passwords);

@@ -96,7 +96,9 @@ export function withFoldedHelp(command: Command): Command {
         lines.search('\n|$') > COLUMNS ? fold(lines.replaceAll('\n', ' '), columns, 0) : lines,
       );
       // A wrapped example would be pasted as two commands, and the first might lack --check.
-      process.stdout.write(paragraphs.replaceAll(/^(?! {2}ts-play ).+/gm, (line) => fold(line, columns)));
+      process.stdout.write(
+        paragraphs.replaceAll(/^(?! {2}(?:\w+ ){0,2}ts-play ).+/gm, (line) => fold(line, columns)),
+      );
     },
   });
 }

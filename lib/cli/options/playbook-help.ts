@@ -1,5 +1,6 @@
 import type { Command, Help, Option } from 'commander';
 import type { Playbook } from '../../model/play.ts';
+import { quote } from '../../util/sh.ts';
 import { EXIT_CODES } from './help.ts';
 import type { AddedParams } from './params.ts';
 
@@ -27,11 +28,11 @@ export function usePlaybookHelp(
       const general = helper.visibleOptions(command).filter((option) => !params.options.includes(option));
       const groups = helper.groupItems(general, general, (option) => option.helpGroupHeading ?? 'Options:');
       return `${[
-        `Usage: ts-play ${file} [options]`,
+        `Usage: ts-play ${quote(file)} [options]`,
         description,
         ...section(
           'Examples:',
-          examples.map((example) => `  ts-play ${file} ${example}`),
+          examples.map((example) => `  ts-play ${quote(file)} ${example}`),
         ),
         ...section(`Parameters of ${name}, also available as -e name=value:`, params.options.map(lineOf)),
         ...section(`Parameters of ${name} that are available only with -e:`, params.variableLines),

@@ -22,7 +22,7 @@ export function newKey(comment: string): KeyPair {
 /** The public key for logins, created at the lab's first `up` and kept until its `down`. */
 export async function ensureLoginKey(lab: LabPaths): Promise<string> {
   if (!existsSync(lab.publicKey)) {
-    const key = newKey(`ts-play lab ${lab.name}`);
+    const key = newKey(/* verbatim */ `ts-play lab ${lab.name}`);
     await writeFile(lab.privateKey, key.private, { mode: 0o600 });
     await writeFile(lab.publicKey, `${key.public}\n`);
     await writeFile(lab.sshConfig, sshConfig(lab));

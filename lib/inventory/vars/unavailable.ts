@@ -57,7 +57,7 @@ const REASONS: readonly Reason[] = [
   {
     names: /^ansible_(?:version|config_file|playbook_python|inventory_sources)$/,
     is: 'describes Ansible',
-    why: 'ts-play runs without Ansible',
+    why: /* verbatim */ 'ts-play runs without Ansible',
     next: 'write a literal value',
   },
   {

@@ -4,7 +4,7 @@
  */
 export const inventorySchema = {
   $schema: 'http://json-schema.org/draft-07/schema#',
-  title: 'ts-play inventory',
+  title: /* verbatim */ 'ts-play inventory',
   description: 'a map of groups, such as "all:"',
   type: 'object',
   additionalProperties: { $ref: '#/definitions/group' },

@@ -7,6 +7,8 @@ export const COLUMNS = 80;
 
 /** A colour's escape sequence, or a character. */
 const CELL = /\p{Cc}\[\d+m|./gsu;
+/** A word, or a clause that begins with `ts-play`: a command with a line break would be pasted as two commands. */
+const WORD = / *(?:(?:\S*(?:npx|pnpm exec|yarn) )?\S*ts-play \S.*?(?:[,;:.](?= )|$)|[^ ]+)/g;
 /** Characters that take two columns, also the marks that these scripts share, but not their half-width forms. */
 const WIDE =
   /(?![\uff61-\uffdc])[\p{sc=Han}\p{sc=Hangul}\p{sc=Hiragana}\p{sc=Katakana}\p{Emoji_Presentation}\u3000-\u3029\u3030-\u303e\u309b-\u3247\u3250-\u33ff\ufe10-\ufe19\ufe30-\ufe6b\uff01-\uff60\uffe0-\uffe6]/gu;
@@ -36,10 +38,10 @@ function broken(line: string, columns: number, hanging: number): readonly string
   const lines: string[] = [];
   let current = '';
   let used = 0;
-  for (const word of line.match(/ *[^ ]+/g) ?? []) {
-    const isTooLong = margin + widthOf(word.trimStart()) > columns;
+  for (const word of line.match(WORD) ?? []) {
+    const isTooLong = margin + widthOf(word.trimStart()) > columns && !word.includes('ts-play ');
     for (let piece of isTooLong ? (word.match(CELL) ?? []) : [word]) {
-      if (used + widthOf(piece) > columns) {
+      if (used > 0 && used + widthOf(piece) > columns) {
         lines.push(current.trimEnd());
         [current, used, piece] = [' '.repeat(margin), margin, piece.trimStart()];
       }

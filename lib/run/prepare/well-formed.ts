@@ -84,7 +84,7 @@ function refuseRole(role: unknown, where: string): void {
   const otherVersion = versionOfOtherCopy(role, 'role');
   if (otherVersion !== undefined) {
     throw inputError(
-      `${where} was made with ts-play ${otherVersion}, which is incompatible with this version, ${version()}`,
+      /* verbatim */ `${where} was made with ts-play ${otherVersion}, which is incompatible with this version, ${version()}`,
       {
         next: "update the role's package, or install the version of ts-play that it needs: see npm ls ts-play",
       },
@@ -117,7 +117,7 @@ function notTasks(tasks: unknown): string | undefined {
   const otherVersion = versionOfOtherCopy(tasks[index]?.probe?.script, 'script');
   return otherVersion === undefined
     ? `a list whose item ${index + 1} is ${kindOf(tasks[index])}, not a task`
-    : `a list whose item ${index + 1} is a task of ts-play ${otherVersion}, which is incompatible with this version, ${version()}`;
+    : /* verbatim */ `a list whose item ${index + 1} is a task of ts-play ${otherVersion}, which is incompatible with this version, ${version()}`;
 }
 
 /** Describes the type of a value, without its content, which may be secret. */

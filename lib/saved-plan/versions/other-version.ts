@@ -69,7 +69,7 @@ export class OtherVersion {
       );
     return [
       this.#added.size > 0 &&
-        `these tasks are skipped, because ts-play ${this.#program} made the plan and did not have them: ${named(this.#added)}. The next run or plan includes them`,
+        /* verbatim */ `these tasks are skipped, because ts-play ${this.#program} made the plan and did not have them: ${named(this.#added)}. The next run or plan includes them`,
       this.#requoted.size > 0 &&
         `${this.name} made the plan and had other rules for quoting the values of sh, so these scripts may differ from the planned scripts: ${named(this.#requoted)}. To compare them exactly, make a new plan`,
       this.#uncompared.size > 0 &&

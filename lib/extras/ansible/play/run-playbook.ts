@@ -9,6 +9,7 @@ import type {
 import { type AnsibleCommand, ansibleProgram, ansibleTerminal } from '../../../util/ansible-program.ts';
 import { failedError, inputError } from '../../../util/errors.ts';
 import { withoutSecrets } from '../../../util/secrets/redact.ts';
+import { quote } from '../../../util/sh.ts';
 import type { PlayOutline } from './messages.ts';
 import { Progress } from './progress.ts';
 import { Recap } from './recap.ts';
@@ -71,7 +72,8 @@ export async function openPlaybook(
 }
 
 function adviceFor(errors: string, file: string): string {
-  if (/must be a list of plays/i.test(errors)) return `if it is the inventory: ts-play site.yml -i ${file}`;
+  if (/must be a list of plays/i.test(errors))
+    return `if it is the inventory: ts-play site.yml -i ${quote(file)}`;
   if (/decrypt|vault secret/i.test(errors))
     return 'give the password with --vault-password-file FILE or --ask-vault-pass';
   if (/is undefined/.test(errors)) return 'set the variable with -e NAME=VALUE';
