@@ -81,6 +81,7 @@ function tests(cluster: () => Cluster): void {
       cluster().client('tenant', 'second word', 'SELECT lo_get(oid) FROM pg_largeobject_metadata'),
       /permission denied/,
     );
+    await world().change([role({ name: 'tenant', connectionLimit: 9, server })]);
     assert.doesNotMatch(stored(), /adm:in/);
     assert.match((await world().undo()).said, /role tenant/);
     assert.throws(
