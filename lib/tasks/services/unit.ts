@@ -183,8 +183,6 @@ launch() {
   case $kind in *ConditionResult=no*) case $kind in *=inactive*)
     printf 'systemd does not start %s: one of its conditions is false\n' "$unit" >&2
     show_status
-    # The status of an older systemd does not name the condition.
-    systemctl cat -- "$unit" </dev/null | grep '^Condition' >&2 || :
     if [ "$1" = start ]; then return 1; else return 0; fi ;;
   esac ;; esac
   case $kind in

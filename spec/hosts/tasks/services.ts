@@ -116,6 +116,10 @@ export const services: readonly HostCase[] = [
     given: unit(`${SLEEPS}[Unit]\nConditionPathExists=/nowhere\n`),
     tasks: service({ name: 'zz', state: 'started' }),
     fails: /ConditionPathExists/,
+    needs: {
+      what: 'systemd 252, whose status names the condition',
+      probe: sh`{ echo systemd 252; systemctl --version | head -n 1; } | sort -CV`,
+    },
   },
   {
     title: 'service starts a unit that has failed too often',
