@@ -80,14 +80,11 @@ export const haproxyUpdate = defineRole({
   ...haproxyBuild.definition,
   ...CLUSTER_ROLE,
   description: 'Updates the proxies that have HAProxy already.',
-  gates: [
-    ...(haproxyBuild.definition.gates ?? []).filter((gate) => gate !== available && gate !== proxyPlatforms),
+  gates: (haproxyBuild.definition.gates ?? []).flatMap((gate) => {
+    if (gate !== proxyPlatforms) return gate === available ? [] : gate;
     // It installs no package, so an old one is only a warning.
-    {
-      ...proxyPlatforms,
-      check: (context) => proxyPlatforms.check({ ...context, followsOwnTasks: () => true }),
-    },
-  ],
+    return { ...gate, check: (context) => gate.check({ ...context, followsOwnTasks: () => true }) };
+  }),
   steps: haproxyBuild.definition.steps.map(onExisting),
 });
 

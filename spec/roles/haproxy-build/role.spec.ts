@@ -49,7 +49,8 @@ describe('the role haproxy-build', () => {
 
   it('has variants that only update, or only compile', () => {
     const { gates, steps } = haproxyBuild.definition;
-    assert.deepEqual(haproxyUpdate.definition.gates, gates?.slice(1));
+    const names = (some: typeof gates) => some?.map(({ name }) => name);
+    assert.deepEqual(names(haproxyUpdate.definition.gates), names(gates?.slice(1)));
     assert.deepEqual(haproxyUpdate.definition.steps.map(nameOfStep), steps.map(nameOfStep));
     assert.deepEqual(haproxySource.definition.steps.map(nameOfStep), [nameOfStep(first(steps))]);
   });
