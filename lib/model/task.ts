@@ -234,6 +234,8 @@ export interface TaskType<Want, State> {
   removal?(want: Want): {
     /** The host stores it. It must be safe to repeat. A line `warning: TEXT` in its output becomes a warning. */
     readonly script: Script;
+    /** Ends the access to an account. It runs before all removals of the block. Its failure only warns, so `script` must repeat it. */
+    readonly lock?: Script | undefined;
     /** `maxRemoved` counts the resources of each kind separately. Default: one kind for all custom types. */
     readonly kind?: string | undefined;
     /** The state after the script, in a few words. Default: `absent`. */

@@ -4,7 +4,7 @@ import { literal, roleOid, type Sql } from './sql.ts';
 /** The objects of one kind and place that have the same owner and privileges. */
 export interface Acl {
   readonly kind: string;
-  /** The name of the database, or of the schema. */
+  /** The name of the database, or of the schema. Empty for future objects in all schemas. */
   readonly place: string;
   /** For future objects, the role that creates them. */
   readonly owner: string;
@@ -24,18 +24,21 @@ export interface AclTarget {
 // These queries have a row for each object. `prefix` and `object` are parts of GRANT and REVOKE. A null ACL means the default.
 const COLUMNS = 'objects (kind, place, owner, acl, prefix, object)';
 
-export const DATABASE_ACLS = `SELECT 'database', datname, datdba, coalesce(datacl, acldefault('d', datdba)), '', format('DATABASE %I', datname)
+export const DATABASE_ACLS = `SELECT 'database', datname, datdba, coalesce(datacl, acldefault('d', datdba)), '', format('ON DATABASE %I', datname)
   FROM pg_database`;
 
-export const SCHEMA_ACLS = `SELECT 'schema', nspname, nspowner, coalesce(nspacl, acldefault('n', nspowner)), '', format('SCHEMA %I', nspname)
+export const SCHEMA_ACLS = `SELECT 'schema', nspname, nspowner, coalesce(nspacl, acldefault('n', nspowner)), '', format('ON SCHEMA %I', nspname)
   FROM pg_namespace
 UNION ALL SELECT CASE relkind WHEN 'S' THEN 'sequences' ELSE 'tables' END, nspname, relowner,
     coalesce(relacl, acldefault(CASE relkind WHEN 'S' THEN 's' ELSE 'r' END::"char", relowner)), '',
-    format('%s %I.%I', CASE relkind WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, nspname, relname)
+    format('ON %s %I.%I', CASE relkind WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, nspname, relname)
   FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind IN ('r', 'p', 'v', 'm', 'f', 'S')
-UNION ALL SELECT 'future ' || plural, nspname, defaclrole, defaclacl,
-    format('ALTER DEFAULT PRIVILEGES FOR ROLE %I IN SCHEMA %I ', pg_get_userbyid(defaclrole), nspname), plural
-  FROM pg_default_acl JOIN pg_namespace n ON n.oid = defaclnamespace
+UNION ALL SELECT CASE relkind WHEN 'S' THEN 'columns of sequences' ELSE 'columns of tables' END, nspname, relowner, attacl, '',
+    format('(%I) ON TABLE %I.%I', attname, nspname, relname)
+  FROM pg_attribute JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace WHERE attacl IS NOT NULL AND NOT attisdropped
+UNION ALL SELECT 'future ' || plural, coalesce(nspname, ''), defaclrole, defaclacl,
+    format('ALTER DEFAULT PRIVILEGES FOR ROLE %I IN SCHEMA %I ', pg_get_userbyid(defaclrole), coalesce(nspname, '')), 'ON ' || plural
+  FROM pg_default_acl LEFT JOIN pg_namespace n ON n.oid = defaclnamespace
   JOIN (VALUES ('r', 'tables'), ('S', 'sequences')) kinds (letter, plural) ON letter = defaclobjtype::text`;
 
 /** A query for {@link Acl}. Its result is small even for thousands of tables. */
@@ -61,14 +64,14 @@ function forEachGrant(
     || prefix || ${statement} || CASE grantor WHEN owner THEN ';' ELSE '; RESET ROLE;' END
   FROM (${kind === 'database' ? DATABASE_ACLS : SCHEMA_ACLS}) ${COLUMNS}, aclexplode(nullif(acl, '{}')),
     quote_ident(${literal(role)}) role_name
-  WHERE kind = ${literal(kind)} AND place = ${literal(place)} AND grantee = ${grantee} AND ${condition}
+  WHERE kind IN (${literal(kind)}, ${literal(`columns of ${kind}`)}) AND place = ${literal(place)} AND grantee = ${grantee} AND ${condition}
     AND ${createdBy === undefined ? 'grantee <> owner' : `owner = ${roleOid(createdBy)}`}
   ORDER BY object, privilege_type, grantor`;
 }
 
 /** Revokes these privileges, or all. */
 export function revoke(target: AclTarget, privileges?: readonly string[]): Sql {
-  const statement = "format('REVOKE %s ON %s FROM %s', privilege_type, object, role_name)";
+  const statement = "format('REVOKE %s %s FROM %s', privilege_type, object, role_name)";
   return [
     forEachGrant(target, statement, privileges && `privilege_type IN (${privileges.map(literal)})`),
     '\\gexec',
@@ -79,7 +82,7 @@ export function revoke(target: AclTarget, privileges?: readonly string[]): Sql {
 export function printGrants(target: AclTarget): Sql {
   const option = "CASE WHEN is_grantable THEN ' WITH GRANT OPTION' END";
   return [
-    forEachGrant(target, `format('GRANT %s ON %s TO %s%s', privilege_type, object, role_name, ${option})`),
+    forEachGrant(target, `format('GRANT %s %s TO %s%s', privilege_type, object, role_name, ${option})`),
     ';',
   ];
 }

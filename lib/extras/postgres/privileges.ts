@@ -41,7 +41,7 @@ export interface PostgresPrivilegesWant {
   readonly database: string;
   /** What the privileges apply to. Tables include views, materialized views, foreign tables and partitions. */
   readonly objects: 'database' | 'schema' | 'tables' | 'sequences' | 'future tables' | 'future sequences';
-  /** All privileges of the role, such as `['SELECT']`, `['ALL']` or `[]`. Others are revoked, except on objects that the role owns. */
+  /** All privileges of the role, such as `['SELECT']`, `['ALL']` or `[]`. Others are revoked, also from columns, except on objects that the role owns. */
   readonly privileges: readonly string[];
   /** The schema, or the schema that has the objects. Default: `public`. */
   readonly schema?: string | undefined;
@@ -62,6 +62,9 @@ interface Group {
 
 interface State {
   readonly groups: readonly Group[];
+  readonly columns: readonly Group[];
+  /** The default privileges that were set without `IN SCHEMA`. */
+  readonly inAllSchemas: readonly string[];
   /** The privileges that such objects have in the server's version. */
   readonly all: readonly string[];
   readonly missingRoles: readonly string[];
@@ -125,24 +128,28 @@ function stateOf(catalog: Catalog | DatabaseCatalog, want: Want): State {
     'isConnected' in catalog
       ? catalog.isConnected
       : catalog.databases.some(({ name }) => name === want.database);
-  const acls = (hasDatabase ? catalog.acls : initialAcls(want.database, catalog.version)).filter(
-    (each) => each.place === place,
-  );
-  const groups = acls
-    .filter((each) => each.kind === kind && (createdBy ?? each.owner) === each.owner)
-    .map(({ count, owner, grants }) => ({
-      count,
-      isOwner: owner === role && createdBy === undefined,
-      held: grants.flatMap(([grantee, privilege]) => (grantee === role ? privilege : [])),
-    }));
+  const acls = hasDatabase ? catalog.acls : initialAcls(want.database, catalog.version);
+  const groupsOf = (kind: string, place: string) =>
+    acls
+      .filter(
+        (each) => each.kind === kind && each.place === place && (createdBy ?? each.owner) === each.owner,
+      )
+      .map(({ count, owner, grants }) => ({
+        count,
+        isOwner: owner === role && createdBy === undefined,
+        held: grants.flatMap(([grantee, privilege]) => (grantee === role ? privilege : [])),
+      }));
+  const groups = groupsOf(kind, place);
   return {
     // Default privileges have no row before the first grant.
     groups:
       createdBy !== undefined && groups.length === 0 ? [{ count: 1, isOwner: false, held: [] }] : groups,
+    columns: groupsOf(`columns of ${kind}`, place),
+    inAllSchemas: role === createdBy ? [] : groupsOf(kind, '').flatMap(({ held }) => held),
     all: catalog.allPrivileges[KINDS[want.objects][0]] ?? [],
     missingRoles: rolesOf(target).filter((name) => !catalog.roleNames.includes(name)),
     hasDatabase,
-    hasSchema: kind === 'database' || acls.some((each) => each.kind === 'schema'),
+    hasSchema: kind === 'database' || acls.some((each) => each.kind === 'schema' && each.place === place),
     isStandby: catalog.isStandby,
   };
 }
@@ -168,16 +175,20 @@ function changesOf(state: State, want: Want, pending: readonly Pending[]): reado
     throw new Error(`the database ${database} has no schema ${target.place}: create it before this task`);
   if (isMany && pending.some((each) => isExtensionIn(database, each)))
     throw new Error(`an extension may add ${objects} to the database ${database}`);
+  const excess = state.inAllSchemas.filter((name) => !wanted.includes(name));
+  if (excess.length > 0)
+    throw new Error(
+      `${want.role} gets ${excess.join(', ')} on ${objects} in all schemas, which PostgreSQL can't revoke for one: in the database ${database}, run ALTER DEFAULT PRIVILEGES FOR ROLE ${identifier(want.createdBy ?? '')} REVOKE ${excess.join(', ')} ON ${KINDS[objects][1]} FROM ${identifier(target.role)};`,
+    );
   const countOf = (groups: readonly Group[]) => groups.reduce((sum, { count }) => sum + count, 0);
   return state.all.flatMap((what) => {
     const isWanted = wanted.includes(what);
-    const count = countOf(
-      state.groups.filter(({ held, isOwner }) =>
-        isWanted ? !held.includes(what) : held.includes(what) && !isOwner,
-      ),
-    );
-    const from = `${isWanted ? 'missing' : 'granted'}${isMany ? ` on ${count} of ${countOf(state.groups)} ${objects}` : ''}`;
-    return count === 0 ? [] : { what, from, to: isWanted ? 'granted' : 'revoked' };
+    const differs = ({ held, isOwner }: Group) =>
+      isWanted ? !held.includes(what) : held.includes(what) && !isOwner;
+    const count = countOf(state.groups.filter(differs));
+    const columns = isWanted ? 0 : countOf(state.columns.filter(differs));
+    const from = `${isWanted ? 'missing' : 'granted'}${isMany ? ` on ${count} of ${countOf(state.groups)} ${objects}` : ''}${columns > 0 ? ` and on ${columns} of their columns` : ''}`;
+    return count + columns === 0 ? [] : { what, from, to: isWanted ? 'granted' : 'revoked' };
   });
 }
 
@@ -246,7 +257,12 @@ const privilegesType: FactTaskType<Want, State> = {
         ? { ...group, held: own.includes('ALL') ? state.all : own }
         : group;
     });
-    return { ...state, groups };
+    const isKept = (name: string) => !Array.isArray(own) || own.includes('ALL') || own.includes(name);
+    return {
+      ...state,
+      groups,
+      columns: state.columns.map((each) => ({ ...each, held: each.held.filter(isKept) })),
+    };
   },
   diff: (state, want, pending) => requirePrimary(state.isStandby, changesOf(state, want, pending)),
   warnings: (state, want) =>

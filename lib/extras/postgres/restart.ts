@@ -9,13 +9,14 @@ const WAITING = printSql([
   "SELECT string_agg(name, ', ') FROM pg_settings WHERE pending_restart;",
 ]);
 const START_SECONDS = 45;
+export const NO_ANSWER = sh`{ echo 'PostgreSQL does not answer: start it with systemctl start or pg_ctl start, and see its log if that fails' >&2; exit 1; }`;
 
 /** Waits until the server answers, and fails if a setting is not in effect. */
 function requireInEffect(server: PostgresServer | undefined): Script {
   return sh`${definePg(server)}
 seconds=0
 until waiting=$(${WAITING} | pg 2>/dev/null); do
-  [ $? = ${NO_CONNECTION} ] && [ $((seconds += 1)) -lt ${START_SECONDS} ] || { waiting=$(${WAITING} | pg) || exit; break; }
+  [ $? = ${NO_CONNECTION} ] && [ $((seconds += 1)) -lt ${START_SECONDS} ] || { waiting=$(${WAITING} | pg) || ${NO_ANSWER}; break; }
   sleep 1
 done
 [ -z "$waiting" ] || { echo "PostgreSQL still needs a restart for $waiting" >&2; exit 1; }`;
@@ -49,6 +50,6 @@ export function untilInEffect(
   return {
     ...handler,
     script: lines(unlessInEffect(handler.script), requireInEffect(server)),
-    afterUndo: unlessInEffect(handler.afterUndo ?? handler.script),
+    afterUndo: lines(unlessInEffect(handler.afterUndo ?? handler.script), requireInEffect(server)),
   };
 }

@@ -8,19 +8,34 @@ export function ownRoleError(name: string): string {
   return `the task logs in as ${name}, and would lock itself out: set server.user to another administrator`;
 }
 
-/** Takes a role's login and ends its sessions. If it owns nothing, the script revokes its privileges in all databases, and drops it. */
-export function removeRole(server: PostgresServer | undefined, name: string): Script {
+function ifFound(name: string, condition: string): string {
+  return `SELECT EXISTS (SELECT FROM pg_roles r WHERE rolname = ${literal(name)} AND ${condition}) AS found \\gset\n\\if :found`;
+}
+
+/** Takes a role's login and ends its sessions. */
+export function lockRole(server: PostgresServer | undefined, name: string): Script {
   const [role, oid] = [identifier(name), roleOid(name)];
-  const ifFound = (condition: string) =>
-    `SELECT EXISTS (SELECT FROM pg_roles r WHERE rolname = ${literal(name)} AND ${condition}) AS found \\gset\n\\if :found`;
-  const ifOwnsNothing = ifFound(`NOT EXISTS (${OWNED})`);
   const lock = [
-    ifFound('true'),
+    ifFound(name, 'true'),
     `ALTER ROLE ${role} NOLOGIN;`,
     // An administrator who is no superuser needs the role's privileges for the rest.
     `SELECT ${literal(`GRANT ${role} TO CURRENT_USER`)} WHERE NOT pg_has_role(${oid}, 'USAGE') \\gexec`,
     `SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE usesysid = ${oid} \\gset`,
     '\\endif',
+  ];
+  const isOwnRole = `SELECT ${literal(name)} IN (current_user, session_user);`;
+  return lines(
+    definePg(server),
+    sh`if [ "$(${printSql([isOwnRole])} | pg)" = t ]; then echo ${ownRoleError(name)} >&2; exit 1; fi`,
+    sh`${printSql(lock)} | pg`,
+  );
+}
+
+/** Locks a role. If it owns nothing, the script revokes its privileges in all databases, and drops it. */
+export function removeRole(server: PostgresServer | undefined, name: string): Script {
+  const [role, oid] = [identifier(name), roleOid(name)];
+  const ifOwnsNothing = ifFound(name, `NOT EXISTS (${OWNED})`);
+  const list = [
     ifOwnsNothing,
     `SELECT translate(encode(convert_to(datname, 'UTF8'), 'base64'), E'\\n', '') FROM pg_database
       WHERE oid IN (SELECT dbid FROM pg_shdepend WHERE refclassid = 'pg_authid'::regclass AND refobjid = ${oid});`,
@@ -36,12 +51,10 @@ export function removeRole(server: PostgresServer | undefined, name: string): Sc
     '\\endif',
     `SELECT ${literal(kept)} WHERE ${oid} IS NOT NULL;`,
   ];
-  const isOwnRole = `SELECT ${literal(name)} IN (current_user, session_user);`;
   return lines(
-    definePg(server),
-    sh`if [ "$(${printSql([isOwnRole])} | pg)" = t ]; then echo ${ownRoleError(name)} >&2; exit 1; fi`,
+    lockRole(server, name),
     // The dot keeps a final line break of the name.
-    sh`databases=$(${printSql(lock)} | pg)
+    sh`databases=$(${printSql(list)} | pg)
 for encoded in $databases; do
   database=$(echo "$encoded" | base64 -d; echo .)
   ${printSql(revoke)} | pg "\${database%.}"

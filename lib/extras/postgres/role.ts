@@ -12,7 +12,7 @@ import {
 } from '../../index.ts';
 import { requireExisting, requirePrimary, resourceOf, rowsOf, serverFact } from './catalog.ts';
 import { isVerifierOf, setPassword, verifierOf } from './password.ts';
-import { ownRoleError, removeRole } from './role-removal.ts';
+import { lockRole, ownRoleError, removeRole } from './role-removal.ts';
 import {
   ATTRIBUTE_NAMES,
   ATTRIBUTES,
@@ -275,6 +275,7 @@ const roleType: FactTaskType<PostgresRoleWant, State> = {
   removal: ({ name, server }) => ({
     kind: 'PostgreSQL role',
     result: 'no login, and dropped if it owns nothing',
+    lock: storedRemoval(server, lockRole(server, name)),
     script: storedRemoval(server, removeRole(server, name)),
     exists: ({ role }) => role !== undefined,
   }),

@@ -3,6 +3,7 @@ import { didYouMean, type Fact, lines, type Script, sh } from '../../index.ts';
 import { catalogFact, rowsOf } from './catalog.ts';
 import { READ_FILES } from './restart.ts';
 import { type PostgresServer, psql } from './server.ts';
+import { checkFiles, PRINT_UNUSABLE, type UnusableFile } from './setting-files.ts';
 import type { Definition } from './setting-values.ts';
 
 interface Setting extends Definition {
@@ -20,6 +21,7 @@ interface Catalog {
   readonly entries?: readonly { readonly name: string; readonly text: string; readonly isAuto: boolean }[];
   readonly libraries?: readonly string[];
   readonly autoFile?: string | null;
+  readonly unusable?: readonly UnusableFile[];
   readonly isAfterChange?: boolean;
 }
 
@@ -33,6 +35,7 @@ export interface SettingState {
   readonly libraries: readonly string[] | undefined;
   /** The path of `postgresql.auto.conf`, if the task's host has the file. */
   readonly autoFile: string | undefined;
+  readonly unusable: readonly UnusableFile[];
   /** Whether the task has just notified its handlers. */
   readonly isAfterChange: boolean;
 }
@@ -62,12 +65,20 @@ export function probeAfterChange(server: PostgresServer | undefined): Script {
   return lines(sh`echo '{"isAfterChange": true}'`, psql(server, QUERY));
 }
 
-/** @param name in lower case */
-export function settingFact(server: PostgresServer | undefined, name: string): Fact<SettingState> {
+/** @param name in lower case @param text the wanted value */
+export function settingFact(
+  server: PostgresServer | undefined,
+  name: string,
+  text: string | undefined,
+): Fact<SettingState> {
+  const check = checkFiles(name, text);
   return catalogFact(
     server,
-    psql(server, QUERY),
-    ({ settings, entries, libraries, autoFile, isAfterChange = false }: Catalog) => {
+    psql(
+      server,
+      check.length === 0 ? QUERY : [...QUERY, '\\if :superuser', ...check, ...PRINT_UNUSABLE, '\\endif'],
+    ),
+    ({ settings, entries, libraries, autoFile, unusable = [], isAfterChange = false }: Catalog) => {
       const setting = settings.find((each) => each.name === name);
       if (!setting && entries && !name.includes('.'))
         throw new Error(
@@ -87,6 +98,7 @@ export function settingFact(server: PostgresServer | undefined, name: string): F
         other: last(false),
         libraries: /^(?:shared|session)_preload_libraries$/.test(name) ? libraries : undefined,
         autoFile: autoFile ?? undefined,
+        unusable,
         isAfterChange,
       };
     },

@@ -2,12 +2,14 @@ import {
   type Change,
   defineTask,
   type FactTaskType,
+  type Pending,
+  predicted,
   sh,
   type Task,
   type Undo,
   type WrittenTaskOptions,
 } from '../../index.ts';
-import { untilInEffect } from './restart.ts';
+import { NO_ANSWER, untilInEffect } from './restart.ts';
 import {
   locationOf,
   NO_CONNECTION,
@@ -22,6 +24,7 @@ import {
   validateServer,
 } from './server.ts';
 import { probeAfterChange, type SettingState, settingFact } from './setting-catalog.ts';
+import { requireResettable } from './setting-files.ts';
 import { alterSystem, isRunning, itemsOf, normalize, textOf, validateValue } from './setting-values.ts';
 import { literal, type Sql } from './sql.ts';
 
@@ -99,6 +102,18 @@ function requirePossible({ setting, canChange, libraries }: SettingState, value:
   }
 }
 
+/** @throws Error for a file that the server can't use, unless check mode predicts a change of it or of its setting */
+function requireFiles({ unusable }: SettingState, want: Want, pending: readonly Pending[]): void {
+  for (const { name, path, reason } of unusable) {
+    const file = predicted(pending, 'file', path);
+    if ((file && file.exists !== false) || predicted(pending, 'PostgreSQL setting', idOf({ ...want, name })))
+      continue;
+    throw new Error(
+      `PostgreSQL can't use the ${name} ${path} (${reason}): provide the file, or set ${name} to another, before ${nameOf(want) === 'ssl' ? 'ssl is switched on' : 'this task'}`,
+    );
+  }
+}
+
 function changesOf(state: SettingState, want: Want, hasHandler: boolean): readonly Change[] {
   const { setting, auto, other } = state;
   const { write, reload, restart } = needsOf(state, want);
@@ -128,6 +143,10 @@ function undoOf(want: Want, state: SettingState): Undo {
       repeat: {
         name: `reload PostgreSQL${locationOf(server)}`,
         script: sh`${psql(server, [RELOAD])} || [ $? = ${NO_CONNECTION} ]`,
+      },
+      check: {
+        name: `PostgreSQL${locationOf(server)} answers`,
+        script: sh`${psql(server, [])} || ${NO_ANSWER}`,
       },
     };
   const read = `SELECT setting FROM pg_file_settings WHERE lower(name) = ${literal(nameOf(want))} ORDER BY seqno;`;
@@ -173,8 +192,11 @@ function settingType(hasHandler: boolean): FactTaskType<Want, SettingState> {
         state: { exists: want.state !== 'absent', value: wantedText(want) },
       },
     ],
-    fact: (want) => settingFact(want.server, nameOf(want)),
-    diff: (state, want) => changesOf(state, want, hasHandler),
+    fact: (want) => settingFact(want.server, nameOf(want), wantedText(want)),
+    diff(state, want, pending) {
+      requireFiles(state, want, pending);
+      return changesOf(state, want, hasHandler);
+    },
     notifies: (changes) => changes.some(({ what }) => what === 'restart'),
     warnings: (state, want) =>
       !hasHandler && needsOf(state, want).restart
@@ -192,7 +214,10 @@ function settingType(hasHandler: boolean): FactTaskType<Want, SettingState> {
     undo: (want, state) => storedUndo(want.server, undoOf(want, state)),
     removal: (want) => ({
       kind: 'PostgreSQL setting',
-      script: storedRemoval(want.server, psql(want.server, write(nameOf(want), undefined))),
+      script: storedRemoval(
+        want.server,
+        psql(want.server, [...requireResettable(nameOf(want)), ...write(nameOf(want), undefined)]),
+      ),
       exists: ({ auto }) => auto !== undefined,
     }),
   };

@@ -25,6 +25,8 @@ export interface Undo {
         readonly completesValues?: true;
       }
     | undefined;
+  /** With `repeat`: this runs after all handlers. If it fails, so does the rollback. */
+  readonly check?: { readonly name: string; readonly script: Script } | undefined;
 }
 
 /** A part of a host's state that is no file. Its scripts are stored on the host, and must work without the controller. */

@@ -53,6 +53,12 @@ function removablesOf(task: Task): readonly Removable[] | undefined {
   )?.();
   if (!custom) return Reflect.get(task, BUILT_IN_REMOVAL)?.(name ?? '', options.as);
   if (name === undefined) return undefined;
-  const want = { script: custom.script, customKind: custom.kind, result: custom.result, adopt: custom.adopt };
+  const want = {
+    script: custom.script,
+    customKind: custom.kind,
+    result: custom.result,
+    adopt: custom.adopt,
+    ...(custom.lock && { lock: custom.lock }),
+  };
   return [{ type: 'script', names: [name], want, isCreated: (_, state) => !custom.exists(state) }];
 }

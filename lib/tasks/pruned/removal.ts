@@ -2,7 +2,7 @@ import { argumentsOf } from '../../model/arguments/arguments-of.ts';
 import { defineTask } from '../../model/define-task.ts';
 import type { PruneContext, PrunedBlock } from '../../model/flow/pruning.ts';
 import { storedOptions } from '../../model/stored-handler.ts';
-import type { Handler, Task } from '../../model/task.ts';
+import type { Handler, Task, WrittenTaskOptions } from '../../model/task.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { authorizedKey } from '../accounts/authorized-key.ts';
@@ -53,13 +53,48 @@ export async function removalTasks(
   );
   const isNeeded = ({ name, script: text }: PrunedRecord['handlers'][number]) =>
     !needless.some((each) => each.name === name && text?.endsWith((each.afterUndo ?? each.script).reveal()));
-  return removed.flatMap(([file, record]) => {
+  const locks = removed.flatMap(([file, record]) =>
+    record.want['lock'] && !gone.includes(userOf(record))
+      ? [[file, lockTask(record, predicted !== undefined)] as const]
+      : [],
+  );
+  const removals = removed.flatMap(([file, record]) => {
     const isUserGone = gone.includes(userOf(record));
     if (isUserGone && !record.want['path']) return [];
     const notify = record.handlers.filter(isNeeded).map((each) => handlerOf(each, record, known));
     const own = isUserGone ? { ...record, as: undefined } : record;
     return [[file, removalTask(own, block, notify, predicted !== undefined, tasks)] as const];
   });
+  return [...locks, ...removals];
+}
+
+/** It never fails, so that all accounts are locked before a removal can fail the host. */
+function lockTask(record: PrunedRecord, isCheck: boolean): Task {
+  const script = sh`set +e; (set -e; ${codeOf(record.want['lock'], record)})
+[ $? = 0 ] || echo ${`warning: can't lock ${record.label}`}`;
+  const own = { ...record, want: { script: script.reveal(), result: 'locked' } };
+  return scriptTask(own, 'locked', isCheck, record.as === undefined ? {} : { as: record.as });
+}
+
+function scriptTask(
+  record: PrunedRecord,
+  state: string,
+  isCheck: boolean,
+  options: WrittenTaskOptions,
+): Task {
+  const { label, want: stored } = record;
+  return defineTask({
+    name: 'removal',
+    // The script has no probe. `drift` would skip an action.
+    ...(!isCheck && { always: true }),
+    title: () => `${label} ${state}`,
+    fact: () => NO_STATE,
+    diff: () => [{ what: 'resource', from: 'present', to: String(stored['result'] ?? 'absent') }],
+    apply: () => ({
+      script: codeOf(stored['script'], record),
+      report: (stdout) => ({ changes: [], warnings: stdout.match(/(?<=^warning: ).+/gm) ?? [] }),
+    }),
+  })({ script: hidden(stored['script'], record) }, options);
 }
 
 /** The task that removes a recorded resource. */
@@ -76,19 +111,7 @@ export function removalTask(
     const listed = tasks.filter((task) => !task.options.on && itemsOf(task)?.[0]?.type === type);
     return defineTask(ruleRemovalType)({ label, rule: stored, listed: listed.map(argumentsOf) }, options);
   }
-  if (type === 'script')
-    return defineTask({
-      name: 'removal',
-      // The script has no probe. `drift` would skip an action.
-      ...(!isCheck && { always: true }),
-      title: () => `${label} absent`,
-      fact: () => NO_STATE,
-      diff: () => [{ what: 'resource', from: 'present', to: String(stored['result'] ?? 'absent') }],
-      apply: () => ({
-        script: codeOf(stored['script'], record),
-        report: (stdout) => ({ changes: [], warnings: stdout.match(/(?<=^warning: ).+/gm) ?? [] }),
-      }),
-    })({ script: hidden(stored['script'], record) }, options);
+  if (type === 'script') return scriptTask(record, 'absent', isCheck, options);
   const want = {
     ...(type !== 'service' && { state: 'absent' }),
     ...stored,

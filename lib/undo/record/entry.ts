@@ -54,7 +54,7 @@ export function entryOf(tasks: readonly RecordedTask[], step: readonly Task[], p
     repeats: tasks.flatMap(({ repeat, task }) =>
       repeat ? { ...repeat, ...storedOptions(task.options) } : [],
     ),
-    checks: checksAfter(tasks, step),
+    checks: [...tasks.flatMap(({ check }) => check ?? []), ...checksAfter(tasks, step)],
   };
 }
 

@@ -23,7 +23,7 @@ export interface RecordedValue extends Restorable {
 }
 
 /** What a change touches. */
-export interface Footprint extends Pick<Undo, 'repeat' | 'unmanaged'> {
+export interface Footprint extends Pick<Undo, 'repeat' | 'check' | 'unmanaged'> {
   readonly paths: readonly RecordedPath[];
   readonly values: readonly RecordedValue[];
   /** False if the change has further effects. */
@@ -66,6 +66,7 @@ export function footprintOf({ task, assessment }: TaskChange, secretPaths: Reado
     paths: [...paths, ...backups],
     values: (isOwn ? values : []).map((value) => ({ ...value, key: keyOf(`${value.name}\n${value.read}`) })),
     repeat: isOwn ? repeat : undefined,
+    check: isOwn ? undo.check : undefined,
     unmanaged,
     isComplete:
       isReversible(task) &&

@@ -1,0 +1,54 @@
+// Checks the files that settings name. A reload only logs a file that the server can't use, and the next start fails.
+import { literal, type Sql } from './sql.ts';
+
+/** A file that the server would have to load, and can't. */
+export interface UnusableFile {
+  readonly name: string;
+  readonly path: string;
+  readonly reason: string;
+}
+
+/**
+ * Sets psql's variables `unusable` to a list of {@link UnusableFile}, and `key` to the path of the private key, for the state
+ * after a change. A setting is checked for its own file, and `ssl` for all files of TLS. Empty for other settings.
+ * @param text undefined for a reset
+ */
+export function checkFiles(name: string, text: string | undefined): Sql {
+  if (!/^(?:ssl|(?:ssl_\w+|hba|ident)_file)$/.test(name)) return [];
+  const [own, value] = [literal(name), text === undefined ? 'NULL' : literal(text)];
+  const files = `WITH next AS (SELECT name, coalesce(CASE WHEN source = 'command line' THEN setting WHEN name = ${own} THEN ${value} END,
+      (SELECT f.setting FROM pg_file_settings f WHERE lower(f.name) = s.name
+        AND NOT (s.name = ${own} AND f.sourcefile LIKE '%/postgresql.auto.conf') ORDER BY seqno DESC LIMIT 1), boot_val) AS value
+    FROM pg_settings s)
+  SELECT name, CASE WHEN value LIKE '/%' THEN value ELSE current_setting('data_directory') || '/' || value END AS path FROM next
+  WHERE (value <> '' OR name IN ('ssl_cert_file', 'ssl_key_file')) AND name ~ '_file$' AND (name = ${own} AND ${text !== undefined}
+    OR name ~ '^ssl' AND ${own} IN (name, 'ssl') AND (SELECT lower(value) ~ '^(on|t|y|1)' FROM next WHERE name = 'ssl'))`;
+  const read = `DECLARE file record; unusable jsonb = '[]'; BEGIN
+  FOR file IN ${files} LOOP BEGIN
+    IF position('-----BEGIN ' IN pg_read_binary_file(file.path)) = 0 AND file.name ~ '^ssl' THEN RAISE 'it is not in PEM format'; END IF;
+    EXCEPTION WHEN OTHERS THEN unusable = unusable || (to_jsonb(file) || jsonb_build_object('reason', SQLERRM));
+  END; END LOOP;
+  PERFORM set_config('ts_play.unusable', unusable::text, false); END`;
+  return [
+    `DO ${literal(read)};`,
+    `SELECT current_setting('ts_play.unusable') AS unusable, coalesce(max(path), '') AS key FROM (${files}) files WHERE name = 'ssl_key_file' \\gset`,
+  ];
+}
+
+/** Fails if a reset would leave TLS without a usable file. */
+export function requireResettable(name: string): Sql {
+  const check = checkFiles(name, undefined);
+  const error = `TLS would need a file that the server can't use (%): keep the task for ${name}, or switch ssl off`;
+  const raise = `DECLARE reason text = current_setting('ts_play.unusable')::jsonb #>> '{0,reason}';
+  BEGIN IF reason IS NOT NULL THEN RAISE ${literal(error)}, reason; END IF; END`;
+  return check.length === 0 ? [] : [...check, `DO ${literal(raise)};`];
+}
+
+/** Prints the result of {@link checkFiles}. SQL can't read a file's mode, so that is checked only on the server's own host. */
+export const PRINT_UNUSABLE: Sql = [
+  '\\setenv KEY :key',
+  '\\set exposed `find -L "$KEY" -prune -type f \\( -perm /037 -o -perm /040 ! -user 0 \\) 2>/dev/null || true`',
+  `SELECT jsonb_build_object('unusable', :'unusable'::jsonb || CASE WHEN :'exposed' = '' OR :'found' <> :'started' THEN '[]'
+    ELSE jsonb_build_array(jsonb_build_object('name', 'ssl_key_file', 'path', :'key',
+      'reason', 'others have access to it, so set its mode to 0600, or to 0640 if root owns it')) END);`,
+];

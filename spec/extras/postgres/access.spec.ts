@@ -1,0 +1,142 @@
+import assert from 'node:assert/strict';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { chmodSync, chownSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { postgresPrivileges, postgresRole, postgresSetting } from '../../../lib/extras/postgres/api.ts';
+import { file, type Handler, pruned, sh } from '../../../lib/index.ts';
+import { eachWorld } from '../../undo/world.ts';
+import { type Cluster, withEachRelease } from './cluster.ts';
+import { changesIn, converge, refuses } from './runs.ts';
+
+function tests(cluster: () => Cluster): void {
+  const world = eachWorld();
+  const setting = (name: string, value?: string | boolean, notify?: Handler) =>
+    postgresSetting(
+      { name, value, state: value === undefined ? 'absent' : 'present', server: cluster().server },
+      { notify },
+    );
+  const tables = (role: string, privileges: readonly string[], createdBy?: string) =>
+    postgresPrivileges({
+      role,
+      privileges,
+      createdBy,
+      database: 'postgres',
+      objects: createdBy ? 'future tables' : 'tables',
+      server: cluster().server,
+    });
+  const client = (role: string, query?: string) => cluster().client(role, 'pw', query);
+
+  it('revokes grants on columns unless the privilege is wanted, and restores them', async () => {
+    cluster().sql(`CREATE ROLE hr LOGIN PASSWORD 'pw'; CREATE TABLE pay AS SELECT 1 AS "a b", 2 AS c;
+      GRANT SELECT ("a b"), UPDATE (c) ON pay TO hr`);
+    const access = () =>
+      ['SELECT "a b" FROM pay', 'SELECT c FROM pay', 'UPDATE pay SET c = 2'].map(
+        (query) => !client('hr', query).includes('permission denied'),
+      );
+    await world().change([tables('hr', ['SELECT'])]);
+    assert.deepEqual(access(), [true, true, false]);
+    assert.equal((await world().undo()).exitCode, 0);
+    assert.deepEqual(access(), [true, false, true]);
+    assert.equal((await converge(world(), [tables('hr', [])])).length, 2);
+    assert.deepEqual(access(), [false, false, false]);
+  });
+
+  it('names the statement that revokes default privileges in all schemas', async () => {
+    cluster().sql(
+      "CREATE ROLE bi LOGIN PASSWORD 'pw'; ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO bi",
+    );
+    const none = tables('bi', [], 'postgres');
+    await world().change([tables('bi', ['SELECT'], 'postgres')]);
+    await refuses(world(), none, /in all schemas/);
+    cluster().sql(/ALTER DEFAULT.*?;/.exec((await world().play([none])).said)?.[0] ?? '');
+    await world().change([none]);
+    cluster().sql('CREATE TABLE later ()');
+    assert.match(client('bi', 'TABLE later'), /permission denied/);
+  });
+
+  it('locks all roles that leave pruned, although a lock and a removal fail', async () => {
+    const { server, directory } = cluster();
+    const names = ['first', 'second'];
+    cluster().sql("CREATE ROLE admin LOGIN SUPERUSER PASSWORD 'pw'");
+    writeFileSync(world().at('pgpass'), '*:*:*:admin:pw\n', { mode: 0o600 });
+    const lost = { ...server, user: 'admin', passwordFile: world().at('pgpass') };
+    const tasks = [
+      names.map((name) => postgresRole({ name, password: 'pw', server })),
+      postgresRole({ name: 'third', server: lost }),
+      tables('second', ['SELECT']),
+    ];
+    await world().change(pruned({ name: 'people', tasks }), { undo: false });
+    cluster().sql(`ALTER ROLE admin NOLOGIN; CREATE TABLE shared (); GRANT SELECT ON shared TO second WITH GRANT OPTION;
+      SET ROLE second; GRANT SELECT ON shared TO PUBLIC`);
+    const session = spawn('psql', ['-XwqAt', '-h', directory, '-U', 'first', 'postgres'], {
+      env: { ...process.env, PGPASSWORD: 'pw' },
+    });
+    try {
+      session.stdin.write('SELECT 1;\n');
+      await once(session.stdout, 'data');
+      const { exitCode, said } = await world().play(pruned({ name: 'people', maxRemoved: 3, tasks: [] }));
+      assert.equal(exitCode, 2);
+      assert.match(said, /can't lock PostgreSQL role third[\s\S]*dependent privileges exist/);
+      for (const name of names) assert.match(client(name), /not permitted to log in/);
+      assert.equal(cluster().sql("SELECT count(*) FROM pg_stat_activity WHERE usename = 'first'"), '0');
+    } finally {
+      session.kill();
+    }
+  });
+
+  it('switches TLS on only with files that the server can start with', async () => {
+    const { data } = cluster();
+    const [cert, key] = [join(data, 'own.crt'), join(data, 'own.key')];
+    await refuses(world(), setting('ssl', true), /can't use the ssl_cert_file .*server.crt/);
+    await refuses(world(), setting('hba_file', '/missing/pg_hba.conf'), /can't use the hba_file/);
+    await refuses(world(), setting('ssl_ca_file', 'PG_VERSION'), /not in PEM format/);
+    const request = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=db'.split(' ');
+    execFileSync('openssl', [...request, '-keyout', key, '-out', world().at('crt')], { stdio: 'ignore' });
+    chownSync(key, statSync(data).uid, statSync(data).gid);
+    chmodSync(key, 0o640);
+    await refuses(world(), setting('ssl_key_file', key), /set its mode to 0600/);
+    chmodSync(key, 0o600);
+    const [paths, on] = [
+      [setting('ssl_key_file', key), setting('ssl_cert_file', 'own.crt')],
+      setting('ssl', true),
+    ];
+    const write = file({ path: cert, content: readFileSync(world().at('crt'), 'utf8'), mode: '0644' });
+    const predicted = changesIn(await world().change([write, ...paths, on], { check: true }));
+    assert.equal(predicted.at(-1), 'value: off → on');
+    await world().change([write, ...pruned({ name: 'tls', tasks: paths }), on], { undo: false });
+    await refuses(world(), setting('ssl_cert_file'), /can't use the ssl_cert_file/);
+    assert.match(
+      (await world().play(pruned({ name: 'tls', maxRemoved: 2, tasks: [] }))).said,
+      /or switch ssl off/,
+    );
+    cluster().control('restart');
+    assert.equal(cluster().sql('SHOW ssl'), 'on');
+    renameSync(cert, `${cert}.old`);
+    await refuses(world(), on, /can't use the ssl_cert_file/);
+    await world().change([setting('ssl', false)]);
+  });
+
+  it('fails an undo while the server is down, unless a handler starts it', async () => {
+    await world().change([setting('work_mem', '5MB')]);
+    cluster().control('stop');
+    const failed = await world().undo();
+    cluster().control('start');
+    assert.match(failed.said, /PostgreSQL does not answer: start it/);
+    assert.equal(failed.exitCode, 2);
+    assert.equal((await world().undo()).exitCode, 0);
+
+    const restart = { name: 'restart', script: sh`sh -c ${cluster().controlCommand('restart')}` };
+    await world().play([
+      setting('work_mem', '6MB'),
+      setting('wal_level', 'minimal', restart),
+      setting('temp_buffers', '9MB'),
+    ]);
+    assert.throws(() => cluster().sql('SELECT'));
+    const undone = await world().undo();
+    assert.equal(cluster().sql('SHOW work_mem'), '4MB');
+    assert.equal(undone.exitCode, 0, undone.said);
+  });
+}
+
+describe('what PostgreSQL clients can do after a run @ci', () => withEachRelease(tests));
