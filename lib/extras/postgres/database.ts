@@ -6,6 +6,7 @@ import {
   predicted,
   type Task,
   unpruned,
+  type WithUndefined,
   type WrittenTaskOptions,
 } from '../../index.ts';
 import { type DatabaseRow, requireExisting, requirePrimary, resourceOf, serverFact } from './catalog.ts';
@@ -215,6 +216,9 @@ const databaseTask = defineTask(databaseType);
  * Manages a database of a PostgreSQL server. `pruned` never drops it.
  * @example postgresDatabase({ name: 'shop', owner: 'shop', encoding: 'UTF8' })
  */
-export function postgresDatabase(want: PostgresDatabaseWant, options?: WrittenTaskOptions): Task {
+export function postgresDatabase(
+  want: PostgresDatabaseWant,
+  options?: WithUndefined<WrittenTaskOptions>,
+): Task {
   return unpruned(databaseTask(want, options))[0] as Task;
 }

@@ -5,6 +5,7 @@ import {
   type Pending,
   type Task,
   unpruned,
+  type WithUndefined,
   type WrittenTaskOptions,
 } from '../../index.ts';
 import { databaseFact, requireKnownContents, requirePrimary } from './catalog.ts';
@@ -135,6 +136,9 @@ const extensionTask = defineTask(extensionType);
  * Manages an extension in a PostgreSQL database. `pruned` never drops it.
  * @example postgresExtension({ name: 'pg_trgm', database: 'shop' })
  */
-export function postgresExtension(want: PostgresExtensionWant, options?: WrittenTaskOptions): Task {
+export function postgresExtension(
+  want: PostgresExtensionWant,
+  options?: WithUndefined<WrittenTaskOptions>,
+): Task {
   return unpruned(extensionTask(want, options))[0] as Task;
 }

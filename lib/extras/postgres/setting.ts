@@ -2,11 +2,14 @@ import {
   type Change,
   defineTask,
   type FactTaskType,
+  type Handler,
   type Pending,
   predicted,
   sh,
   type Task,
+  type TaskHandler,
   type Undo,
+  type WithUndefined,
   type WrittenTaskOptions,
 } from '../../index.ts';
 import { NO_ANSWER, untilInEffect } from './restart.ts';
@@ -230,11 +233,14 @@ const withoutHandler = defineTask(settingType(false));
  * Manages a setting of a PostgreSQL server.
  * @example postgresSetting({ name: 'work_mem', value: '16MB' })
  */
-export function postgresSetting(want: PostgresSettingWant, options?: WrittenTaskOptions): Task {
+export function postgresSetting(
+  want: PostgresSettingWant,
+  options?: WithUndefined<WrittenTaskOptions>,
+): Task {
   // This validates the arguments, which the handlers need.
   const task = withoutHandler(want, options);
   const notify = [options?.notify]
     .flat()
-    .flatMap((handler) => (handler ? untilInEffect(handler, want.server) : []));
+    .flatMap((handler) => (handler ? untilInEffect(handler as Handler | TaskHandler, want.server) : []));
   return notify.length === 0 ? task : withHandler(want, { ...options, notify });
 }

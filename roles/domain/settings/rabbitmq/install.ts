@@ -46,7 +46,7 @@ export const installVars = {
     type: 'object',
     additionalProperties: false,
     properties: {
-      upstream: { type: 'boolean' },
+      upstream: { type: 'boolean', enum: [true, false] },
       series: { type: 'string', pattern: '^[0-9]+\\.[0-9]+$' },
       mirror: address,
       keys: address,
