@@ -16,6 +16,8 @@ import { explained, typeErrors } from './type-errors.ts';
 /** The version of {@link Passed}. It is part of the cache key. */
 const FORMAT = 2;
 
+const NO_PACKAGES = `types are not checked, because the compiler can't read the packages of Yarn's Plug'n'Play; to check them, set "nodeLinker: node-modules" in .yarnrc.yml`;
+
 /** A successful check in the cache. */
 interface Passed {
   /** By file, also for files that are imported only for their types. */
@@ -36,6 +38,7 @@ export async function typeCheck(
 ): Promise<void> {
   if (files.length === 0) return;
   refuseBundled();
+  if (process.versions['pnp']) return warnOnce(NO_PACKAGES);
   const folder = join(cacheDir, 'types');
   const entry = join(folder, `${keyOf(files, tsconfig)}.ok`);
   const cached = readPassed(entry);

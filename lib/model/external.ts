@@ -22,6 +22,8 @@ export interface External {
   variables?(): readonly string[];
   /** The variables of the role and its dependencies, lowest precedence first. */
   definitions?(playbookFolder: string | undefined): readonly Definitions[];
+  /** Whether a file of the role or of one that it loads has this name. True if that is unknown. */
+  mayRead?(name: string, playbookFolder: string | undefined): boolean;
   /** Never called on trial. If it throws, all its hosts fail. */
   run(job: RolesJob): Promise<void>;
 }
@@ -153,6 +155,8 @@ export interface ExternalJob {
   /** Any host, even if the inventory lacks it. @throws PlayError for an invalid variable */
   host(name: string, login: LoginVars): ExternalHost;
   resetConnection(host: string): void;
+  /** Reports the connection variables that tasks have set, which typed tasks do not use. */
+  noteSettings(host: string, settings: LoginVars): void;
   /** Tests new logins, and ends the run if one fails. @param allowed the hosts that may close their logins */
   verifyLogins(logins: readonly (readonly [host: string, LoginVars])[], allowed: string[]): Promise<void>;
   /** By host: the play's notified handlers that have not run, at first those of the resumed run. The program updates it. */

@@ -21,7 +21,7 @@ import type { Step, StepContext, WrittenStep } from './step.ts';
 import type { HostFacts } from './vars/fact-types.ts';
 import { roleSchema } from './vars/role-schema.ts';
 import { locate, type RoleSource, rolesWithFiles, type VarsFiles } from './vars/role-source.ts';
-import type { NoSchema, RoleSchema } from './vars/role-types.ts';
+import type { HostVars, NoSchema, RoleSchema } from './vars/role-types.ts';
 import type { GivenVars, VarsOf, VarsSchema } from './vars/schema.ts';
 import { isStandardSchema, refuseIssues, type StandardSchema } from './vars/standard-schema.ts';
 
@@ -139,6 +139,8 @@ export interface RoleUse extends RoleRules<CheckedVars>, Omit<RoleSettings<VarsS
   /** The schema of an operation's parameters. Their values are already set. */
   readonly params?: VarsSchema;
   readonly tags: readonly string[];
+  /** Where it runs: a function of each host, or a Jinja expression as in Ansible's `when`. Default: everywhere. */
+  readonly when?: boolean | string | ((host: Omit<RoleTaskHost<HostVars>, 'inventoryVars'>) => boolean);
   /** @internal @deprecated Has no effect. Use `selfContained`. */
   readonly definedAt?: Pick<Error, 'stack'>;
   /** @internal The program that runs it in place of the engine. */
@@ -152,12 +154,11 @@ export interface RoleUse extends RoleRules<CheckedVars>, Omit<RoleSettings<VarsS
   readonly steps: readonly Step<CheckedVars>[];
 }
 
+type UseOptions = WithUndefined<Partial<Pick<RoleUse, 'tags' | 'when'>>>;
+
 /** A role that a play can use: `roles: [motd({ motd_text: 'hello' })]`. */
 export interface Role<S extends VarsSchema> {
-  (
-    vars?: GivenVars<S, true> | GivenVars<S>,
-    options?: { readonly tags?: readonly string[] | undefined },
-  ): RoleUse;
+  (vars?: GivenVars<S, true> | GivenVars<S>, options?: UseOptions): RoleUse;
   readonly definition: RoleDefinition<S>;
 }
 
@@ -229,8 +230,9 @@ export function defineRole<
   const selfContained = isSelfContained(written, `role ${name}`);
   const mark = selfContained && shippedMark(defineRole);
   const allow = checkAllow(written, `role ${name}`);
-  const use = (given: CheckedVars = {}, options: { readonly tags?: readonly string[] } = {}): RoleUse => {
-    const checked = checkUseOptions(options, name);
+  const use = (given: CheckedVars = {}, options: UseOptions = {}): RoleUse => {
+    const when = options?.when;
+    const checked = checkUseOptions(when === undefined ? options : { ...options, when: undefined }, name);
     return asRoleUse({
       name,
       selfContained,
@@ -243,6 +245,7 @@ export function defineRole<
       source,
       given: withCurrentNames(given, schema),
       tags: checked.tags,
+      ...(when !== undefined && { when }),
       warnings: [...warnings, ...checked.warnings],
       ...(definition.defaults ? { defaults: definition.defaults } : {}),
       ...(definition.appliesTo ? { appliesTo: definition.appliesTo } : {}),
@@ -284,7 +287,7 @@ function fullForm({ defaults, varsFiles, tasks, ...rest }: AnyRole, place: RoleS
         `${key} of role ${name} is not a path or a list of paths`,
         `write ${key}: 'directory/main.yml'`,
       );
-  const own = locate(place.file, files, varsFiles);
+  const own = { ...locate(place.file, files, varsFiles), isOpen: !(rest.vars ?? values) };
   const source = (!own.files && rest.source) || { name, place, hasPrefix: rest.prefix !== undefined, ...own };
   if (source.files) rolesWithFiles().set(`${place.file} ${name}`, { ...source, name, place });
   return {

@@ -59,6 +59,7 @@ export async function layOut(use: RoleUse, settings: Given<WithRows<LayOutOption
   const [play] = plan(playbook, inventory, extraVars, {}, (text) => void warnings.push(text));
   const [role] = play?.roles ?? [];
   if (play === undefined || role === undefined) throw new Error(`the play of ${use.name} has no hosts`);
+  role.decide?.(play.hosts);
   let hosts = hostsOf(play, role.vars);
   const context: StepContext<CheckedVars> = {
     get hosts() {

@@ -52,6 +52,19 @@ describe('a run that failed @ci', () => {
     assert.equal((await place.run('resume', '1')).code, 0, 'also after other runs');
   });
 
+  it('can be resumed with another output', async () => {
+    await place.run(...site, '--output=plain');
+    place.write({ repaired: '' });
+    const { code, stdout, stderr } = await place.run('resume', '--output', 'json');
+    const events = stdout
+      .trimEnd()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+    assert.deepEqual([code, events.at(-1).type], [0, 'recap']);
+    assert.doesNotMatch(stderr, /plain/);
+    done();
+  });
+
   it('can be resumed with its vault password file, or with another file', async () => {
     place.write({ 'vault.yml': await encryptVault('token: k7-example', { passwords: ['example'] }) });
     writeFileSync(place.path('old'), 'example', { mode: 0o600 });

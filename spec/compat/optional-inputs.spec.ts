@@ -59,6 +59,12 @@ people({ people: [{ team: 'web' }] });
 // @ts-expect-error
 people({ peple: [] });
 
+declare global { interface TsPlayVars { readonly motd_text: string } }
+const motd = defineRole({ name: 'motd', tasks: ({ vars }) => [file({ path: '/etc/motd', content: vars.motd_text })] });
+motd({}, { when: ({ vars, facts }) => vars.motd_text !== facts.os.id, tags: undefined });
+// @ts-expect-error
+defineRole({ name: 'typo', tasks: ({ vars }) => [file({ path: '/etc/motd', content: vars.motd_txet })] });
+
 // Programs that read the exported types, or pass them on.
 export const read = (a: RunRequest, b: RunInput, c: RequestContext, d: Play, e: WrittenTaskOptions) =>
   [a, b, c, d, e] satisfies [{ check?: boolean }, { check?: boolean }, { signal?: AbortSignal }, { tags?: readonly string[] }, { title?: string }];

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { Workplace } from '../cli/command.ts';
 
@@ -25,6 +26,18 @@ describe('--no-type-check @ci', () => {
 
   it('runs with type errors in the playbook, the inventory and the configuration', async () => {
     assert.equal(await written('site.ts', '--no-type-check'), 'unchecked');
+  });
+
+  it("is implied by Yarn's Plug'n'Play, with a warning", async () => {
+    place.write({ 'pnp.cjs': "process.versions.pnp = '3';" });
+    const { argv, options } = place.commandLine('site.ts');
+    const [node = '', ...args] = argv;
+    const { status, stderr } = spawnSync(node, ['-r', './pnp.cjs', ...args], {
+      ...options,
+      encoding: 'utf8',
+    });
+    assert.equal(status, 0, stderr);
+    assert.equal(stderr.match(/nodeLinker:\s+node-modules/g)?.length, 1, stderr);
   });
 
   it('is kept by a plan', async () => {

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { build } from 'esbuild';
 import { ownManifest, packageRoot } from '../../lib/util/package.ts';
 import { packInto } from '../support/tarball.ts';
 import { type Files, TemporaryProject } from './project.ts';
@@ -166,6 +167,35 @@ writeFileSync('app/build.json', '{ "build": 2 }');
 runRequest({ playbook: 'app/site.ts', inventory: 'hosts.yml' });`,
     });
     assert.equal(await written('--import tsx app/main.ts'), 'new2ab to here\n');
+  });
+
+  it('says how a bundle finds the templates of its sources', async () => {
+    project.write({
+      'bundled/templates/a.j2': 'bundled',
+      'bundled/play.js': `import { template } from 'ts-play';
+export const play = { name: 'p', hosts: 'all', tasks: () => [template({ source: 'a.j2', path: '/none' })] };`,
+      'bundled/main.js': `import { run } from 'ts-play';
+import { writeFileSync } from 'node:fs';
+import { play } from './play.js';
+const inventory = { all: { hosts: { here: { ansible_connection: 'local' } } } };
+run({ plays: [play] }, { inventory, check: true }).then(({ exitCode }) => exitCode, ({ next }) => next).then((text) => writeFileSync('said', String(text)));`,
+    });
+    const files = {
+      entryPoints: [project.path('bundled/main.js')],
+      outfile: project.path('packed/main.mjs'),
+    };
+    await build({
+      ...files,
+      bundle: true,
+      format: 'esm',
+      platform: 'node',
+      packages: 'external',
+      sourcemap: true,
+    });
+    await node('packed/main.mjs');
+    assert.match(readFileSync(project.path('said'), 'utf8'), /--enable-source-maps/);
+    await node('--enable-source-maps packed/main.mjs');
+    assert.equal(readFileSync(project.path('said'), 'utf8'), '0');
   });
 
   describe('with a role that tsc has compiled to CommonJS with node16', () => {

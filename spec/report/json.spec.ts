@@ -44,6 +44,23 @@ describe('json @ci', () => {
     assert.equal(text.trimEnd().split('\n').length, convergedRun.length);
   });
 
+  it('shares one listener among the runs on a stream, until the last one has ended', async () => {
+    const stdout = new Writable({ write: (_chunk, _encoding, done) => done() });
+    const [last, ...others] = Array.from({ length: 20 }, () => jsonReporter({ stdout }));
+    await Promise.all(others.map((reporter) => reporter.end()));
+    assert.equal(stdout.listenerCount('error'), 1);
+    await last?.end();
+    assert.equal(stdout.listenerCount('error'), 0);
+  });
+
+  it('reports the error of a stream to each of its runs', async () => {
+    const stdout = new Writable({ write: (_chunk, _encoding, done) => done() });
+    const reporters = [jsonReporter({ stdout }), jsonReporter({ stdout })];
+    stdout.destroy(new Error('disk full'));
+    await new Promise(setImmediate);
+    for (const reporter of reporters) await assert.rejects(reporter.end(), /can't write the output/);
+  });
+
   it('ignores a reader that has closed', async () => {
     const reporter = jsonReporter({ stdout: failingStream('EPIPE') });
     for (const event of convergedRun) reporter.onEvent(event);

@@ -7,6 +7,7 @@ import { reserve } from '../../template/budget.ts';
 import type { TemplateFile } from '../../template/scope.ts';
 import { text } from '../../template/values.ts';
 import { inputError, messageOf, PlayError } from '../../util/errors.ts';
+import { adviceForMissing } from '../../util/files/build-folders.ts';
 import { expandHome } from '../../util/files/home.ts';
 import { announce, Secret } from '../../util/secrets/secret.ts';
 import { textOf } from '../../util/text/bytes.ts';
@@ -60,6 +61,7 @@ function read(path: string, subject: string): ControllerFile {
     return readControllerFile(path);
   } catch (cause) {
     if (cause instanceof PlayError) throw cause;
-    throw inputError(`${subject} can't be read`, { why: messageOf(cause), next: 'check the path', cause });
+    const next = adviceForMissing(path);
+    throw inputError(`${subject} can't be read`, { why: messageOf(cause), next, cause });
   }
 }

@@ -24,6 +24,8 @@ export interface RoleSource {
   readonly folder: string;
   readonly files?: { readonly defaults: readonly FileChoice[]; readonly vars: readonly FileChoice[] };
   readonly hasPrefix: boolean;
+  /** Whether the role has neither a schema nor values as defaults. It then sees all variables, like a role with files. */
+  readonly isOpen?: boolean;
   /** @internal Set for the `varsFiles` of a play. */
   readonly kind?: 'play';
 }

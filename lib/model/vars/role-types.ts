@@ -27,11 +27,12 @@ export interface SchemaOf<V, Seen = V, Inferred = never> {
   readonly '~type': Seen;
 }
 
-/** The schema of a role without one. */
+/** The schema of a role without one. It sees the inventory. */
 export interface NoSchema {
   readonly type: 'object';
   readonly properties: Record<never, never>;
   readonly additionalProperties: false;
+  readonly '~type': TsPlayVars;
 }
 
 /** Makes errors and editors show the keys, instead of the types that they come from. */
@@ -89,7 +90,7 @@ type Both<Declared, Other> = Flat<
 >;
 
 type Declared<S extends VarsSchema, Z> = [Z] extends [never]
-  ? [S] extends [never]
+  ? [S] extends [NoSchema]
     ? unknown
     : VarsOf<S>
   : Z;

@@ -1,5 +1,6 @@
 import type { Writable } from 'node:stream';
 import { inputError, type PlayError } from '../../util/errors.ts';
+import { getOrInsert } from '../../util/get-or-insert.ts';
 import { fold } from '../text/fold.ts';
 
 /** Error codes of a stream whose reader has ended, as in `ts-play … | head`. */
@@ -19,6 +20,13 @@ export function cantWrite(cause: Error): PlayError {
   });
 }
 
+/** The sinks of a stream share one listener, because Node.js warns about more than ten. */
+const listeners = new WeakMap<Writable, Set<(error: Error) => void>>();
+
+function onError(this: Writable, error: Error): void {
+  for (const listener of listeners.get(this) ?? []) listener(error);
+}
+
 /** Writes lines to a stream that may be slow, full or closed, and never throws during a run. */
 export class Sink {
   readonly #stream: Writable;
@@ -33,7 +41,8 @@ export class Sink {
   constructor(stream: Writable, columns?: number) {
     this.#columns = columns;
     this.#stream = stream;
-    stream.on('error', this.#onError);
+    getOrInsert(listeners, stream, () => new Set()).add(this.#onError);
+    stream.off('error', onError).on('error', onError);
   }
 
   line(text: string): void {
@@ -47,9 +56,10 @@ export class Sink {
   async end(): Promise<void> {
     if (this.#canWrite()) {
       const error = await new Promise<Error | null | undefined>((resolve) => this.#stream.write('', resolve));
+      const open = listeners.get(this.#stream);
       if (error) this.#onError(error);
       // A stream emits its error after the callback: without a listener it would crash the process.
-      else this.#stream.off('error', this.#onError);
+      else if (open?.delete(this.#onError) && open.size === 0) this.#stream.off('error', onError);
     }
     const broken = this.#broken;
     if (broken !== undefined && !isReaderGone(broken, this.#stream)) throw cantWrite(broken);

@@ -1,4 +1,5 @@
 import { NAMES } from '../../connection/known-vars.ts';
+import { pluginWarnings } from '../../inventory/ansible-cfg/unsupported.ts';
 import { factBook } from '../../inventory/facts/book.ts';
 import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
@@ -35,6 +36,7 @@ import { RunSelection } from './selection.ts';
 import { HostViews } from './vars/host-views.ts';
 import { hasLateVars } from './vars/late-vars.ts';
 import { playFiles } from './vars/play-files.ts';
+import { isWanted } from './vars/role-condition.ts';
 import { allFiles } from './vars/role-files.ts';
 import { refuseUnknownVars, renamedVars, roleVars } from './vars/vars.ts';
 import { refuseMalformed } from './well-formed.ts';
@@ -49,6 +51,8 @@ export interface PlannedRole {
   readonly vars: ReadonlyMap<string, CheckedVars>;
   /** Whether its variables need facts. Then it is validated before its first step. */
   readonly usesFacts?: boolean;
+  /** Set if its `when` needs facts. Removes those of the hosts from `vars` on which it is false. */
+  readonly decide?: (hosts: readonly { readonly name: string }[]) => void;
 }
 
 /** A play that passed all checks that are possible without contacting a host. */
@@ -106,8 +110,11 @@ export interface PlanDraft {
 export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   const { inventory, extra, selection, warn, mistakes } = planning;
   refuseMalformed(playbook);
-  for (const text of inventory.warnings ?? []) warn(text, 'inventory');
   const uses = playbook.plays.flatMap((play) => play.roles ?? []);
+  const hasExternalPlay = playbook.plays.some(externalPlayOf);
+  for (const text of inventory.warnings ?? [])
+    if (!(pluginWarnings.has(text) && (hasExternalPlay || uses.some((use) => use.foreign))))
+      warn(text, 'inventory');
   for (const text of uses.flatMap(({ warnings = [] }) => warnings)) warn(text, 'arguments');
   const allow = playbook.plays.flatMap(
     (play) => mistakes.attempt(() => checkAllow(play, `play "${play.name}"`)) ?? [],
@@ -140,7 +147,9 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
     (lock && matching(lock.hosts, () => lockHosts(lock, inventory, withCode(warn, 'host-pattern')))) ?? [];
   const taken = formerParams.map(({ variable }) => variable);
   const misspelled = withCode(strictly(warn, false, { allow }), 'misspelled-variable');
-  mistakes.attempt(() => refuseUnknownVars(uses, hosts, extra, taken, misspelled));
+  const isExternal = (name: string) =>
+    hasExternalPlay || uses.some((use) => use.foreign?.mayRead?.(name, inventory.playbookFolder));
+  mistakes.attempt(() => refuseUnknownVars(uses, hosts, extra, taken, misspelled, isExternal));
   for (const { variable, param } of formerParams)
     warn(`${variable} is now the parameter ${param}: replace it with -e ${param}=…`, 'deprecated');
   for (const text of renamedVars(uses, hosts, extra)) warn(text, 'deprecated');
@@ -158,7 +167,7 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
       checkExternalRoles(selected, inventory.playbookFolder, isSet),
     ) ?? [])
       warn(text, 'ansible');
-    for (const use of playbook.plays.some(externalPlayOf) ? [] : selected)
+    for (const use of hasExternalPlay ? [] : selected)
       for (const text of orUndefined(() => missingDependencies(use, uses, inventory.playbookFolder)) ?? [])
         strictly(warn, false, use)(text, 'role-dependency');
     if (selected.some((use) => use.foreign)) reportLateWarnings(strictly(warn, false, play.play));
@@ -255,7 +264,16 @@ function planPlay(
   const roles = (play.roles ?? []).flatMap((use) => {
     const chosen = hosts.filter((host) => selected.get(host.name)?.includes(use));
     if (wanted.length > 0 && chosen.length === 0) return [];
-    const own = mistakes.attempt(() => chosen.filter((host) => use.appliesTo?.(views.of(host)) ?? true));
+    const undecided = new Map<string, InventoryHost>();
+    const mayRun = (host: InventoryHost) => {
+      const { value, missing } = factBook().attempt(() => isWanted(use, host, play, views));
+      return missing ? undecided.set(host.name, host) : value;
+    };
+    const own = mistakes.attempt(() =>
+      chosen.filter(
+        (host) => (use.appliesTo?.(views.of(host)) ?? true) && (use.when === undefined || mayRun(host)),
+      ),
+    );
     const vars = new Map<string, CheckedVars>();
     for (const host of own ?? []) {
       const scope = views.scope(host, play, use);
@@ -266,8 +284,15 @@ function planPlay(
         ),
       );
     }
-    const usesFacts = factBook().reads > 0 && [...vars.values()].some(hasLateVars);
-    return vars.size === own?.length ? [{ use, vars, ...(usesFacts && { usesFacts }) }] : [];
+    const decide: PlannedRole['decide'] = (some) => {
+      for (const host of some.flatMap((each) => undecided.get(each.name) ?? [])) {
+        if (!isWanted(use, host, play, views)) vars.delete(host.name);
+        undecided.delete(host.name);
+      }
+    };
+    const late = undecided.size > 0 && { decide };
+    const usesFacts = Boolean(late) || (factBook().reads > 0 && [...vars.values()].some(hasLateVars));
+    return vars.size === own?.length ? [{ use, vars, ...(usesFacts && { usesFacts }), ...late }] : [];
   });
   return { name, play, allHosts, hosts, ...paceOf(hosts, play), roles, none, views };
 }

@@ -70,10 +70,12 @@ const listsType: TaskType<PackageListsWant, ListsState> = {
   },
   apply: (_want, _changes, { manager }) =>
     lines(
+      // The old stamp keeps the lists of a failed refresh from counting as fresh.
+      sh`mkdir -p ${posix.dirname(STAMPS[manager])}; touch -t 200001010000 ${STAMPS[manager]}`,
       manager === 'apt'
         ? lines(definePatient, sh`patient apt-get -q -y update -o APT::Update::Error-Mode=any`)
         : sh`${manager} -q clean expire-cache </dev/null; ${manager} -q -y makecache </dev/null`,
-      sh`mkdir -p ${posix.dirname(STAMPS[manager])}; touch ${STAMPS[manager]}`,
+      sh`touch ${STAMPS[manager]}`,
     ),
 };
 
@@ -92,8 +94,10 @@ export function packageLists(want: PackageListsWant = {}, options?: GivenTaskOpt
 
 function probe(manager: ManagerName): Script {
   return lines(
-    sh`stamp=${STAMPS[manager]}
-for f in /etc/apt/sources.list* /etc/apt/sources.list.d/* /etc/yum.repos.d /etc/yum.repos.d/*; do
+    sh`stamp=${STAMPS[manager]}`,
+    // As in Ansible. On Debian, `apt-get update` writes no stamp.
+    manager === 'apt' && sh`[ -e "$stamp" ] || stamp=/var/lib/apt/lists`,
+    sh`for f in /etc/apt/sources.list* /etc/apt/sources.list.d/* /etc/yum.repos.d /etc/yum.repos.d/*; do
   if [ "$f" -nt "$stamp" ]; then exit; fi
 done`,
     manager === 'apt' && sh`set -- /var/lib/apt/lists/*_*; [ -e "$1" ] || exit 0`,

@@ -9,6 +9,7 @@ import { orUndefined } from '../or-undefined.ts';
 
 /** By the folder of a caller: the files of the call stack, without source maps applied. */
 const stacks = new Map<string, readonly string[]>();
+const bundles = new Set<string>();
 const counterparts = new Map<string, string | undefined>();
 
 /** Records what {@link counterpartOf} needs. @param file a file in the current stack trace */
@@ -37,9 +38,16 @@ export function counterpartOf(folder: string): string | undefined {
   return counterparts.get(folder);
 }
 
+/** What to do about a missing file. Without source maps, the folder of a bundle stands for those of its sources. */
+export function adviceForMissing(path: string): string {
+  const isBundled = [...bundles].some((folder) => path.startsWith(`${folder}/`));
+  return `check the path${isBundled ? ', or start Node.js with --enable-source-maps to find the sources of a bundle' : ''}`;
+}
+
 function foldersOf(compiled: string): readonly string[] {
   const url = compiled.startsWith('file:') ? new URL(compiled) : pathToFileURL(compiled);
   const { sources = [] } = linkedMap(url) ?? {};
+  if (sources.length > 1 && !process.sourceMapsEnabled) bundles.add(dirname(fileURLToPath(url)));
   return sources.length === 1 ? [fileURLToPath(url), ...sources].map(dirname) : [];
 }
 

@@ -10,6 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { ansibleModule, type ModuleResult } from '../../../lib/extras/ansible/api.ts';
+import { readAnswer } from '../../../lib/extras/ansible/module/answer.ts';
 import { block, confirmed, file, parseInventory, secret, sh, withResult } from '../../../lib/index.ts';
 import { callsFrom } from '../../../lib/run/converge/groups/members.ts';
 import type { Entry } from '../../../lib/run/converge/task-list.ts';
@@ -139,6 +140,13 @@ describe('ansibleModule @full', function () {
         assert.match(played.said, text);
       assert.ok(played.events.some((event) => event.type === 'output' && event.line === 'aside'));
       assert.match(JSON.stringify(played.events), /install the library for/);
+    });
+
+    it('gives the warnings in its data as strings', () => {
+      const warnings = ['old form', { event: { msg: 'new form' }, __ansible_type: 'WarningSummary' }];
+      const answer = JSON.stringify({ result: { warnings }, failed: false });
+      const { reply } = readAnswer(answer, false, { secrets: [], subject: 'a' });
+      assert.deepEqual(JSON.parse(reply.stdout).warnings, ['old form', 'new form']);
     });
 
     it('starts a new Python for variables of its start, and after a module has installed a package', async () => {

@@ -41,6 +41,19 @@ inEveryShell('an upgrade with apt of all packages but some', (box) => {
     assert.ok(!readdirSync(box().root).includes('pins'));
   });
 
+  it('takes lists without a stamp for fresh, as Ansible does, unless their refresh has failed', async () => {
+    box().rebase('/var/lib/apt/', '/var/lib/dpkg/', '/etc/apt/');
+    box().standIn('dpkg');
+    box().standIn('apt-get', 'exit 100');
+    const task = packageLists();
+    const assess = async () => task.assess(await box().run(task.probe.script), []);
+    const refresh = (await assess()).apply().script;
+    await box().run(sh`mkdir -p /var/lib/apt/lists; touch /var/lib/apt/lists/a_Packages`);
+    assert.equal((await assess()).changes.length, 0);
+    await box().run(sh`set -e; ${refresh}`);
+    assert.equal((await assess()).changes.length, 1);
+  });
+
   it('warns if the package lists are missing or old', async () => {
     box().rebase('/var/lib/apt/', '/var/lib/dpkg/');
     for (const program of ['dpkg', 'apt-get']) box().standIn(program);

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { listRuns } from '../../../journal/list.ts';
 import { readRun } from '../../../journal/read.ts';
 import type { RecordedRun } from '../../../model/results/recorded-run.ts';
@@ -10,7 +10,7 @@ import { runsFolder } from '../../../request/runs-folder.ts';
 import { requestOf } from '../../../request/stored.ts';
 import { inputError, messageOf } from '../../../util/errors.ts';
 import { quote } from '../../../util/sh.ts';
-import type { CommandContext } from '../../context.ts';
+import type { CommandContext, RunFlags } from '../../context.ts';
 import { requestFields } from '../../options/request.ts';
 import { addVaultOptions, type VaultFlags, vaultOptions } from '../../options/vault-options.ts';
 import { writeErr } from '../../process/terminal.ts';
@@ -23,6 +23,7 @@ export function resumeCommand({ run, exit }: CommandContext): Command {
       '[run]',
       'the number of a run or the path of its journal; default: the last run in this directory',
     )
+    .addOption(new Option('--output <kind>', "default: the run's").choices(['live', 'plain', 'json']))
     .addHelpText(
       'after',
       `
@@ -30,32 +31,34 @@ Repeats the run's command line in the same directory, and skips the roles that a
 Vault options replace the run's vault options; their paths are relative to the run's directory.
 If you have changed variables or roles, run the playbook again instead: that takes only seconds longer.`,
     )
-    .action(async (given: string | undefined, flags: VaultFlags) => {
-      const journals = await runsFolder();
-      const recorded = await (given === undefined ? lastRunHere(journals) : readRun(given, journals));
-      const resume = resolve(recorded.file);
-      const args = withVault(resumingArgs(recorded, resume), flags);
-      try {
-        process.chdir(recorded.start.folder);
-      } catch (thrown) {
-        throw inputError(`can't enter the run's working directory: ${recorded.start.folder}`, {
-          why: messageOf(thrown),
-        });
-      }
-      if (recorded.start.args.length === 0) {
-        // A program has started the run.
-        const request = requestOf(recorded.start, { ...requestFields(flags), resume });
-        return exit(
-          await runCommand(
-            request.playbook,
-            {},
-            { args: [], open: (_, opening) => openJob(request, opening) },
-          ),
-        );
-      }
-      writeErr(`ts-play ${args.map(quote).join(' ')}\n`);
-      exit(await run(args));
-    });
+    .action(
+      async (given: string | undefined, { output, ...flags }: VaultFlags & Pick<RunFlags, 'output'>) => {
+        const journals = await runsFolder();
+        const recorded = await (given === undefined ? lastRunHere(journals) : readRun(given, journals));
+        const resume = resolve(recorded.file);
+        const args = withOutput(withVault(resumingArgs(recorded, resume), flags), output);
+        try {
+          process.chdir(recorded.start.folder);
+        } catch (thrown) {
+          throw inputError(`can't enter the run's working directory: ${recorded.start.folder}`, {
+            why: messageOf(thrown),
+          });
+        }
+        if (recorded.start.args.length === 0) {
+          // A program has started the run.
+          const request = requestOf(recorded.start, { ...requestFields(flags), resume });
+          return exit(
+            await runCommand(
+              request.playbook,
+              { ...(output && { output }) },
+              { args: [], open: (_, opening) => openJob(request, opening) },
+            ),
+          );
+        }
+        writeErr(`ts-play ${args.map(quote).join(' ')}\n`);
+        exit(await run(args));
+      },
+    );
 }
 
 /** Replaces the vault options of a command line, if the flags contain any. */
@@ -69,6 +72,14 @@ function withVault(args: readonly string[], flags: VaultFlags): readonly string[
   const isKept = (word: string, index: number) =>
     !/^(?:-J$|--(?:ask-)?vault-)/.test(word) && !/^--vault-[^=]+$/.test(args[index - 1] ?? '');
   return given.length === 0 ? args : [...args.filter(isKept), ...given];
+}
+
+function withOutput(args: readonly string[], output: string | undefined): readonly string[] {
+  return output === undefined ? args : [...withoutOption(args, '--output'), '--output', output];
+}
+
+function withoutOption(args: readonly string[], option: string): readonly string[] {
+  return args.filter((word, index) => word.split('=')[0] !== option && args[index - 1] !== option);
 }
 
 /** The last run in the working directory. @throws PlayError `input` if there are only runs of other directories */
@@ -88,7 +99,7 @@ function resumingArgs(recorded: RecordedRun, run: string): readonly string[] {
   refuseResume(recorded, run);
   const { args, folder } = recorded.start;
   // A run that resumed another one has finished what that one did.
-  const own = args.filter((word, index) => !/^--resume(?:=|$)/.test(word) && args[index - 1] !== '--resume');
+  const own = withoutOption(args, '--resume');
   const resuming = [...own, '--resume', run];
   if (!own.some((word) => word.includes('***'))) return resuming;
   throw inputError(`the command line of run ${run} had secrets, and journals don't contain them`, {

@@ -89,6 +89,8 @@ function resultOf(answer: Answer): ModuleResult {
   return {
     ...Object.fromEntries(lines),
     ...result,
+    // Since 2.19, a module returns objects.
+    ...(result['warnings'] !== undefined && { warnings: listOf(result['warnings']).map(messageOf) }),
     changed: Boolean(result['changed']),
     failed: answer.failed ?? true,
   };

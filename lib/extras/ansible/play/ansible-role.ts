@@ -13,7 +13,7 @@ import type { WithUndefined } from '../../../util/with-undefined.ts';
 import { workingDirectory } from '../../../util/working-directory.ts';
 import { projectFolders } from '../catalog/folders.ts';
 import { reportPortedRole } from './ported-roles.ts';
-import { definitionsOf, missingHandlers, outlineOf } from './role-outline.ts';
+import { definitionsOf, mayRead, missingHandlers, outlineOf } from './role-outline.ts';
 import type { AnsibleRole } from './run-roles.ts';
 import { nothing, standIn } from './stand-in.ts';
 
@@ -79,6 +79,8 @@ export function ansibleRole(name: string, options: WithUndefined<AnsibleRoleOpti
     check: (all, playbookFolder) => checkRoles(all as readonly AnsibleRole[], playbookFolder),
     variables: () => Object.keys(vars),
     definitions: (playbookFolder) => definitionsOf(role, playbookFolder),
+    mayRead: (variable, playbookFolder) =>
+      String(when).includes(variable) || mayRead(role, variable, playbookFolder),
     run: async (job) => (await import('./run-roles.ts')).runRoles(job),
   };
   return asRoleUse({

@@ -105,7 +105,13 @@ export type PlayMessage =
   | { readonly type: 'leave'; readonly hosts: readonly string[] | null; readonly endsPlay: boolean }
   /** Until the task of `host` ends, `target` may restart. They differ if the task is delegated. */
   | { readonly type: 'restart'; readonly host: string; readonly target: string }
-  | { type: 'batch'; pending: Record<string, string[]>; logins: [string, LoginVars][]; allowed: string[] }
+  | {
+      type: 'batch';
+      pending: Record<string, string[]>;
+      logins: [string, LoginVars][];
+      allowed: string[];
+      settings?: Record<string, LoginVars>;
+    }
   | { readonly type: 'reset'; readonly host: string };
 
 export type Message =

@@ -16,6 +16,8 @@ export interface Outline {
   readonly definitions?: readonly Definitions[] | undefined;
   /** The entry files of the ported roles that it loads, which may include itself. */
   readonly ported?: readonly string[] | undefined;
+  /** All names in the files of the roles that it may load. */
+  readonly words?: readonly string[];
   readonly notifies?: readonly string[];
   /** All names by which its handlers can be notified. Undefined if they are unknown. */
   readonly handlers?: readonly string[];
@@ -57,6 +59,11 @@ export function definitionsOf(search: RoleSearch, playbookFolder?: string): read
   );
 }
 
+/** True also if the files of the role are unknown. */
+export function mayRead(search: RoleSearch, name: string, playbookFolder?: string): boolean {
+  return orUndefined(() => outlineOf(search, playbookFolder).words?.includes(name)) ?? true;
+}
+
 /** Warnings about handlers that a role notifies and no Ansible role of its play defines, as after porting a role. */
 export function missingHandlers(roles: readonly RoleSearch[]): readonly string[] {
   const handlers = roles.flatMap((role) => outlineOf(role).handlers);
@@ -72,7 +79,7 @@ export function missingHandlers(roles: readonly RoleSearch[]): readonly string[]
 }
 
 function read({ name, folders, place }: RoleSearch, basedir: string): Outline {
-  const key = ['role', 6, name, basedir, surroundings(folders)];
+  const key = ['role', 7, name, basedir, surroundings(folders)];
   const stored = recall<Outline>(key);
   if (stored) return stored;
   const script = `sys.dont_write_bytecode = True\nsys.path.append(${JSON.stringify(pythonFolder())})\nfrom role_outline import answer`;

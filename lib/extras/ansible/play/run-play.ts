@@ -59,6 +59,8 @@ export async function runPlay(
         return {};
       case 'batch':
         for (const [host, names] of Object.entries(message.pending)) job.pendingHandlers.set(host, names);
+        for (const [host, settings] of Object.entries(message.settings ?? {}))
+          job.noteSettings(host, settings);
         await job.verifyLogins(message.logins, message.allowed);
         return { pending: Object.fromEntries(job.pendingHandlers) };
       default:

@@ -97,6 +97,7 @@ export async function setupOf(
       ...rejectedVars,
       'lab_name',
     ],
+    connectionVars: Object.values(NAMES).flat(),
     becomeVars: [...NAMES.becomeMethod, ...NAMES.becomePassword, ...NAMES.becomeProgram],
   };
 }

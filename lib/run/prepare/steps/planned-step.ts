@@ -22,7 +22,7 @@ import type { RunOptions } from '../../options.ts';
 import type { SecretFiles } from '../../schedule/hosts/secret-files.ts';
 import { hostCopy } from '../../sources/host-copies.ts';
 import { omittedWrites, writeOf } from '../../sources/writes.ts';
-import type { PlannedPlay } from '../plan.ts';
+import type { PlannedPlay, PlannedRole } from '../plan.ts';
 import { rejectLinuxTasks } from '../posix-controller.ts';
 import { declaredVars } from '../vars/file-vars.ts';
 import { validateLate } from '../vars/late-vars.ts';
@@ -59,6 +59,7 @@ export interface PlannedStep extends StepTraits, AllowOption {
   /** Whether its role applies to the host. The other hosts have no tasks. */
   includes(host: InventoryHost): boolean;
   vars(host: InventoryHost): CheckedVars;
+  readonly decide?: PlannedRole['decide'] | undefined;
   /** The checks of its role that had to wait for facts. */
   readonly validate?: ((context: StepContext<CheckedVars>) => void) | undefined;
   /** @throws PlayError `failed` if the step returns neither a function nor nothing */
@@ -92,13 +93,14 @@ export function plannedStepsOf(planned: PlannedPlay, staging: Staging): readonly
   const { options, tags = new TagBook(options), secretFiles, failedHosts } = staging;
   const { name: playName, play, roles } = planned;
   const common = { planned, options, secretFiles, failedHosts, allow: play.allow };
-  const plannedSteps = roles.flatMap(({ use, vars, usesFacts }) =>
+  const plannedSteps = roles.flatMap(({ use, vars, usesFacts, decide }) =>
     use.steps.map((step, index) =>
       plannedStepOf({
         role: use.name,
         name: nameOfStep(step),
         isSelfContained: use.selfContained,
         ...common,
+        decide,
         validate: usesFacts && index === 0 ? (context) => validateLate(use, context) : undefined,
         title: `step ${index + 1} of role ${use.name} in play "${playName}"`,
         last: index === use.steps.length - 1,
@@ -250,6 +252,7 @@ function plannedStepOf({ title, step, secretFiles, failedHosts, ...rest }: Sourc
   return {
     ...rest,
     async step(context) {
+      rest.decide?.(context.hosts);
       const hosts = context.hosts.map(({ name }) => name);
       if (hosts.length === 0) return () => [];
       const inputs: unknown[] = [rest.hasContext ? hosts : undefined];

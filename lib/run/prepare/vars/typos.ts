@@ -28,6 +28,7 @@ export function withSameWords(name: string, known: Iterable<string>): string | u
  * may use more variables than its files have.
  * @param known the roles, by the names of their variables
  * @param isSet whether the user sets a variable, and so knows how it is spelt
+ * @param isExternal whether a role or play of another program may read a variable
  * @throws PlayError `input`
  */
 export function refuseTypo(
@@ -36,9 +37,10 @@ export function refuseTypo(
   known: ReadonlyMap<string, RoleUse>,
   isSet: (name: string) => boolean,
   warn: (text: string) => void,
+  isExternal: (name: string) => boolean,
 ): void {
   const [meant, role] = [...known].find(([each]) => isNear(name, each) && !isSet(each)) ?? [];
-  if (role === undefined) return;
+  if (role === undefined || isExternal(name)) return;
   const what = `unknown variable ${name} for role ${role.name}`;
   if (role.source?.files === undefined)
     throw inputError(what, {

@@ -75,7 +75,7 @@ export function roleVars(reading: Reading, defaults: CheckedVars = {}): CheckedV
   };
   for (const [name, value] of Object.entries(values)) if (!unset.includes(name)) watch(name, value);
   const checked = Object.defineProperties(values, late);
-  if (role.source?.files === undefined) return scope.watched(checked);
+  if (!(role.source?.files || (role.source?.isOpen && !role.selfContained))) return scope.watched(checked);
   return withFileVars(checked, {
     host: host.name,
     source: role.source,
@@ -115,6 +115,7 @@ export function refuseUnknownVars(
   extra: ExtraVars,
   taken: readonly string[],
   warn: (text: string) => void,
+  isExternal: (name: string) => boolean,
 ): void {
   const known = new Set(roles.flatMap(namesOf));
   const former = new Set(roles.flatMap(({ schema }) => formerNames(schema)));
@@ -140,7 +141,7 @@ export function refuseUnknownVars(
     }
     if (known.has(name) || former.has(name)) return;
     const owner = roles.find((role) => isOwn(role, name)) ?? roles.find((role) => isMisspelt(name, role));
-    if (owner === undefined) return refuseTypo(name, place, unprefixed, isSet, warn);
+    if (owner === undefined) return refuseTypo(name, place, unprefixed, isSet, warn, isExternal);
     throw inputError(`unknown variable ${name} for role ${owner.name}`, {
       where: place(),
       next:

@@ -7,16 +7,40 @@ import { uploadedPath } from '../../../model/task.ts';
 import { revealValue } from '../../../util/secrets/secret.ts';
 import { sh } from '../../../util/sh.ts';
 import { failed } from '../../converge/failures.ts';
+import type { PlannedPlay } from '../../prepare/plan.ts';
 import type { Shells } from '../hosts/shells.ts';
 import type { Running } from '../running.ts';
+import { warnOnce } from '../strict-context.ts';
 import { relayAs } from './relay-as.ts';
 
 /** The host with the variables that differ from its own. Without any, the program shares the connection of typed tasks. */
-export function withLoginVars(
-  host: InventoryHost,
-  login: LoginVars,
-  { connections }: Running,
-): InventoryHost {
+export function withLoginVars(host: InventoryHost, login: LoginVars, running: Running): InventoryHost {
+  return withConnectionVars(host, differing(host, login, running));
+}
+
+/** Warns if tasks of the program have changed the login of a host that has typed tasks in this play or a later one. */
+export function warnAboutSettings(
+  name: string,
+  settings: LoginVars,
+  from: PlannedPlay,
+  running: Running,
+): void {
+  const later = running.plays.slice(running.plays.findIndex((each) => each.name === from.name));
+  for (const { play, roles, hosts } of later) {
+    const host = hosts.find((each) => each.name === name);
+    const isTyped =
+      (play.tasks ?? play.preTasks) || roles.some(({ use, vars }) => !use.foreign && vars.has(name));
+    for (const variable of host && isTyped ? Object.keys(differing(host, settings, running)) : [])
+      warnOnce(
+        running,
+        `an Ansible task has changed ${variable}, but typed tasks keep its earlier value: set it in the inventory`,
+        'connection-setting',
+        name,
+      );
+  }
+}
+
+function differing(host: InventoryHost, login: LoginVars, { connections }: Running): LoginVars {
   const differs = ([name, value]: readonly [string, unknown]) => {
     try {
       const own =
@@ -29,7 +53,7 @@ export function withLoginVars(
       return true;
     }
   };
-  return withConnectionVars(host, Object.fromEntries(Object.entries(login).filter(differs)));
+  return Object.fromEntries(Object.entries(login).filter(differs));
 }
 
 /** A host for another program. It is contacted by the first call. */

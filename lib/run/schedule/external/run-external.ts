@@ -60,6 +60,7 @@ function withRoles(
   { planned, running, hosts: { forks } }: PlayBatch,
 ): RolesJob {
   const { play } = planned;
+  const { inventory } = running.options;
   const roles = planned.roles.flatMap(({ use: { foreign: external, tags } }) => {
     const laid = laidOut.find(({ plannedStep }) => plannedStep.use?.foreign === external);
     const skippedHosts = laid ? job.hosts.filter((name) => !laid.tasks.get(name)?.length) : [];
@@ -81,14 +82,10 @@ function withRoles(
     varsFiles: playFiles(play)?.files?.vars,
     environments:
       play.env &&
-      new Map(
-        job.hosts.map((name) => [
-          name,
-          playEnvironment(planned, externalHost(name, running.options.inventory)) ?? {},
-        ]),
-      ),
+      new Map(job.hosts.map((name) => [name, playEnvironment(planned, externalHost(name, inventory)) ?? {}])),
     playDefaults: new Map(defaults),
-    roleDefaults: (name) => roleDefaults(externalHost(name, running.options.inventory), planned, job.warn),
+    roleDefaults: (name) =>
+      roleDefaults(externalHost(name, inventory), planned, job.warn, inventory.playbookFolder),
   };
 }
 
@@ -97,6 +94,7 @@ function roleDefaults(
   host: InventoryHost,
   { play, views }: PlannedPlay,
   warn: ExternalJob['warn'],
+  playbookFolder: string | undefined,
 ): WrittenVars {
   const scope = views.scope(host, {
     roles: play.roles?.filter(({ foreign: external, selfContained }) => !external && !selfContained) ?? [],
@@ -107,7 +105,7 @@ function roleDefaults(
       const { value, template } = scope.entryOf(name) ?? { value: scope.vars[name], template: undefined };
       if (value !== undefined) defaults.set(name, asWritten(value, template));
     });
-    if (missing)
+    if (missing && play.roles?.some(({ foreign: external }) => external?.mayRead?.(name, playbookFolder)))
       warn(
         `Ansible roles do not see ${name}, because the typed role that sets it has not read its facts yet`,
       );

@@ -36,7 +36,7 @@ describe('a half-ported repository @full', function () {
   const rolesIn = (text: string) =>
     [...new Set(text.match(/(?<=Ansible loads the role )\w+/g))].sort().join(' ');
 
-  async function play(strict: number, ...args: readonly string[]) {
+  async function play(strict: number | false, ...args: readonly string[]) {
     project.write({ 'ts-play.config.ts': `export default { strict: ${strict} };` });
     const { code, stdout, stderr } = await project.run(...args, '--wait', '--output', 'json');
     const events = stdout.split('\n').flatMap((line) => (line ? [JSON.parse(line) as RunEvent] : []));
@@ -60,6 +60,54 @@ describe('a half-ported repository @full', function () {
     assert.deepEqual([code, warnings.map((text) => /depends on (\w+)/.exec(text)?.[1])], [0, ['tls']]);
     assert.equal((await play(4, 'lacks.mjs')).code, 1);
     assert.equal((await play(4, 'whole.mjs')).code, 0);
+  });
+
+  it('warns if set_fact changes a login setting before typed tasks', async () => {
+    const fact =
+      '{ set_fact: { ansible_become_password: k7-example, ansible_connection: local }, no_log: true }';
+    const site = (plays: string) => `import * as t from 'ts-play';
+import { ansiblePlaybook, ansibleRole } from 'ts-play/ansible';
+const yaml = ansiblePlaybook('login.yml'), typed = { name: 'p', hosts: 'one', tasks: [t.debug('x')] };
+export default { plays: [${plays}] };`;
+    project.write({
+      'login.yml': `- { hosts: all, tasks: [${fact}] }`,
+      'roles/login/tasks/main.yml': `- ${fact}`,
+      'before.mjs': site('...yaml, typed'),
+      'after.mjs': site('typed, ...yaml'),
+      'role.mjs': site("{ ...typed, roles: [ansibleRole('login')] }"),
+    });
+    for (const name of ['before.mjs', 'role.mjs']) {
+      const { code, warnings, output } = await play(4, name);
+      assert.deepEqual([code, warnings.length], [0, 1], output);
+      assert.match(warnings.join(), /^connection-setting: .* changed ansible_become_password,/);
+      assert.doesNotMatch(output, /k7-example/);
+    }
+    assert.deepEqual((await play(4, 'after.mjs')).warnings, []);
+  });
+
+  it('warns only about the variables and plugins that concern its roles', async () => {
+    const site = (roles: string) =>
+      typed(
+        `roles: [${roles}t.defineRole({ name: 'cache', defaults: ['cache.yml', 'os/{{ ansible_system }}.yml'], tasks: [] })()]`,
+      );
+    project.write({
+      'ansible.cfg': '[defaults]\ninventory = hosts\ngathering = explicit\nfilter_plugins = filters\n',
+      'group_vars/all.yml': '{ cache_packages: a, cache_prot: 1 }',
+      'cache.yml': '{ cache_package: b, cache_port: 2 }',
+      'os/Linux.yml': '{ used: 1, unused: 2 }',
+      'roles/base/meta/main.yml': 'dependencies: [inner]',
+      'roles/inner/tasks/main.yml': "- debug: { msg: \"{{ lookup('template', 'a.j2') }}\" }",
+      'roles/inner/templates/a.j2': '{{ cache_packages }} {{ used | default(1) }}',
+      'half.mjs': site("role('base'), "),
+      'ported.mjs': site(''),
+    });
+    const subjects = async (name: string) => {
+      const { code, warnings, output } = await play(false, name);
+      assert.equal(code, 0, output);
+      return warnings.map((text) => /(?:variable|not see|inventory:) (\w+)/.exec(text)?.[1]).sort();
+    };
+    assert.deepEqual(await subjects('half.mjs'), ['cache_prot', 'used']);
+    assert.deepEqual(await subjects('ported.mjs'), ['cache_packages', 'cache_prot', 'filter_plugins']);
   });
 
   describe('a ported role that Ansible loads', () => {

@@ -1,5 +1,7 @@
 """Loads a role as ansible-playbook does, and lists the tasks that are known without a host."""
 import os
+import re
+from pathlib import Path
 
 from ansible import constants
 from ansible.errors import AnsibleError
@@ -19,7 +21,7 @@ def as_list(value):
 
 def files_of(role):
     yield role._role_path
-    for name in ('tasks', 'handlers', 'meta', 'defaults', 'vars'):
+    for name in ('tasks', 'handlers', 'meta', 'defaults', 'vars', 'templates'):
         for folder, _, files in os.walk(os.path.join(role._role_path, name)):
             yield folder
             yield from (os.path.join(folder, file) for file in files)
@@ -95,7 +97,10 @@ def answer(given):
         own = task.name or task.action
         return own if task._role._uuid == top._uuid else '%s : %s' % (task._role.get_name(), own)
 
+    own = [file for role in {each._role_path: each for each in loaded}.values() for file in files_of(role)]
+    texts = (Path(file).read_text(errors='replace') for file in own if os.path.isfile(file) and os.access(file, os.R_OK))
     return {
+        'words': sorted({word for text in texts for word in re.findall(r'\w+', text)}),
         'tasks': [{'title': title(task), 'tags': [str(tag) for tag in task.tags]} for task in tasks],
         'hasIncludes': any(task.action.split('.')[-1].startswith(('include_t', 'include_r')) for task in tasks),
         **found,
@@ -105,6 +110,6 @@ def answer(given):
             *data._FILE_CACHE,
             *([constants.CONFIG_FILE] if constants.CONFIG_FILE else []),
             *(os.path.join(path, role.get_name()) for path in constants.DEFAULT_ROLES_PATH for role in loaded),
-            *(file for role in {each._role_path: each for each in loaded}.values() for file in files_of(role)),
+            *own,
         ],
     }

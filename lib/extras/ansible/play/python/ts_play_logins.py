@@ -76,6 +76,18 @@ def host_logins(hosts: list[Any], manager: Any, loader: Any, setup: Setup) -> di
     return logins
 
 
+def settings_of_tasks(queue: Any, setup: Setup) -> dict[str, dict[str, Any]]:
+    """By host, the connection variables that `set_fact` or `include_vars` has set."""
+    manager, found = queue.get_variable_manager(), {}
+    for host in queue.get_inventory().hosts.values():
+        own = {**manager._vars_cache.get(host.name, {}), **manager._nonpersistent_fact_cache.get(host.name, {})}
+        if names := [name for name in setup['connectionVars'] if name in own]:
+            variables = manager.get_vars(host=host)
+            with suppress(AnsibleError):
+                found[host.name] = evaluate(names, variables, Templar(loader=queue.get_loader(), variables=variables), {})
+    return found
+
+
 def changed_logins(changes: list[tuple[str, Any]], queue: Any, play: Any, setup: Setup) -> dict[str, Any]:
     """The logins that these tasks would use now, because `set_fact` may have changed the port or the user."""
     logins, allowed = {}, []
@@ -93,4 +105,4 @@ def changed_logins(changes: list[tuple[str, Any]], queue: Any, play: Any, setup:
         except AnsibleError as error:
             reason = f'its connection variables are unknown now: {error}'
             Display().warning(f'the login to {name} is not tested after "{task.get_name()}", because {reason}')
-    return {'logins': list(logins.values()), 'allowed': allowed}
+    return {'logins': list(logins.values()), 'allowed': allowed, 'settings': settings_of_tasks(queue, setup)}
