@@ -86,3 +86,11 @@ export function printGrants(target: AclTarget): Sql {
     ';',
   ];
 }
+
+/** Fails if a role has passed a privilege on, which its removal would take from the other role. */
+export function requireNoGrantor(role: string, objects: string): string {
+  const error = 'the role has granted privileges % to others: revoke them, or let the owner grant them';
+  return `DO ${literal(`DECLARE name text = (SELECT min(object) FROM (${objects}) ${COLUMNS}, aclexplode(nullif(acl, '{}'))
+    WHERE grantor = ${roleOid(role)} AND grantor NOT IN (owner, grantee));
+  BEGIN IF name IS NOT NULL THEN RAISE ${literal(error)}, name; END IF; END`)};`;
+}

@@ -1,4 +1,5 @@
 import { lines, type Script, sh } from '../../index.ts';
+import { DATABASE_ACLS, requireNoGrantor, SCHEMA_ACLS } from './acl.ts';
 import { forgetPassword } from './password.ts';
 import { OWNED } from './role-sql.ts';
 import { definePg, locationOf, type PostgresServer, printSql } from './server.ts';
@@ -37,12 +38,13 @@ export function removeRole(server: PostgresServer | undefined, name: string): Sc
   const ifOwnsNothing = ifFound(name, `NOT EXISTS (${OWNED})`);
   const list = [
     ifOwnsNothing,
+    requireNoGrantor(name, DATABASE_ACLS),
     `SELECT translate(encode(convert_to(datname, 'UTF8'), 'base64'), E'\\n', '') FROM pg_database
       WHERE oid IN (SELECT dbid FROM pg_shdepend WHERE refclassid = 'pg_authid'::regclass AND refobjid = ${oid});`,
     '\\endif',
   ];
-  const revoke = [ifOwnsNothing, `DROP OWNED BY ${role};`, '\\endif'];
-  const kept = `warning: the PostgreSQL role ${JSON.stringify(name)}${locationOf(server)} can no longer log in, but stays because it owns objects: reassign them, and drop it with state: 'absent'`;
+  const revoke = [ifOwnsNothing, requireNoGrantor(name, SCHEMA_ACLS), `DROP OWNED BY ${role};`, '\\endif'];
+  const kept = `warning: the PostgreSQL role ${JSON.stringify(name)}${locationOf(server)} can no longer log in, but stays because it owns objects or is named in a policy: reassign them, and drop it with state: 'absent'`;
   const drop = [
     ifOwnsNothing,
     `BEGIN; DROP OWNED BY ${role};`,

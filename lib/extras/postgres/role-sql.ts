@@ -54,9 +54,9 @@ export const MEMBERSHIPS = `SELECT pg_get_userbyid(roleid) AS name,
   FROM pg_auth_members m, to_jsonb(m) fields
   WHERE member = r.oid AND NOT fields @> '{"inherit_option": false, "set_option": false}' ORDER BY 1, 3`;
 
-/** What would be lost with the role, in all databases: its objects, and the memberships that it has granted. */
+/** What would be lost with the role, in all databases: its objects, its row security policies, and the memberships that it has granted. */
 export const OWNED = `SELECT FROM pg_shdepend WHERE refclassid = 'pg_authid'::regclass AND refobjid = r.oid
-  AND (deptype = 'o' AND classid <> 'pg_default_acl'::regclass OR classid = 'pg_auth_members'::regclass)`;
+  AND (deptype IN ('o', 'r') AND classid <> 'pg_default_acl'::regclass OR classid = 'pg_auth_members'::regclass)`;
 
 /** The clauses of `CREATE ROLE` and `ALTER ROLE`. Only a superuser may name some attributes, even to keep their values. */
 export function clausesOf(attributes: Attributes, names: readonly (keyof Attributes)[]): string {

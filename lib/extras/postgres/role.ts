@@ -117,7 +117,7 @@ function changesOf(state: State, want: PostgresRoleWant, pending: readonly Pendi
     if (isAdministrator) throw new Error(ownRoleError(want.name));
     if (role.isOwner)
       throw new Error(
-        `the role ${want.name} owns objects or has granted memberships: drop them, or run REASSIGN OWNED in their databases`,
+        `the role ${want.name} owns objects, is named in a policy or has granted memberships: drop them, or run REASSIGN OWNED in their databases`,
       );
     return state.role ? [{ what: 'role', from: 'present', to: 'absent' }] : [];
   }

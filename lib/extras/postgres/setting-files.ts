@@ -8,8 +8,16 @@ export interface UnusableFile {
   readonly reason: string;
 }
 
+const PEM_LABELS = {
+  ssl_ca_file: 'CERTIFICATE',
+  ssl_cert_file: 'CERTIFICATE',
+  ssl_crl_file: 'CRL',
+  ssl_dh_params_file: 'DH PARAMETERS',
+  ssl_key_file: 'PRIVATE KEY',
+};
+
 /**
- * Sets psql's variables `unusable` to a list of {@link UnusableFile}, and `key` to the path of the private key, for the state
+ * Sets psql's variables `unusable` to a list of {@link UnusableFile}, and `key` and `cert` to the checked paths, for the state
  * after a change. A setting is checked for its own file, and `ssl` for all files of TLS. Empty for other settings.
  * @param text undefined for a reset
  */
@@ -23,15 +31,21 @@ export function checkFiles(name: string, text: string | undefined): Sql {
   SELECT name, CASE WHEN value LIKE '/%' THEN value ELSE current_setting('data_directory') || '/' || value END AS path FROM next
   WHERE (value <> '' OR name IN ('ssl_cert_file', 'ssl_key_file')) AND name ~ '_file$' AND (name = ${own} AND ${text !== undefined}
     OR name ~ '^ssl' AND ${own} IN (name, 'ssl') AND (SELECT lower(value) ~ '^(on|t|y|1)' FROM next WHERE name = 'ssl'))`;
-  const read = `DECLARE file record; unusable jsonb = '[]'; BEGIN
+  const read = `DECLARE file record; pem text; label text; unusable jsonb = '[]'; BEGIN
   FOR file IN ${files} LOOP BEGIN
-    IF position('-----BEGIN ' IN pg_read_binary_file(file.path)) = 0 AND file.name ~ '^ssl' THEN RAISE 'it is not in PEM format'; END IF;
+    pem = encode(pg_read_binary_file(file.path), 'escape');
+    label = ${literal(JSON.stringify(PEM_LABELS))}::jsonb ->> file.name;
+    IF pem !~ ('-----END [A-Z0-9 ]*' || label) OR label IS NOT NULL AND pem ~ '-----BEGIN (?!.*-----END )' THEN
+      RAISE 'it is not in PEM format, or has no complete %', label; END IF;
+    IF file.name = 'ssl_key_file' AND pem ~ '(BEGIN |Proc-Type: 4,)ENCRYPTED' AND current_setting('ssl_passphrase_command') = '' THEN
+      RAISE 'it has a passphrase, so remove that, or first set ssl_passphrase_command'; END IF;
     EXCEPTION WHEN OTHERS THEN unusable = unusable || (to_jsonb(file) || jsonb_build_object('reason', SQLERRM));
   END; END LOOP;
   PERFORM set_config('ts_play.unusable', unusable::text, false); END`;
   return [
     `DO ${literal(read)};`,
-    `SELECT current_setting('ts_play.unusable') AS unusable, coalesce(max(path), '') AS key FROM (${files}) files WHERE name = 'ssl_key_file' \\gset`,
+    `SELECT current_setting('ts_play.unusable') AS unusable, coalesce(max(path) FILTER (WHERE name = 'ssl_key_file'), '') AS key,
+      coalesce(max(path) FILTER (WHERE name = 'ssl_cert_file'), '') AS cert FROM (${files}) files \\gset`,
   ];
 }
 
@@ -44,11 +58,18 @@ export function requireResettable(name: string): Sql {
   return check.length === 0 ? [] : [...check, `DO ${literal(raise)};`];
 }
 
-/** Prints the result of {@link checkFiles}. SQL can't read a file's mode, so that is checked only on the server's own host. */
+/** SQL can't read a key's mode or compare it with the certificate, so that is done only on the server's own host. */
+const KEY_FAULT = `if [ -n "$(find -L "$KEY" -prune -type f \\( -perm /037 -o -perm /040 ! -user 0 \\))" ]
+then echo "others have access to it, so set its mode to 0600, or to 0640 if root owns it"
+elif [ -n "$CERT" ] && own=$(openssl pkey -passin pass: -pubout -in "$KEY") && other=$(openssl x509 -noout -pubkey -in "$CERT") && [ "$own" != "$other" ]
+then echo "it does not match the certificate $CERT"
+fi 2>/dev/null`;
+
+/** Prints the result of {@link checkFiles}. */
 export const PRINT_UNUSABLE: Sql = [
   '\\setenv KEY :key',
-  '\\set exposed `find -L "$KEY" -prune -type f \\( -perm /037 -o -perm /040 ! -user 0 \\) 2>/dev/null || true`',
-  `SELECT jsonb_build_object('unusable', :'unusable'::jsonb || CASE WHEN :'exposed' = '' OR :'found' <> :'started' THEN '[]'
-    ELSE jsonb_build_array(jsonb_build_object('name', 'ssl_key_file', 'path', :'key',
-      'reason', 'others have access to it, so set its mode to 0600, or to 0640 if root owns it')) END);`,
+  '\\setenv CERT :cert',
+  `\\set fault \`${KEY_FAULT.replaceAll('\n', '; ')}\``,
+  `SELECT jsonb_build_object('unusable', :'unusable'::jsonb || CASE WHEN :'fault' = '' OR :'found' <> :'started' THEN '[]'
+    ELSE jsonb_build_array(jsonb_build_object('name', 'ssl_key_file', 'path', :'key', 'reason', :'fault')) END);`,
 ];

@@ -85,6 +85,16 @@ function tests(cluster: () => Cluster): void {
     }
   });
 
+  it('drops no role whose grants or policies affect other roles', async () => {
+    cluster().sql(`CREATE ROLE boss; CREATE ROLE team; CREATE ROLE kid LOGIN PASSWORD 'pw'; CREATE TABLE notes AS SELECT 7;
+      GRANT SELECT ON notes TO boss WITH GRANT OPTION; CREATE POLICY own ON notes AS RESTRICTIVE TO team USING (false);
+      SET ROLE boss; GRANT SELECT ON notes TO kid`);
+    const drop = (name: string) => postgresRole({ name, state: 'absent', server: cluster().server });
+    await refuses(world(), drop('team'), /is named in a policy/);
+    assert.match((await world().play([drop('boss')])).said, /has granted privileges ON TABLE public.notes/);
+    assert.equal(client('kid', 'TABLE notes'), '7');
+  });
+
   it('switches TLS on only with files that the server can start with', async () => {
     const { data } = cluster();
     const [cert, key] = [join(data, 'own.crt'), join(data, 'own.key')];
@@ -97,6 +107,20 @@ function tests(cluster: () => Cluster): void {
     chmodSync(key, 0o640);
     await refuses(world(), setting('ssl_key_file', key), /set its mode to 0600/);
     chmodSync(key, 0o600);
+    const own = (name: string, content: string | Buffer) => {
+      writeFileSync(join(data, name), content, { mode: 0o600 });
+      chownSync(join(data, name), statSync(data).uid, statSync(data).gid);
+      return name;
+    };
+    const pem = readFileSync(world().at('crt'), 'utf8');
+    const locked = execFileSync('openssl', ['pkey', '-in', key, '-aes128', '-passout', 'pass:word']);
+    await refuses(world(), setting('ssl_key_file', own('locked', locked)), /has a passphrase/);
+    await refuses(world(), setting('ssl_ca_file', key), /no complete CERTIFICATE/);
+    await refuses(world(), setting('ssl_cert_file', own('cut', pem + pem.slice(0, 200))), /no complete CERT/);
+    const other = own('other', execFileSync('openssl', ['genpkey', '-algorithm', 'ed25519']));
+    await world().change([setting('ssl_key_file', other), setting('ssl_cert_file', own('whole', pem + pem))]);
+    await refuses(world(), setting('ssl', true), /does not match the certificate/);
+    await world().change([setting('ssl_key_file'), setting('ssl_cert_file')]);
     const [paths, on] = [
       [setting('ssl_key_file', key), setting('ssl_cert_file', 'own.crt')],
       setting('ssl', true),
