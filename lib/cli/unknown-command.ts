@@ -12,7 +12,7 @@ const MIN_TYPO_LENGTH = 4;
  * @throws PlayError `input`
  */
 export function rejectUnknownCommand([word = '', ...rest]: readonly string[]): void {
-  const next = alternativeTo(word, rest) ?? correctionOf(word);
+  const next = (word.includes('.') ? undefined : alternativeTo(word, rest)) ?? correctionOf(word);
   if (next !== undefined && !existsSync(`${word}.ts`)) throw inputError(`unknown command: ${word}`, { next });
 }
 

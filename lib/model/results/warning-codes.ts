@@ -11,218 +11,222 @@ interface Warning {
 
 /** A warning that stops a strict run. */
 interface Rule extends Warning {
-  /** The first level at which it stops the run. A released level never gains a rule. */
-  readonly level: Exclude<Strictness, boolean>;
   /** How to declare what is intended. */
   readonly declaration: string;
   /** The code in events, if the warning was released with that code before it became a rule. */
   readonly reportedAs?: 'role' | 'task' | 'task-result';
 }
 
-/** The rules have their own table, because a run does not need the descriptions of the other warnings. */
+/**
+ * The first level at which each rule stops a run. A released level never gains a rule. The levels have their own table, because
+ * a run without warnings does not need the texts.
+ */
+const LEVELS = {
+  'incomplete-query': 1,
+  'unknown-group': 1,
+  'unset-secret': 1,
+  'failed-once': 1,
+  'unused-extra-var': 1,
+  'misspelled-variable': 1,
+  'missing-source': 1,
+  'early-error': 1,
+  'temporal-values': 1,
+  'misspelled-tag': 3,
+  'failed-play': 2,
+  'failed-fact': 2,
+  'missing-key': 2,
+  'guessed-mode': 2,
+  'guessed-series': 2,
+  'edited-download': 2,
+  'unset-compose-variable': 2,
+  'unprotected-retry-queue': 2,
+  'lock-out': 3,
+  'exposed-credential': 3,
+  'unusable-password': 3,
+  'failed-probe': 3,
+  'failed-guard-part': 4,
+  'failed-turn': 3,
+  'change-after-failure': 3,
+  'failed-host-later': 3,
+  'unshared-result': 3,
+  'empty-result': 3,
+  'repeated-once': 3,
+  'reverted-play': 3,
+  'other-playbook': 4,
+  'ported-role': 4,
+  'role-dependency': 4,
+  'unseen-variable': 4,
+  'unconfirmed-removal': 4,
+} as const;
+
 const RULES = {
   'incomplete-query': {
-    level: 1,
     cause:
       'A query or a template needs a fact of a host that is unreachable or whose fact cannot be read, or a step queries its `hosts` after the play has lost a host.',
     declaration:
       "if hosts may be missing, write query(hosts, fact, { allow: ['incomplete-query'] }), or give the play, role or gate allow: ['incomplete-query']",
   },
   'unknown-group': {
-    level: 1,
     cause: '`group()` gets a name that the inventory does not have.',
     declaration: "if the group is optional, give the play, role or gate allow: ['unknown-group']",
   },
   'unset-secret': {
-    level: 1,
     cause: "A selected task uses an unset variable with the default `secret('')`.",
     declaration:
       "if the secret may be empty, set the variable to '', or give the play or role allow: ['unset-secret']",
   },
   'failed-once': {
-    level: 1,
     cause: 'A task with `once` fails or does not run on the first host.',
     declaration: 'if the other hosts do not depend on the task, give it ignoreFailure: true',
   },
   'unused-extra-var': {
-    level: 1,
     cause: 'Nothing reads a `-e` variable.',
     declaration: 'to pass a variable that may be unused, put it in a file: -e @vars.yml',
   },
   'misspelled-variable': {
-    level: 1,
     cause: 'A variable differs from a known variable only by a typo.',
     declaration: 'if they are different variables, set both in the inventory',
   },
   'missing-source': {
-    level: 1,
     cause: 'A source is missing, and only tasks that depend on a fact or result may create it.',
     declaration: "if such a task creates the source, give the play or role allow: ['missing-source']",
   },
   'early-error': {
-    level: 1,
     cause: 'A step has an error before the run, but may read a value that earlier code sets.',
     declaration:
       "if earlier code sets a value that the step reads, use a handoff, or give the play or role allow: ['early-error']",
   },
   'temporal-values': {
-    level: 1,
     cause: 'A task or a variable differs between the client and a Temporal worker.',
     declaration:
       "pass a value such as a version or a timestamp with -e; if it may differ, give the play or role allow: ['temporal-values']",
   },
   'misspelled-tag': {
-    level: 3,
     cause: 'A task is about to run, and its tag differs only by a typo from an unknown tag in `--skip-tags`.',
     declaration: "if they are different tags, give the play or role allow: ['misspelled-tag']",
   },
   'failed-play': {
-    level: 2,
     cause:
       'Every host of a play, or of a batch without `maxFailed`, has failed or is unreachable, and more plays follow.',
     declaration: "if later plays do not depend on this play, give it allow: ['failed-play']",
   },
   'failed-fact': {
-    level: 2,
     cause: 'The script of a custom fact ends with an exit code that the fact does not handle.',
     declaration: "if the exit code is expected, list it in the fact's exitCodes",
   },
   'missing-key': {
-    level: 2,
     cause: 'Code reads a key that the default of a map has and its value lacks.',
     declaration: "set the key, or give the play or role allow: ['missing-key'] if the key is optional",
   },
   'guessed-mode': {
-    level: 2,
     cause: 'A task without `mode` writes a secret or an encrypted value, and the right mode is unclear.',
     declaration: 'give the task a mode',
     reportedAs: 'task',
   },
   'guessed-series': {
-    level: 2,
     cause: 'A merging `archive` without `series` would delete files of an earlier archive.',
     declaration: 'give the task a series to delete such files, or series: false to keep them',
   },
   'edited-download': {
-    level: 2,
     cause: 'The URL of a `download` has changed, and the file was modified after its download.',
     declaration: 'delete the file to download it again, or set update: true or update: false',
     reportedAs: 'task',
   },
   'unset-compose-variable': {
-    level: 2,
     cause: 'A Compose file uses a variable that is not set.',
     declaration: 'set the variable, or give it a default in the Compose file',
   },
   'unprotected-retry-queue': {
-    level: 2,
     cause: 'Stopping the cluster may lose the messages of a retry queue.',
     declaration:
       'wait until the queues are empty, or accept the loss with -e rabbit_allow_lost_dead_letters=true',
   },
   'lock-out': {
-    level: 3,
     cause: 'A new login to the host fails after a change.',
     declaration:
       "to change how you log in, put the tasks in confirmed({ login: { … }, tasks }) with the new user, port or key; to close this login on purpose, give the play or role allow: ['lock-out']",
   },
   'exposed-credential': {
-    level: 3,
     cause:
       'A file without `mode` would be world-readable, and contains a credential that code has revealed, escaped or cut.',
     declaration: "set mode, such as '0600', or '0644' to allow it",
   },
   'unusable-password': {
-    level: 3,
     cause:
       'The `password` of a `user` is a hash, is empty, has a line break, or conflicts with `passwordHash`.',
     declaration: 'give password one line of plain text, or use only passwordHash',
   },
   'failed-probe': {
-    level: 3,
     cause:
       'An `unless` guard or the fact of a custom task type fails, or a custom fact cannot run its program.',
     declaration:
       "if the exit code is an answer, give the command these unlessExitCodes, or list it in the fact's exitCodes",
   },
   'failed-guard-part': {
-    level: 4,
     cause: 'A part of an `unless` guard fails, although the guard succeeds or continues, as in `a || b`.',
     declaration: 'if the exit code of that part is an answer, list it in unlessExitCodes',
   },
   'failed-turn': {
-    level: 3,
     cause: 'A task with `oneAtATime` would start after a failure with the same lock on another host.',
     declaration: "if the other hosts may continue, give the play or role allow: ['failed-turn']",
   },
   'change-after-failure': {
-    level: 3,
     cause: 'A host would continue a play with `anyErrorsFatal` after another host has failed.',
     declaration: "if the other hosts must finish, give the play or role allow: ['change-after-failure']",
   },
   'failed-host-later': {
-    level: 3,
     cause:
       'With `serial`, other hosts come before a host that has failed in the same play. At this level, that host goes first.',
     declaration: "if the order must not change, give the play or role allow: ['failed-host-later']",
   },
   'unshared-result': {
-    level: 3,
     cause: 'The follow-up tasks of a task with `once` would run only for the first host.',
     declaration: 'write withResult(task, next, { shared: true }), or give the follow-up tasks once: true',
     reportedAs: 'task-result',
   },
   'empty-result': {
-    level: 3,
     cause: 'A follow-up task is built from the output of a command that its guard has skipped.',
     declaration: "if the output may be empty, give the play or role allow: ['empty-result']",
     reportedAs: 'task-result',
   },
   'repeated-once': {
-    level: 3,
     cause:
       '`resume` would repeat an action with `once` that has succeeded. At this level, it skips the action if it can.',
     declaration: "if the task may run again, give the play or role allow: ['repeated-once']",
   },
   'reverted-play': {
-    level: 3,
     cause: '`resume` would skip a play that a play with `always` may have reverted.',
     declaration:
       "list the plays to repeat in the play with always: reverts: ['NAME'], or reverts: [] for none",
   },
   'other-playbook': {
-    level: 4,
     cause: 'The last run has failed without a change, and `undo` would roll back a run of another playbook.',
     declaration: 'to roll back that run, add it to your command',
     reportedAs: 'role',
   },
   'ported-role': {
-    level: 4,
     cause: 'Ansible loads a role that has an `index.ts` and no YAML tasks, and so skips its work.',
     declaration:
       'restore its tasks, or run it in a typed play and remove it from the YAML; if Ansible needs only its variables or handlers, put "- meta: noop" in its tasks/main.yml',
   },
   'role-dependency': {
-    level: 4,
     cause: 'The `meta/main.yml` of a typed role has a dependency that the playbook does not run.',
     declaration:
       "add it to the play's roles, before the role; if something else does its work, give the play or role allow: ['role-dependency']",
   },
   'unseen-variable': {
-    level: 4,
     cause:
       'A typed task or template reads a variable that only an Ansible role defines. At this level, it sees the `defaults` and `vars` of the roles of its play. The run stops only at a variable that an earlier role or play may set with `set_fact`, `register` or `include_vars`.',
     declaration:
       "set it only in the inventory; if the task does not need that value, give the play or role allow: ['unseen-variable']",
   },
   'unconfirmed-removal': {
-    level: 4,
     cause:
       'A `pruned` block would remove resources of another inventory host, or has no `maxRemoved` and would remove all of its resources. If only all of one kind leave, it is a warning at every level.',
     declaration:
       "if that is intended, add --confirm-removal with the block's name, apply a plan that shows it, or give the play or role allow: ['unconfirmed-removal']",
   },
-} satisfies Readonly<Record<string, Rule>>;
+} satisfies Readonly<Record<keyof typeof LEVELS, Rule>>;
 
 /** Warnings that stop no run, but that `allow` silences. */
 const ADVICE = {
@@ -236,11 +240,13 @@ const ADVICE = {
     declaration:
       "if Traefik retries through other settings, give the play or role allow: ['traefik-no-retry']",
   },
-} satisfies Readonly<Record<string, Omit<Rule, 'level'>>>;
+} satisfies Readonly<Record<string, Rule>>;
 
 /** Programs select warnings by their code, so a released code never changes. */
 export const WARNING_CODES = {
-  ...RULES,
+  ...(Object.fromEntries(
+    Object.entries(RULES).map(([code, rule]) => [code, { level: LEVELS[code as StrictCode], ...rule }]),
+  ) as { [Code in StrictCode]: (typeof RULES)[Code] & { level: (typeof LEVELS)[Code] } }),
   ...ADVICE,
   ansible: { cause: 'Ansible or one of its modules reports a warning.' },
   arguments: { cause: 'A task, role or play has an unknown key or a doubtful argument.' },
@@ -319,7 +325,7 @@ export type StrictCode = keyof typeof RULES;
 
 /** Whether a warning with this code stops a run at some level. */
 export function isStrictCode(code: unknown): code is StrictCode {
-  return typeof code === 'string' && Object.hasOwn(RULES, code);
+  return typeof code === 'string' && Object.hasOwn(LEVELS, code);
 }
 
 /** A code that `allow` accepts. */
@@ -335,7 +341,7 @@ export function isFatal(
   strict: Strictness | undefined,
   owner?: { readonly allow?: readonly AllowedCode[] | undefined },
 ): boolean {
-  return Number(strict ?? false) >= RULES[code].level && !owner?.allow?.includes(code);
+  return Number(strict ?? false) >= LEVELS[code] && !owner?.allow?.includes(code);
 }
 
 /** Whether the warning waits for the pending handlers of its task. */
