@@ -287,7 +287,8 @@ describe('an entry of format 1 with several tasks @ci', () => {
 });
 
 describe('the record of a change @ci', () => {
-  const changeOf = (task: Task) => ({ ...UNKNOWN, task, apply: { script: sh`:` } }) as RecordedTask;
+  const changeOf = (task: Task) =>
+    ({ ...UNKNOWN, task, assessment: {}, apply: { script: sh`:` } }) as RecordedTask;
 
   it('has a login risk only for the login user and for login services', () => {
     const units = ['ssh', 'ops'].map((name) => service({ name, state: 'started' }));

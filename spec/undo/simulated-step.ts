@@ -35,8 +35,8 @@ const REQUESTS = {
   revert: /ln -s reverted/,
   forget: /rm -rf "\$run"/,
   others: /another run/,
-  'sudo restore': /^sudo.*tar -xpf/s,
-  restore: /tar -xpf/,
+  'sudo restore': /^sudo.*ts-play-replaced/s,
+  restore: /ts-play-replaced/,
   discard: /erase "\$run"/,
 };
 let hostCount = 0;

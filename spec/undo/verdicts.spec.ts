@@ -209,7 +209,7 @@ describe('the guard of a login @ci', () => {
   it('saves the account and the keys once, and reloads sshd only for its files', () => {
     const saved = (step: SimulatedStep, task: Task) => {
       const text = String(step.apply(task).recording?.before);
-      return ['chpasswd', 'tar -cf', 'reload-or-restart', 'sudo -n', 'setsid', '.snapshot']
+      return ['chpasswd', 'keep keys', 'reload-or-restart', 'sudo -n', 'setsid', '.snapshot']
         .filter((word) => text.includes(word))
         .join();
     };
@@ -218,11 +218,11 @@ describe('the guard of a login @ci', () => {
       [script({ as: 'root' }), script(), writing('/etc/sudoers'), writing('/etc/ssh/x')].map((task) =>
         saved(root, task),
       ),
-      ['chpasswd,tar -cf,.snapshot', '', '.snapshot', 'reload-or-restart,.snapshot'],
+      ['chpasswd,keep keys,.snapshot', '', '.snapshot', 'reload-or-restart,.snapshot'],
     );
     assert.deepEqual(
       [script(), script({ as: 'root' })].map((task) => saved(user, task)),
-      ['tar -cf', 'tar -cf,sudo -n'],
+      ['keep keys', 'keep keys,sudo -n'],
     );
   });
 
