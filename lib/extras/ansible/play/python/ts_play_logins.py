@@ -81,7 +81,8 @@ def settings_of_tasks(queue: Any, setup: Setup) -> dict[str, dict[str, Any]]:
     manager, found = queue.get_variable_manager(), {}
     for host in queue.get_inventory().hosts.values():
         own = {**manager._vars_cache.get(host.name, {}), **manager._nonpersistent_fact_cache.get(host.name, {})}
-        if names := [name for name in setup['connectionVars'] if name in own]:
+        names = [name for name in setup['connectionVars'] if name in own]
+        if names:
             variables = manager.get_vars(host=host)
             with suppress(AnsibleError):
                 found[host.name] = evaluate(names, variables, Templar(loader=queue.get_loader(), variables=variables), {})
