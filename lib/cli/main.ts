@@ -111,9 +111,10 @@ function isHelpCommand([first = '', topic = '-']: readonly string[]): boolean {
   return first === 'help' || (['--help', '-h'].includes(first) && !topic.startsWith('-'));
 }
 
-/** The words between `help` and the first option. After an option or `--`, `--help` could be read as a value. */
+/** The option after `help`, or else the words up to the first option. After an option or `--`, `--help` could be read as a value. */
 function helpTopic([, ...words]: readonly string[]): readonly string[] {
   const end = words.findIndex((word) => word.startsWith('-'));
+  if (/^(?!-h$|--help$)--?\w/.test(words[0] ?? '')) return words.slice(0, 1);
   return end < 0 ? words : words.slice(0, end);
 }
 

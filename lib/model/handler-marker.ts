@@ -1,5 +1,6 @@
 // A marker is a file `ROLE--HANDLER@2.SCRIPT.STEP` with one line for each task that has notified the handler. 2 is the version
 // of this form. Earlier releases wrote an empty file `ROLE--HANDLER`, which counts for every handler of that name.
+import { inventoryOption } from '../util/inventory-option.ts';
 import { lines, quote, type Script, sh } from '../util/sh.ts';
 import type { Reply } from './fact.ts';
 import { inMarkerFolders, MARKERS, makeMarkerFolder } from './host-state.ts';
@@ -105,5 +106,5 @@ export function decodedName(file: string): string {
 /** The command that runs or drops the handler of a marker. */
 export function handlersCommand(host: string, verb: 'run' | 'drop', marker: Marker): string {
   const become = marker.path.startsWith(MARKERS) ? ' -b' : '';
-  return `ts-play pending-handlers ${quote(host)}${become} --${verb} ${marker.script}`;
+  return `ts-play pending-handlers ${quote(host)}${become} --${verb} ${marker.script}${inventoryOption()}`;
 }

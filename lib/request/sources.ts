@@ -13,6 +13,7 @@ import { noInventory, openInventory } from '../load/open-inventory.ts';
 import { useTypeCheck } from '../load/type-check-switch.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { inputError } from '../util/errors.ts';
+import { requestedInventory } from '../util/inventory-option.ts';
 import { readAll } from '../util/mistakes.ts';
 import { workingDirectory } from '../util/working-directory.ts';
 import { useRunPasswords } from '../vault/current.ts';
@@ -57,6 +58,7 @@ export async function readSources(
       next: `pass it again in the argument after the request, as { inventory }; or name another one: ${usage} -i inventory.yml`,
     });
   const source = own ?? request.inventory ?? emptyInventory(request.playbook, usage);
+  requestedInventory().sources = own === undefined ? [request.inventory ?? []].flat() : [];
   duplicateKeys().areAllowed = isAnsiblePlaybook(request.playbook);
   const [inventory, extra] = await readAll([
     isLoaded(source) ? source : openInventory(source, request.playbook, request.user),

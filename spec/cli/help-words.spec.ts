@@ -27,13 +27,15 @@ const WORDS: Readonly<Record<string, string>> = {
   group_vars: 'inventory.md#group_vars',
   precedence: 'inventory.md#variable-precedence',
   'dynamic inventory': 'inventory.md#dynamic-inventory',
-  limit: 'inventory.md#host-patterns',
+  limit: 'cli.md#options-of-a-run',
   'check mode': 'dry-runs.md#dry-run',
   'dry-run': 'dry-runs.md#dry-run',
   rollback: 'guide/rollback.md',
   Jinja2: 'guide/templates.md',
   roles: 'guide/roles.md',
   galaxy: 'from-ansible.md#commands',
+  esbuild: 'typescript.md#bundlers',
+  bundle: 'typescript.md#bundlers',
   rescue: 'error-handling.md#blocks',
   'ansible.cfg': 'ansible-differences.md#ansiblecfg',
   docker: 'guide/compose.md',
@@ -110,6 +112,12 @@ describe('help for words of the manual @ci', () => {
   it("says what to write for Ansible's names", () => {
     assert.match(help('apt'), /^For Ansible's apt, write packages\(.*^packages \(task type\)/ms);
     assert.match(help('run_once'), /write once in its place.*^once \(option of every task\)/ms);
+  });
+
+  it('prints an option of a run beside other entries of its name', () => {
+    for (const typed of ['limit', '--limit', '-l'])
+      assert.match(help(typed), /^-[-\w]+ \(option of a run\)\n\n-l, --limit PATTERN\n.*#host-patterns/s);
+    assert.match(help('check'), /^--check \(option of a run\).*^check \(task type\)/ms);
   });
 
   it('finds an entry by another form of its name', () => {

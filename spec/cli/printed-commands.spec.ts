@@ -60,6 +60,27 @@ describe('the commands that ts-play prints @ci', () => {
     }
   });
 
+  it('begin the usage of a subcommand, and are not printed for the help of an option', async () => {
+    assert.match(await output(NPM, 'help', 'vault'), /^Usage: npx ts-play vault /);
+    assert.match(await output(NPM, 'help', '--limit'), /^--limit \(option of a run\)/);
+  });
+
+  it('name the inventory of the run', async () => {
+    const site = (options: string) => `import { action, definePlaybook, sh } from 'ts-play';
+const tasks = [action({ title: 'in ${place.folder}', run: sh\`true\` }, ${options})];
+export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks }] });`;
+    place.write({ 'my hosts.yml': readFileSync(place.path('hosts.yml'), 'utf8') });
+    let text = '';
+    for (const options of [`{ notify: { name: '${place.folder}', script: sh\`exit 7\` } }`, '{}']) {
+      place.write({ 'pending.mjs': site(options) });
+      text = await output(NPM, 'pending.mjs', '-i', 'my hosts.yml');
+    }
+    const [, words = ''] = /npx ts-play (pending-handlers .*) -i 'my hosts.yml', or/.exec(text) ?? [];
+    assert.ok(words, text);
+    const args = words.replace('--run', '--drop').split(' ');
+    assert.match(await output(NPM, ...args, '-i', 'my hosts.yml'), /changed: drop/);
+  });
+
   it('quote their arguments', async () => {
     assert.match(await output(NPM, 'lint', 'my site.ts'), /npx ts-play lint 'my site.ts'/);
   });

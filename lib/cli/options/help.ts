@@ -62,6 +62,12 @@ function optionDescription(this: Help, option: Option): string {
   return Help.prototype.optionDescription.call(this, option).replace(' (default: [])', '');
 }
 
+/** The build adds `npx` only to our own literals, and Commander composes this text. */
+function commandUsage(this: Help, command: Command): string {
+  const usage = Help.prototype.commandUsage.call(this, command);
+  return usage.replace(/^ts-play (.*)/, (_, rest) => `ts-play ${rest}`);
+}
+
 /** Groups the help of `ts-play` itself. Commands that take over its options get their groups, too. */
 export function withGroupedHelp(program: Command): Command {
   for (const option of program.options)
@@ -86,7 +92,7 @@ export function groupOfCommand(name: string): string {
 /** Makes the help of a command and of its subcommands fit the terminal, with the texts that they add. */
 export function withFoldedHelp(command: Command): Command {
   for (const each of command.commands) withFoldedHelp(each);
-  command.configureHelp({ ...command.configureHelp(), optionDescription });
+  command.configureHelp({ ...command.configureHelp(), optionDescription, commandUsage });
   return command.configureOutput({
     writeOut(text) {
       // Commander would end the process, but `help` prints more after the usage.

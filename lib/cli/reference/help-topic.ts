@@ -7,7 +7,7 @@ import type { Shipped } from '../shipped.ts';
 import { rejectUnknownCommand } from '../unknown-command.ts';
 import { describe } from './describe.ts';
 import { type Section, search, termsOf } from './search.ts';
-import { type Topic, topics } from './topics.ts';
+import { optionsNamed, type Topic, topics } from './topics.ts';
 
 const MOST_LISTED = 5;
 const PLAYBOOK = /(?<!\.config)\.(?:[cm]?[jt]s|ya?ml)$|^\.*\//;
@@ -25,11 +25,12 @@ export function helpOf(words: readonly string[], { playbooks = {} }: Pick<Shippe
   const all = topics();
   const names = all.map(({ name }) => name);
   const exact = named(query, all);
+  const options = optionsNamed(query);
   const key = query.toLowerCase().replaceAll(' ', '_');
   const advice = forModule(key) ?? forAnsibleKey(key, exact.length > 0 ? [] : names);
   const sections = search(query);
-  const unknown =
-    advice || usage || exact.length > 0 ? [] : query.split(/[ _-]+/).filter((word) => !search(word)[0]);
+  const isKnown = advice || usage || exact.length > 0 || options.length > 0;
+  const unknown = isKnown ? [] : query.split(/[ _-]+/).filter((word) => word && !search(word)[0]);
   if (unknown.length > 0) {
     if (existsSync(`${first}.ts`)) return { text: '', usage: [`${first}.ts`] };
     rejectUnknownCommand([query]);
@@ -37,7 +38,8 @@ export function helpOf(words: readonly string[], { playbooks = {} }: Pick<Shippe
       didYouMean(query, names) ?? (sections[0] ? '' : 'try another word; to list the commands: ts-play help');
     if (next) throw inputError(`there is no help for ${query}`, { why: 'the manual lacks that word', next });
   }
-  const entries = exact.length > 0 ? exact : named(advice?.match(/^write (\w+)/)?.[1] ?? '', all);
+  const found = exact.length > 0 ? exact : named(advice?.match(/^write (\w+)/)?.[1] ?? '', all);
+  const entries = [...options, ...found];
   const best = entries.length > 0 || usage?.length === 1 ? [] : sections.slice(0, 1);
   const others = sections.filter(({ page }) => ![...best, ...entries].some((each) => each.page === page));
   const listed = others.slice(0, MOST_LISTED).map(({ heading, page }) => `  ${page} (${heading})\n`);

@@ -11,7 +11,7 @@ export interface Topic {
   readonly page: string;
   /** A section, or a table with one row. */
   readonly markdown: string;
-  readonly layout: 'arguments' | 'row';
+  readonly layout: 'arguments' | 'row' | 'table';
 }
 
 /** Each page, what it describes, and the first column's heading in its tables of names. Without a heading, each section is an entry. */
@@ -43,16 +43,34 @@ export function topics(): readonly Topic[] {
   });
 }
 
+/** The option of a run with this name. A long option needs no dashes. */
+export function optionsNamed(query: string): readonly Topic[] {
+  const page = join(packageRoot, 'docs/reference/cli.md');
+  return rowsIn(readFileSync(page, 'utf8'), 'option', /(?<=`)-[\w-]+/g)
+    .filter(([name]) => name === query || name === `--${query.replaceAll(/[_ ]/g, '-')}`)
+    .map(([name, markdown]) => ({
+      name,
+      kind: 'option of a run',
+      page: `${page}#options-of-a-run`,
+      markdown,
+      layout: 'table',
+    }));
+}
+
 function sectionsIn(text: string): readonly (readonly [string, string])[] {
   const sections = text.matchAll(/^## (\w+)\n(.*?)(?=^## |^<!--)/gms);
   return [...sections].map(([, name = '', body = '']) => [name, body]);
 }
 
-function rowsIn(text: string, heading: string): readonly (readonly [string, string])[] {
+function rowsIn(
+  text: string,
+  heading: string,
+  names = /(?<=`)[\w-]+(?=`)/g,
+): readonly (readonly [string, string])[] {
   return (text.match(/^(?:\|.*\n)+/gm) ?? []).flatMap((table) => {
     const [head = '', rule, ...rows] = table.trim().split('\n');
     if (!head.startsWith(`| ${heading} |`)) return [];
-    const namesIn = (row: string) => row.split('|')[1]?.match(/(?<=`)[\w-]+(?=`)/g) ?? [];
+    const namesIn = (row: string) => row.split('|')[1]?.match(names) ?? [];
     return rows.flatMap((row) => namesIn(row).map((name) => [name, [head, rule, row].join('\n')] as const));
   });
 }

@@ -1,8 +1,10 @@
 // Variables and task functions are synchronous, and facts need a round trip. So such code is attempted without the facts, and
 // again when those that it asked for were read.
+
 import { undefinedError } from '../../template/errors.ts';
 import { Undefined } from '../../template/values.ts';
 import { inputError } from '../../util/errors.ts';
+import { inventoryOption } from '../../util/inventory-option.ts';
 import { perRun } from '../../util/run-scope.ts';
 
 /** The facts of one host. */
@@ -73,7 +75,8 @@ class FactBook {
     if (found === undefined) return this.miss([host], name);
     if (found === null) this.unreadable.push(host);
     const what = `"${name}" is not defined: the facts of ${host} can't be read`;
-    return found ?? new Undefined(() => undefinedError(what, `check the host with: ts-play facts ${host}`));
+    const next = () => `check the host with: ts-play facts ${host}${inventoryOption()}`;
+    return found ?? new Undefined(() => undefinedError(what, next()));
   }
 
   /** Notes that facts are needed. @throws PlayError `input` in a play but outside of an attempt: a default would be wrong */

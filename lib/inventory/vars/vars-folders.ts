@@ -1,5 +1,5 @@
 import { readdir, readFile, readlink, stat } from 'node:fs/promises';
-import { extname, join, resolve } from 'node:path';
+import { basename, extname, join, resolve } from 'node:path';
 import { codeOf, inputError, PlayError } from '../../util/errors.ts';
 import { isFolder, isRegularPath } from '../../util/files/folders.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
@@ -44,10 +44,22 @@ async function readFolder(folder: string, draft: Draft): Promise<FolderVars> {
     readKind(folder, 'host_vars', draft.hosts.keys(), draft),
   ]);
   for (const kind of ['group', 'host'] as const) await warnOfMisnamed(folder, kind, { groups, hosts }, draft);
+  await warnOfMisnamedFolders(folder, draft);
   return { groups, hosts };
 }
 
-/** Warns about each unused entry that seems to be meant for a group or host without variables in this folder. */
+/** Warns about directories such as `group_var`. One with a suffix, such as `group_vars.old`, is a copy. */
+async function warnOfMisnamedFolders(folder: string, draft: Draft) {
+  for (const entry of await readdir(resolve(folder)).catch(() => [])) {
+    const meant = ['group_vars', 'host_vars'].find((name) => entry !== name && isNear(entry, name));
+    if (meant === undefined || /[.~]/.test(entry) || !(await isFolder(join(folder, entry)))) continue;
+    draft.warnings.push(
+      `${join(folder, entry)} is ignored as a directory of variables: move its files to ${join(folder, meant)}`,
+    );
+  }
+}
+
+/** Warns about each unused entry that seems to be meant for a group or host. */
 async function warnOfMisnamed(folder: string, kind: 'group' | 'host', read: FolderVars, draft: Draft) {
   const [names, other] = [draft[`${kind}s`], kind === 'group' ? 'host' : 'group'] as const;
   const withoutVars = [...names.keys()].filter((name) => !read[`${kind}s`].has(name));
@@ -58,6 +70,11 @@ async function warnOfMisnamed(folder: string, kind: 'group' | 'host', read: Fold
     if (names.has(given) || COPY.test(entry)) continue;
     const isMisplaced = draft[`${other}s`].has(given) && !read[`${other}s`].has(given);
     const name = isMisplaced ? given : byNumbers.get(numbersOf(given))?.find((each) => isNear(given, each));
+    const stem = basename(given, extname(given));
+    if (name === undefined && suffix !== '' && read[`${kind}s`].has(stem))
+      draft.warnings.push(
+        `${join(folder, `${kind}_vars`, entry)} is ignored, as in Ansible: if it is for the ${kind} "${stem}", move all files of that ${kind} into the directory ${join(folder, `${kind}_vars`, stem)}`,
+      );
     if (name === undefined) continue;
     const owner = isMisplaced ? other : kind;
     draft.warnings.push(
@@ -115,9 +132,15 @@ async function entriesOf(path: string): Promise<readonly string[]> {
 async function filesAt(path: string, folder: string, draft: Draft): Promise<readonly string[]> {
   const full = join(folder, path);
   if (!(await isFolder(full))) return [path];
-  const names = (await readdir(full)).filter(
-    (name) => !/^\.|~$/.test(name) && SUFFIXES.includes(extname(name)),
-  );
+  const visible = (await readdir(full)).filter((name) => !/^\.|~$/.test(name));
+  const names = visible.filter((name) => SUFFIXES.includes(extname(name)));
+  for (const name of visible.filter((each) => !SUFFIXES.includes(extname(each)) && !COPY.test(each))) {
+    const meant = SUFFIXES.slice(1).find((suffix) => isNear(extname(name), suffix));
+    if (meant)
+      draft.warnings.push(
+        `${join(full, name)} is ignored, as in Ansible, because of its suffix: rename it to ${join(full, basename(name, extname(name)) + meant)}`,
+      );
+  }
   const existing = await withoutBrokenLinks(full, names.sort(), draft);
   const within = await Promise.all(existing.map((name) => filesAt(join(path, name), folder, draft)));
   return within.flat();

@@ -5,6 +5,7 @@ import { strictFailure } from '../../model/results/strict.ts';
 import type { StepContext } from '../../model/step.ts';
 import { isFatalRead } from '../../model/vars/read-rules.ts';
 import { failedError, PlayError } from '../../util/errors.ts';
+import { inventoryOption } from '../../util/inventory-option.ts';
 import { canRollbackAffectLogin } from '../confirmed/login-risk.ts';
 import type { StoredRun } from '../store/format.ts';
 import { type Attempt, idsOf, RETRY_MS } from './attempts.ts';
@@ -146,7 +147,8 @@ export function announce(
   if (isForeign && isFatalRead('other-playbook')) {
     const what = `the last run has failed without a change, and the run before it belongs to ${run.playbook}`;
     const error = strictFailure(what, 'other-playbook').toTrouble();
-    throw new PlayError({ ...error, next: `${error.next}: ts-play undo ${attempt?.number ?? run.id}` });
+    const target = attempt?.number ?? run.id + inventoryOption();
+    throw new PlayError({ ...error, next: `${error.next}: ts-play undo ${target}` });
   }
   if (isForeign || (attempt ? attempt !== attempts[0] : run !== newest))
     warn(
@@ -195,7 +197,10 @@ function noRecords(accounts: readonly Account[], id: string | undefined): PlayEr
     newestFirst(stores).map((run) => `${run.id}: ${run.playbook} by ${run.who} at ${run.since}`),
   );
   // With a journal, undo uses become only where the run used it.
-  const byName = id === undefined ? '' : `, and name the records: ts-play undo ${id} -b -i INVENTORY`;
+  const byName =
+    id === undefined
+      ? ''
+      : `, and name the records: ts-play undo ${id} -b${inventoryOption() || ' -i INVENTORY'}`;
   return failedError(`the hosts have no records of ${id === undefined ? 'a run' : `the run ${id}`}`, {
     why: known.size > 0 ? `they have:\n${[...known].join('\n')}` : 'records expire, and can be switched off',
     next: stores.some(({ hasRoots }) => hasRoots) ? `root has records: add -b${byName}` : undefined,

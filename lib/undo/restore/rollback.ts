@@ -3,6 +3,7 @@ import type { Task } from '../../model/task.ts';
 import { check } from '../../tasks/commands/check.ts';
 import { fail } from '../../tasks/commands/messages.ts';
 import { failedError, type PlayError } from '../../util/errors.ts';
+import { inventoryOption } from '../../util/inventory-option.ts';
 import { sh } from '../../util/sh.ts';
 import type { StoredRun } from '../store/format.ts';
 import { customStore } from '../store/location.ts';
@@ -156,7 +157,7 @@ export class Rollback {
     const earlier = id === undefined ? possiblyRetried(accounts, runs) : undefined;
     if (earlier)
       warn(
-        `the last run changed no file; to roll back the run at ${earlier.since} too: ts-play undo ${earlier.id}`,
+        `the last run changed no file; to roll back the run at ${earlier.since} too: ts-play undo ${earlier.id}${inventoryOption()}`,
       );
     if (serial === undefined && hosts.length > 1 && runs.some(({ isRolling }) => isRolling))
       warn(

@@ -52,6 +52,36 @@ describe('entries of group_vars and host_vars that no group or host uses', () =>
       assert.deepEqual(others, []);
     });
 
+  for (const [file, advice] of Object.entries({
+    'group_vars/web.vault.yml': 'into the directory group_vars/web',
+    'host_vars/web1.vault.yml': 'into the directory host_vars/web1',
+    'group_vars/db/main.ymal': 'rename it to group_vars/db/main.yml',
+    'group_var/web.yml': 'move its files to group_vars',
+    'groups_vars/web.yml': 'move its files to group_vars',
+    'hosts_vars/web1.yml': 'move its files to host_vars',
+    'book/group-vars/web.yml': 'move its files to book/group_vars',
+  }))
+    it(`are reported beside entries that are used: ${file}`, async () => {
+      const [warning = '', ...others] = await warningsWith('group_vars/web.yml', 'host_vars/web1.yml', file);
+      assert.ok(file.startsWith(warning.split(' is ignored')[0] ?? '') && warning.endsWith(advice), warning);
+      assert.deepEqual(others, []);
+    });
+
+  it('are not reported if they are copies or other files beside entries that are used', async () => {
+    const copies = 'web.yml web.yml.bak web.yml.sample web.yml~ web.bak db/a.yml.bak db/README.md db/a.xml';
+    const others = [
+      'group_vars.old/web.yml',
+      'group_var',
+      'vars/web.yml',
+      'host_vars/web1.yml',
+      'host_vars/web1.example.org.yml',
+    ];
+    assert.deepEqual(
+      await warningsWith(...copies.split(' ').map((name) => `group_vars/${name}`), ...others),
+      [],
+    );
+  });
+
   it('are not reported if they belong to other inventories, or are copies', async () => {
     const groups = 'staging lb lbservers webservers app_us web2 rdb web.yml.sample web.yml~ .web.yml.swp';
     const hosts = 'web2 web11 db02.example.org db01.staging.example.org nodeb 10.0.0.11 10.0.0.2';

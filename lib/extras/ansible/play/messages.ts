@@ -22,6 +22,8 @@ export interface ResultMessage extends TaskMessage {
   readonly result: Result;
   /** The short name of its module. */
   readonly action: string;
+  /** Its file and line, if it has any. */
+  readonly place?: Place | null;
   /** Whether it runs outside of check mode. */
   readonly isReal: boolean;
   readonly pendingHandlers: readonly string[];

@@ -13,12 +13,13 @@ const NO_MESSAGE =
   /^(?:_ansible|ansible_(?:loop|loop_var|index_var)$|changed$|failed$|skipped$|warnings$|deprecations$)/;
 
 export function outcomeOf(
-  { status, result, action, isReal }: ResultMessage,
+  { status, result, action, isReal, place }: ResultMessage,
   { check, drift }: Pick<ExternalJob, 'check' | 'drift'>,
 ): ExternalOutcome {
   const parts = partsOf(result);
+  if (status === 'unreachable') return { status: 'failed', changes: [], error: failureOf(result) };
   if (status !== 'ok' && status !== 'skipped')
-    return { status: status === 'unreachable' ? 'failed' : status, changes: [], error: failureOf(result) };
+    return { status, changes: [], error: failureOf(result).at(place ?? {}) };
   if (status === 'ok' && result['changed'] === true) {
     const changes = parts
       .filter((part) => part['changed'] !== false)

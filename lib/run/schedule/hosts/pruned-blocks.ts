@@ -8,6 +8,7 @@ import type { Listener } from '../../../model/results/events.ts';
 import type { WarningCode } from '../../../model/results/warning-codes.ts';
 import type { Task } from '../../../model/task.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
+import { inventoryOption } from '../../../util/inventory-option.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
 import { lines, quote, sh } from '../../../util/sh.ts';
 import type { RunOptions } from '../../options.ts';
@@ -123,7 +124,7 @@ function warnOfOrphans(host: string, { found, names, continuations }: HostBlocks
     const mayBeOwn = !origin && names.size > 0 && isThorough(run.options) && originOf(run).playbook !== '';
     if (reported.has(name) || !(isOwn || mayBeOwn)) continue;
     reported.add(name);
-    const command = `ts-play pruned-blocks ${quote(host)}${isRoot ? ' -b' : ''}`;
+    const command = `ts-play pruned-blocks ${quote(host)}${isRoot ? ' -b' : ''}${inventoryOption()}`;
     const text = `the host has resources of pruned "${name}", but the playbook does not have that block for it. If another playbook has the block, run that one with strict: 4. Otherwise list them with ${command}, and add --remove ${name} or --forget ${name}`;
     if (isOwn) reportKept(run, host, name, text, 'orphaned-block');
     else run.emit({ type: 'warning', code: 'orphaned-block', host, text });

@@ -299,6 +299,12 @@ for i in $(seq 600); do [ -s log ] || exec "$@"; sleep 0.1; done`,
     assert.match(JSON.stringify(errors.map(({ what, why }) => [what, why])), /'lacking' was not found/);
   });
 
+  it('names the file and line of a failed task', async () => {
+    project.write({ 'roles/boom/tasks/main.yml': '- debug: {}\n- fail: {}\n' });
+    const { errors } = await play(() => [{ roles: [role('boom')] }]);
+    assert.equal(errors[0]?.where, `${project.path('roles/boom/tasks/main.yml')}:2`);
+  });
+
   it('fails its hosts if Ansible ends early, also with exit code 0', async () => {
     project.write({ 'quit/quit.py': 'import os\nos.write(2, b"ERROR! no handler")\nos._exit(0)\n' });
     const { exitCode, errors } = await project.within(

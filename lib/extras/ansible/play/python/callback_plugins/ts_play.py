@@ -1,5 +1,6 @@
 """Tells ts-play about tasks and their results."""
 import json
+import os
 from contextlib import nullcontext
 
 from ansible.executor import task_result
@@ -65,12 +66,15 @@ class CallbackModule(CallbackBase):
         # The result of `debug` has the name of the printed variable as a key.
         if action_of(task) != 'debug' or status != 'ok':
             data = {key: value for key, value in data.items() if key not in ('ansible_facts', 'invocation', 'exception')}
+        # The play of ansibleRole has a path, but no file.
+        file, _, line = (task.get_path() or '').rpartition(':')
         answer = ask(
             type='result',
             status=status,
             # JSON has no NaN.
             result=json.loads(to_json(data), parse_constant=str),
             action=task.action.split('.')[-1],
+            place=dict(file=file, line=int(line)) if line.isdigit() and os.path.isfile(file) else None,
             isReal=task.check_mode is False,
             pendingHandlers=batch.after(host, task, status, data.get('changed')),
             **self._describe(host, task)
