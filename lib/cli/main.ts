@@ -70,12 +70,16 @@ async function runMain(args: readonly string[], shipped: Shipped): Promise<numbe
   const exit = (code: number) => {
     exitCode = code;
   };
-  await addCommands(program, args[0], {
-    shipped,
-    args,
-    exit,
-    run: (words) => runMain(words, shipped),
-  });
+  // A run of a playbook file needs no other command, unless it prints the help.
+  const isRun =
+    /^[^-].*\.\w+$/.test(args[0] ?? '') && !args.some((word) => /^(?:--help|-\w*h\w*)$/.test(word));
+  if (!isRun)
+    await addCommands(program, args[0], {
+      shipped,
+      args,
+      exit,
+      run: (words) => runMain(words, shipped),
+    });
   try {
     rejectUnknownCommand(args);
     await program.parseAsync([...args], { from: 'user' });

@@ -43,7 +43,10 @@ async function readFolder(folder: string, draft: Draft): Promise<FolderVars> {
     readKind(folder, 'group_vars', draft.groups.keys(), draft),
     readKind(folder, 'host_vars', draft.hosts.keys(), draft),
   ]);
-  for (const kind of ['group', 'host'] as const) await warnOfMisnamed(folder, kind, { groups, hosts }, draft);
+  for (const kind of ['group', 'host'] as const) {
+    const entries = await entriesOf(join(folder, `${kind}_vars`));
+    if (entries.length > 0) warnOfMisnamed(entries, folder, kind, { groups, hosts }, draft);
+  }
   await warnOfMisnamedFolders(folder, draft);
   return { groups, hosts };
 }
@@ -60,11 +63,17 @@ async function warnOfMisnamedFolders(folder: string, draft: Draft) {
 }
 
 /** Warns about each unused entry that seems to be meant for a group or host. */
-async function warnOfMisnamed(folder: string, kind: 'group' | 'host', read: FolderVars, draft: Draft) {
+function warnOfMisnamed(
+  entries: readonly string[],
+  folder: string,
+  kind: 'group' | 'host',
+  read: FolderVars,
+  draft: Draft,
+) {
   const [names, other] = [draft[`${kind}s`], kind === 'group' ? 'host' : 'group'] as const;
   const withoutVars = [...names.keys()].filter((name) => !read[`${kind}s`].has(name));
   const byNumbers = groupBy(withoutVars, numbersOf);
-  for (const entry of await entriesOf(join(folder, `${kind}_vars`))) {
+  for (const entry of entries) {
     const suffix = SUFFIXES.findLast((each) => entry.endsWith(each)) ?? '';
     const given = entry.slice(0, entry.length - suffix.length);
     if (names.has(given) || COPY.test(entry)) continue;
