@@ -104,7 +104,7 @@ function printRecords({ appliesPlan }: Job, { journal, retryFile, warning, unwri
   // Logs and programs don't continue runs.
   if (journal && retryFile && process.stderr.isTTY && !appliesPlan)
     writeErr(
-      `to continue: ts-play resume ${journal.id}; only the unfinished hosts: --limit ${quote(`@${retryFile}`)}\n`,
+      `to continue: ts-play resume ${journal.id}; to repeat your command for the unfinished hosts, add --limit ${quote(`@${retryFile}`)}\n`,
     );
   for (const error of unwritten) printError(error);
 }

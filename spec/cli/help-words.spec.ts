@@ -5,6 +5,8 @@ import { helpOf } from '../../lib/cli/reference/help-topic.ts';
 /** What users type, and the entry or page that must be printed, or be one of the first two paths after it. */
 const WORDS: Readonly<Record<string, string>> = {
   serial: 'multiple-hosts.md#batches',
+  play: 'reference/plays.md',
+  plays: 'reference/plays.md',
   handlers: 'guide/handlers.md',
   notify: 'guide/handlers.md',
   when: 'playbooks.md#conditions-and-loops',

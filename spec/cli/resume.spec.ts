@@ -79,7 +79,9 @@ describe('a run that failed @ci', () => {
   it('leaves a list of its hosts for --limit', async () => {
     const output = await answering([], ...site);
     const [, run, list = ''] =
-      /to continue: ts-play resume (\d+); only the unfinished hosts: --limit (@\S+)/.exec(output) ?? [];
+      /to continue: ts-play resume (\d+); to repeat your command for the unfinished hosts, add --limit (@\S+)/.exec(
+        output,
+      ) ?? [];
     assert.equal(list, `@${place.path(`state/runs/${run}.retry`)}`);
     done();
     place.write({ repaired: '' });

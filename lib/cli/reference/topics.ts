@@ -33,13 +33,18 @@ export function topics(): readonly Topic[] {
     const page = join(packageRoot, 'docs/reference', file);
     const text = readFileSync(page, 'utf8');
     const found = heading === undefined ? sectionsIn(text) : rowsIn(text, heading);
-    return found.map(([name, markdown]) => ({
-      name,
-      kind,
-      page: heading === undefined ? `${page}#${name.toLowerCase()}` : page,
-      markdown,
-      layout: heading === undefined ? 'arguments' : 'row',
-    }));
+    const entries = found.map(
+      ([name, markdown]): Topic => ({
+        name,
+        kind,
+        page: heading === undefined ? `${page}#${name.toLowerCase()}` : page,
+        markdown,
+        layout: heading === undefined ? 'arguments' : 'row',
+      }),
+    );
+    if (file !== 'plays.md') return entries;
+    const markdown = text.replaceAll(/^(?:# |<!--).*\n/gm, '');
+    return [...entries, { name: 'play', kind: 'all keys', page, markdown, layout: 'table' }];
   });
 }
 

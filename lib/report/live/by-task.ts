@@ -1,4 +1,5 @@
 import { counted } from '../../util/counted.ts';
+import { describePlace } from '../../util/errors.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { shownDiff, type TaskEvent, taskError } from '../state.ts';
 import { causesOf, commonText, withoutHost } from '../text/alike.ts';
@@ -49,14 +50,16 @@ export function linesByTask(
   ]);
   if (kept.length < changes.size)
     changeLines.push(paint('dim', `… and ${changes.size - kept.length} more (-v lists all)`));
-  const failures = tasks
-    .filter(hasError)
-    .map((task) => ({ host: task.host, place: head(task) + labelOf(task), error: taskError(task) }));
+  const failures = tasks.filter(hasError).map((task) => {
+    const error = taskError(task);
+    // Without a line of a file, the place only repeats the task.
+    const where = error.where === describePlace({ task: task.task }) ? undefined : error.where;
+    return { host: task.host, place: head(task) + labelOf(task), error: { ...error, where } };
+  });
   const errorLines = causesOf(failures).flatMap(({ hosts, place, error }) => [
     `${place} — ${oneLine(error.what)}`,
     `  on ${named(hosts)}`,
-    // Without a line of a file, the place only repeats the host and the task.
-    ...describeError(error.source ? error : { ...error, where: undefined }, paint),
+    ...describeError(error, paint),
   ]);
   return [...changeLines, ...errorLines];
 }
