@@ -18,7 +18,7 @@ ts_play_log() { local IFS=' '; printf '%s\n' "$*" >>"$ts_play_dir/log"; }
 command_not_found_handle() { ts_play_log missing 127 127; return 127; }
 ts_play_sudo() {
   env sudo "$@" && return; local code=$? program="\${1-}"; [[ $program != -u ]] || program=\${3-}
-  case $code:$program in 1:-* | 1:*=*) ;; 1:*) env sudo -n -l "$@" >/dev/null 2>&1 || command_not_found_handle || code=127 ;; esac
+  case $code:$program in 1:-* | 1:*=*) ;; 1:*) env sudo -n -l "$@" >/dev/null 2>&1 || command_not_found_handle || : ;; esac
   return "$code"
 }
 ts_play_test() { builtin "$@" || return; local IFS=%; case $*% in *%-z%%* | *%%!=%* | *%!=%%*) ts_play_log empty 0 0 ;; esac; }

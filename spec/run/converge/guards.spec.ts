@@ -220,6 +220,12 @@ ${guard}`,
     assert.match(await outcome(task, 4), /^2 - .* exit code 127/);
   });
 
+  it('finds it also if sudo gives the answer', async () => {
+    world().sh(String.raw`printf '#!/bin/sh\necho not found >&2; exit 1\n' >sudo; chmod +x sudo`);
+    const task = guarded(sh`sudo -u app zz-missing`, { env: { PATH: `${world().root}:$PATH` } });
+    for (const strict of [3, 4] as const) assert.match(await outcome(task, strict), /^2 - .* exit code 127/);
+  });
+
   it('has an exhaustive unlessExitCodes at level 3, and warns at the other levels', async () => {
     const ending = (code: number) => guarded(sh`exit ${code}`, { unlessExitCodes: [22] });
     assert.match(await outcome(ending(7), 3), /^2 - .*unlessExitCodes: \[22, 7]/);
