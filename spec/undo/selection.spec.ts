@@ -297,7 +297,7 @@ describe('the runs that undo selects @ci', () => {
       options = {},
       edit: Edit = ['', '', { repeats: [{ name: 'r' }] }],
     ) => (await fleet({ a: [earlier, recordsOf(62, edit)], b: [recordsOf(62, NOTHING)] }).undo(options)).said;
-    assert.match(await said(recordsOf(2)), /ts-play undo r2 -i hosts\.yml$/);
+    assert.match(await said(recordsOf(2)), /ts-play undo r2$/);
     assert.deepEqual(
       [
         await said(recordsOf(1)),
