@@ -1,4 +1,5 @@
 // Checks the files that settings name. A reload only logs a file that the server can't use, and the next start fails.
+import { type Script, sh } from '../../index.ts';
 import { literal, type Sql } from './sql.ts';
 
 /** A file that the server would have to load, and can't. */
@@ -73,3 +74,11 @@ export const PRINT_UNUSABLE: Sql = [
   `SELECT jsonb_build_object('unusable', :'unusable'::jsonb || CASE WHEN :'fault' = '' OR :'found' <> :'started' THEN '[]'
     ELSE jsonb_build_array(jsonb_build_object('name', 'ssl_key_file', 'path', :'key', 'reason', :'fault')) END);`,
 ];
+
+/** Fails for ciphers or a curve that the host's OpenSSL rejects. The server finds that only when it loads its certificate. */
+export function requireKnownToOpenSsl(name: string, text: string | undefined): Script | undefined {
+  if (text === undefined || (name !== 'ssl_ciphers' && name !== 'ssl_ecdh_curve')) return undefined;
+  const test = name === 'ssl_ciphers' ? sh`ciphers -- ${text}` : sh`ecparam -noout -name ${text}`;
+  const error = `OpenSSL rejects this ${name}, so the server would not start with TLS: correct the value`;
+  return sh`! command -v openssl >/dev/null || openssl ${test} >/dev/null || { echo ${error} >&2; exit 1; }`;
+}

@@ -3,6 +3,7 @@ import {
   defineTask,
   type FactTaskType,
   type Handler,
+  lines,
   type Pending,
   predicted,
   sh,
@@ -27,7 +28,7 @@ import {
   validateServer,
 } from './server.ts';
 import { probeAfterChange, type SettingState, settingFact } from './setting-catalog.ts';
-import { requireResettable } from './setting-files.ts';
+import { requireKnownToOpenSsl, requireResettable } from './setting-files.ts';
 import { alterSystem, isRunning, itemsOf, normalize, textOf, validateValue } from './setting-values.ts';
 import { literal, type Sql } from './sql.ts';
 
@@ -208,9 +209,9 @@ function settingType(hasHandler: boolean): FactTaskType<Want, SettingState> {
           ]
         : [],
     apply: (want, _, state) => ({
-      script: psql(
-        want.server,
-        needsOf(state, want).write ? write(nameOf(want), wantedText(want)) : [RELOAD],
+      script: lines(
+        requireKnownToOpenSsl(nameOf(want), wantedText(want)),
+        psql(want.server, needsOf(state, want).write ? write(nameOf(want), wantedText(want)) : [RELOAD]),
       ),
       probe: probeAfterChange(want.server),
     }),

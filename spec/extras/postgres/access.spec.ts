@@ -95,6 +95,19 @@ function tests(cluster: () => Cluster): void {
     assert.equal(client('kid', 'TABLE notes'), '7');
   });
 
+  it('writes no ciphers or curve that OpenSSL rejects', async () => {
+    for (const [name, value] of [
+      ['ssl_ciphers', 'HIGH:!aNULL'],
+      ['ssl_ecdh_curve', 'secp384r1'],
+    ] as const) {
+      if (cluster().sql(`SELECT count(*) FROM pg_settings WHERE name = '${name}'`) === '0') continue;
+      assert.match((await world().play([setting(name, 'zz-unknown')])).said, /OpenSSL rejects this/);
+      assert.notEqual(cluster().sql(`SHOW ${name}`), 'zz-unknown');
+      await world().change([setting(name, value)]);
+      assert.equal(cluster().sql(`SHOW ${name}`), value);
+    }
+  });
+
   it('switches TLS on only with files that the server can start with', async () => {
     const { data } = cluster();
     const [cert, key] = [join(data, 'own.crt'), join(data, 'own.key')];
