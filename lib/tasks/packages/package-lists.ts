@@ -11,7 +11,7 @@ import { managerIn, withManager } from './managers/managers.ts';
 
 /**
  * Regardless of `maxAge`, the task refreshes the package lists after a repository definition has changed or apt's lists
- * were deleted.
+ * were deleted. On Debian, the first run always refreshes them, because apt does not record whether an update succeeded.
  */
 export interface PackageListsWant {
   /**
@@ -70,12 +70,10 @@ const listsType: TaskType<PackageListsWant, ListsState> = {
   },
   apply: (_want, _changes, { manager }) =>
     lines(
-      // The old stamp keeps the lists of a failed refresh from counting as fresh.
-      sh`mkdir -p ${posix.dirname(STAMPS[manager])}; touch -t 200001010000 ${STAMPS[manager]}`,
       manager === 'apt'
         ? lines(definePatient, sh`patient apt-get -q -y update -o APT::Update::Error-Mode=any`)
         : sh`${manager} -q clean expire-cache </dev/null; ${manager} -q -y makecache </dev/null`,
-      sh`touch ${STAMPS[manager]}`,
+      sh`mkdir -p ${posix.dirname(STAMPS[manager])}; touch ${STAMPS[manager]}`,
     ),
 };
 
@@ -94,10 +92,8 @@ export function packageLists(want: PackageListsWant = {}, options?: GivenTaskOpt
 
 function probe(manager: ManagerName): Script {
   return lines(
-    sh`stamp=${STAMPS[manager]}`,
-    // As in Ansible. On Debian, `apt-get update` writes no stamp.
-    manager === 'apt' && sh`[ -e "$stamp" ] || stamp=/var/lib/apt/lists`,
-    sh`for f in /etc/apt/sources.list* /etc/apt/sources.list.d/* /etc/yum.repos.d /etc/yum.repos.d/*; do
+    sh`stamp=${STAMPS[manager]}
+for f in /etc/apt/sources.list* /etc/apt/sources.list.d/* /etc/yum.repos.d /etc/yum.repos.d/*; do
   if [ "$f" -nt "$stamp" ]; then exit; fi
 done`,
     manager === 'apt' && sh`set -- /var/lib/apt/lists/*_*; [ -e "$1" ] || exit 0`,

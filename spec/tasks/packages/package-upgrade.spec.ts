@@ -41,7 +41,7 @@ inEveryShell('an upgrade with apt of all packages but some', (box) => {
     assert.ok(!readdirSync(box().root).includes('pins'));
   });
 
-  it('takes lists without a stamp for fresh, as Ansible does, unless their refresh has failed', async () => {
+  it('takes lists for fresh only after a complete refresh, although a failed one also changes their directory', async () => {
     box().rebase('/var/lib/apt/', '/var/lib/dpkg/', '/etc/apt/');
     box().standIn('dpkg');
     box().standIn('apt-get', 'exit 100');
@@ -49,9 +49,12 @@ inEveryShell('an upgrade with apt of all packages but some', (box) => {
     const assess = async () => task.assess(await box().run(task.probe.script), []);
     const refresh = (await assess()).apply().script;
     await box().run(sh`mkdir -p /var/lib/apt/lists; touch /var/lib/apt/lists/a_Packages`);
-    assert.equal((await assess()).changes.length, 0);
+    assert.equal((await assess()).changes.length, 1);
     await box().run(sh`set -e; ${refresh}`);
     assert.equal((await assess()).changes.length, 1);
+    box().standIn('apt-get');
+    await box().run(sh`set -e; ${refresh}`);
+    assert.equal((await assess()).changes.length, 0);
   });
 
   it('warns if the package lists are missing or old', async () => {
