@@ -7,6 +7,7 @@ import {
   directory,
   download,
   file,
+  git,
   group,
   service,
   sh,
@@ -16,6 +17,7 @@ import {
   waitForPort,
 } from '../../lib/index.ts';
 import { checkPrograms } from '../../lib/model/programs.ts';
+import { makeRemote } from '../support/git-remote.ts';
 import { eachWorld, rewriting } from '../undo/world.ts';
 
 const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
@@ -23,14 +25,14 @@ const BASE =
   `sh cat stat sha256sum base64 readlink mktemp cut date head id tail tee tr wc grep timeout sed sort od ls rm mv cp ln mkdir
   chmod chown sync sleep getent mkfifo setsid`.split(/\s+/);
 
-describe('the reply of a probe that lacks its own program', () => {
+describe('the reply of a probe that lacks its own program @quick', () => {
   it('is refused before it is read', () => {
     const reply = { code: 0, stdout: '', stderr: 'ts-play lacks program 0' };
     assert.throws(() => checkPrograms([{ name: 'find' }], reply), /the host has no find/);
   });
 });
 
-describe('on a host that lacks a program', () => {
+describe('on a host that lacks a program @quick', () => {
   const world = eachWorld();
   const at = (name: string) => world().at(name);
   const connect = async () => rewriting(world(), [[`PATH=${PATH}`, `PATH=${world().top}/bin`]]);
@@ -85,6 +87,26 @@ describe('on a host that lacks a program', () => {
       xz: archive({ source: { url: 'http://127.0.0.1:1/a.tar.xz' }, to: at('c') }, each),
       'tar with --exclude': archive({ source: { path: at('plain') }, to: at('d'), exclude: 'x' }, each),
     });
+  });
+
+  it('git names gpg for a signature that it would verify, unless another kind is configured @ci', async () => {
+    install('git');
+    world().sh(makeRemote(at('remote')).reveal());
+    const clone = (verify: boolean | readonly string[], ref = 'main') =>
+      git({ repo: at('remote'), path: at('clone'), ref, verify }, each);
+    const namesGpg = async (ref?: string) => {
+      const said = async (task: Task) => (await world().play([task], { connect, check: true })).said;
+      const both = [await said(clone(true, ref)), await said(clone(['0'.repeat(40)], ref))];
+      return both.map((text) => /the host has no gpg: .*gnupg/.test(text));
+    };
+    await lack({ gpg: clone(['0'.repeat(40)]) });
+    assert.deepEqual(await results([clone(true)], true), ['would change']);
+    assert.deepEqual(await namesGpg(), [true, true]);
+    await world().change([clone(false)]);
+    assert.deepEqual(await namesGpg(), [false, false]);
+    assert.deepEqual(await namesGpg('next'), [true, true]);
+    world().sh('git -C clone config gpg.ssh.allowedSignersFile signers');
+    assert.deepEqual(await namesGpg('next'), [false, false]);
   });
 
   it('no task runs without sed, whose silence a probe would take for an answer', async () => {

@@ -49,6 +49,8 @@ export interface Checkout {
   readonly tag?: { readonly commit: string; readonly isUnpushed: boolean };
   /** Set if that tag differs from the remote's, also if both name the same commit and only the annotation differs. */
   readonly isTagOutdated?: true;
+  /** Set if `verify` is true, and git has no means to verify a signature. */
+  readonly lacksVerifier?: true;
   /** Undefined if the clone is left as it is. */
   readonly target: Target | undefined;
 }
@@ -84,7 +86,12 @@ named=$(git -C "$toplevel" rev-parse -q --verify "HEAD@{1}:$sm_path" 2>/dev/null
 [ -z "$(git rev-list -1 --ignore-missing HEAD --not "$sha1" $named FETCH_HEAD --remotes --tags --)" ] ||
   printf 'submodule-unpushed %s\n' "$displaypath"`;
 
-export function checkoutFact(source: GitSource): Fact<Checkout> {
+/** Succeeds if the host has gpg, or git is configured for another program or kind of signature. */
+export function hasVerifier(path: string): Script {
+  return sh`command -v gpg || command -v gpgsm || (cd ${path} || cd /; git config --get-regexp '^gpg[.]')`;
+}
+
+export function checkoutFact(source: GitSource & { readonly verify?: unknown }): Fact<Checkout> {
   const { repo, path, ref = 'HEAD', update = true } = source;
   const isCommit = /^[0-9a-f]{40}$/i.test(ref);
   const tag = tagName(source);
@@ -93,6 +100,7 @@ export function checkoutFact(source: GitSource): Fact<Checkout> {
     script: lines(
       requireProgram('git'),
       gitEnvironment(source, true),
+      source.verify === true && sh`{ ${hasVerifier(path)}; } >/dev/null 2>&1 || echo no-verifier`,
       sh`p=${path} head=
 if [ -e "$p/.git" ]; then
   cd "$p" || exit
@@ -156,6 +164,7 @@ function parse(reply: Reply, source: GitSource): Checkout {
     hasOldSubmodules: all('submodule').length > 0,
     ...(tagged && { tag: { commit: tagged, isUnpushed: Boolean(unpushed) } }),
     ...(tagObject && !rows.includes(`${tagObject}\t${tagName(source)}`) && { isTagOutdated: true }),
+    ...(rows.includes('no-verifier') && { lacksVerifier: true }),
     target: head && source.update === false ? undefined : targetOf(reply.stdout, source),
   };
 }

@@ -1,6 +1,7 @@
 import type { PositiveInteger } from '../../model/arguments/scalars.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { withSelinux } from '../../model/new-path.ts';
+import { lacking } from '../../model/programs.ts';
 import type { Change, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { newPathWithParents } from '../files/support/home-parents.ts';
@@ -9,13 +10,14 @@ import { losses } from '../support/losses.ts';
 import { validateName } from '../support/names.ts';
 import { fetchedResource, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
-import { abort } from '../support/programs.ts';
+import { abort, forChanges } from '../support/programs.ts';
 import {
   type Checkout,
   checkoutFact,
   DEPLOYED,
   type GitSource,
   gitEnvironment,
+  hasVerifier,
   type Target,
 } from './checkout.ts';
 import { localFilesFact } from './local-files.ts';
@@ -48,6 +50,8 @@ export interface GitWant extends GitSource {
   readonly verify?: boolean | readonly string[] | undefined;
 }
 
+const GPG = { name: 'gpg', from: 'gnupg' };
+
 const gitType: TaskType<GitWant, Checkout> = {
   name: 'git',
   argumentShape: SHAPES.GitWant,
@@ -79,7 +83,14 @@ const gitType: TaskType<GitWant, Checkout> = {
     files: [fetchedResource(path, 'directory')],
     unmanaged: untrackedPaths(path, force),
   }),
+  programs: ({ path, verify }) =>
+    Array.isArray(verify) ? [{ ...GPG, test: hasVerifier(path), isFor: forChanges() }] : [],
   fact: checkoutFact,
+  // Without fingerprints, it may be an SSH signature, whose configuration an earlier task may still write.
+  warnings: ({ lacksVerifier, head, target }) =>
+    lacksVerifier && target && !head?.startsWith(target.commit)
+      ? [`verify fails unless git is set up for SSH signatures, because ${lacking(GPG)}`]
+      : [],
   diff,
   consequences: (want, changes, { target }) =>
     target && changes.some(({ what, from }) => what === 'commit' && from !== 'absent')
