@@ -5,7 +5,7 @@ import { askBroker, knownMembers } from '../rabbitmq/facts/snapshot.ts';
 import { askHostsFile, managedTemplate, writesTemplate } from './hosts-file.ts';
 
 /** Removes the lines of brokers that have left the cluster from cloud-init's template. */
-export async function formerEntries<V>({ hosts, playHosts, query }: StepContext<V>) {
+export async function formerEntries<V>({ hosts, playHosts, query, pending }: StepContext<V>) {
   const writing = hosts.filter(writesTemplate);
   if (writing.length === 0) return () => [];
   const [files, records, nodes] = await Promise.all([
@@ -15,7 +15,12 @@ export async function formerEntries<V>({ hosts, playHosts, query }: StepContext<
   ]);
   // The name of a broker that does not answer may be unknown.
   if (nodes.size < playHosts.length) return () => [];
-  const current = [...nodes.values()].flatMap((each) => [each.node, ...knownMembers(each)]).map(hostOfNode);
+  // In check mode, a node that the run would remove is still a member.
+  const isLeaving = (node: string) =>
+    playHosts.some(({ name }) => pending(name).some(({ claims }) => `rabbitmq member ${node}` in claims));
+  const current = [...nodes.values()]
+    .flatMap((each) => [each.node, ...knownMembers(each).filter((node) => !isLeaving(node))])
+    .map(hostOfNode);
   return (host: HostView): readonly Task[] => {
     const { path = '', rows = [] } = managedTemplate(host, files.get(host.name)) ?? {};
     const made = ownItems(host, records.get(host.name)).flatMap((item) =>

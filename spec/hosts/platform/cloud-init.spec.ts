@@ -37,6 +37,8 @@ const addressOf = (host: string, name: string) =>
 const afterRewrite = (hosts: readonly string[]) =>
   Promise.all(hosts.map((host) => on(host, REWRITE).then(() => addressOf(host, THIRD))));
 
+const edits = (played: Played) => changedTasks(played).filter((task) => task.includes(TEMPLATE));
+
 describe('brokers under cloud-init @full', function () {
   this.timeout('15m');
 
@@ -51,7 +53,6 @@ describe('brokers under cloud-init @full', function () {
   it('get their names in the template, as check mode predicts', async () => {
     const predicted = await succeeds('site.ts', '--check');
     const built = await succeeds('site.ts');
-    const edits = (played: Played) => changedTasks(played).filter((task) => task.includes(TEMPLATE));
     assert.equal(edits(built).length, 9);
     assert.deepEqual(edits(predicted), edits(built));
     const warnings = built.events.flatMap((event) => (event.type === 'warning' ? event.text : []));
@@ -93,7 +94,8 @@ describe('brokers under cloud-init @full', function () {
   });
 
   it('lose the name of a broker that leaves, and get it when it is added', async () => {
-    await succeeds('scale-in.ts', '--node', THIRD);
+    const predicted = await succeeds('scale-in.ts', '--node', THIRD, '--check');
+    assert.deepEqual(edits(predicted), edits(await succeeds('scale-in.ts', '--node', THIRD)));
     assert.deepEqual(await afterRewrite([FIRST, SECOND]), ['', '']);
     await succeeds('scale-out.ts', '--node', THIRD);
     assert.deepEqual(await afterRewrite(BROKERS), Array(3).fill('192.0.2.113'));

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import type { Task } from '../../../lib/index.ts';
+import type { StepContext, Task } from '../../../lib/index.ts';
 import { formerEntries } from '../../../roles/domain/host-names/former-entries.ts';
 import { resolveHostNames } from '../../../roles/domain/host-names/names.ts';
+import { forgotten } from '../../../roles/domain/rabbitmq/tasks/forgotten.ts';
 import { joinSettings, type Vars } from '../../../roles/domain/settings/rabbitmq/join.ts';
 import { withoutEntry } from '../../../roles/rabbit-leftovers/hosts-entry.ts';
 import type { Context } from '../../../roles/rabbit-leftovers/scope.ts';
@@ -23,7 +24,12 @@ const HEAD = '## template:jinja';
 const OWN = '127.0.1.1 {{fqdn}} {{hostname}}';
 const MARK = '# cluster address, written by ts-play';
 
-function brokers(template: readonly string[], vars: object = {}, facts: Facts = {}) {
+function brokers(
+  template: readonly string[],
+  vars: object = {},
+  facts: Facts = {},
+  rest: Partial<StepContext<Vars>> = {},
+) {
   const hosts = hostsWith<Vars>(
     joinSettings,
     [1, 2].map((n) => ({
@@ -34,16 +40,20 @@ function brokers(template: readonly string[], vars: object = {}, facts: Facts = 
     })),
   );
   const rows = template.map((row) => `${PATH}:${row}`);
-  return scene(hosts, {
-    'entries of /etc/hosts': ['# manage_etc_hosts', `# edit ${PATH}`, '127.0.1.1 a.lan a', ...rows].join(
-      '\n',
-    ),
-    'state of the broker': (host) => `node=rabbit@${host}`,
-    'what ts-play made on the host': [...'bc']
-      .map((name) => `made=1 {"name":"${name}","what":"hosts entry"}`)
-      .join('\n'),
-    ...facts,
-  });
+  return scene(
+    hosts,
+    {
+      'entries of /etc/hosts': ['# manage_etc_hosts', `# edit ${PATH}`, '127.0.1.1 a.lan a', ...rows].join(
+        '\n',
+      ),
+      'state of the broker': (host) => `node=rabbit@${host}`,
+      'what ts-play made on the host': [...'bc']
+        .map((name) => `made=1 {"name":"${name}","what":"hosts entry"}`)
+        .join('\n'),
+      ...facts,
+    },
+    rest,
+  );
 }
 
 const inTemplate = (tasks: readonly Task[]) => tasks.filter(({ title }) => title.includes(PATH));
@@ -94,6 +104,17 @@ describe("cloud-init's template", () => {
     assertMatches(await removed({ 'state of the broker': member }));
     const silent = (host: string) => (host === 'b' ? UNREACHABLE : 'node=rabbit@a');
     assertMatches(await removed({ 'state of the broker': silent }));
+  });
+
+  it('is predicted to lose the line of a member that an earlier task would remove', async () => {
+    const facts = { 'state of the broker': (host: string) => down(host, ['rabbit@c', 'rabbit@d']) };
+    const removed = async (node: string) => {
+      const pending = (host: string) => (host === 'b' ? [{ ...forgotten({ node }), task: 'forget' }] : []);
+      const { tasksOf } = brokers(['10.0.0.2 b', '10.0.0.3 c', OWN], {}, facts, { check: true, pending });
+      return titlesOf(await tasksOf(formerEntries));
+    };
+    assertMatches(await removed('rabbit@c'), /absent .*: 10\.0\.0\.3 c$/);
+    assertMatches(await removed('rabbit@d'));
   });
 
   it('loses a line together with /etc/hosts', async () => {
