@@ -3,7 +3,7 @@ import { askPlatform, type Platform } from '../build/platform.ts';
 import { distributionOf } from '../build/platform-table.ts';
 import { NEWEST_TESTED, unknownSeriesWarnings } from '../rabbitmq/capabilities.ts';
 import { askBroker } from '../rabbitmq/facts/snapshot.ts';
-import { canInstall, packagesOf, unavailableBrokers } from '../rabbitmq/install/gate.ts';
+import { canInstall, packagesOf } from '../rabbitmq/install/gate.ts';
 import { askInstalled } from '../rabbitmq/install/installed.ts';
 import { askPin } from '../rabbitmq/install/series-pin.ts';
 import { wantedBroker, wantedSeries } from '../rabbitmq/install/source.ts';
@@ -21,14 +21,14 @@ const upstreamLine = (series: string) => `rabbit_source: { upstream: true, serie
 export async function brokerReasons(
   context: GateContext,
   fresh: readonly HostView[],
-  lacking: readonly string[],
+  lacking: ReadonlyMap<string, string>,
   blocked: readonly string[],
 ): Promise<readonly string[]> {
   const [first] = context.next;
   const [name = ''] = first?.setting(joinSettings, 'rabbit_packages') ?? [];
   const [installed, ...found] = await Promise.all([
     context.query(fresh.length > 0 ? context.playHosts : [], askInstalled(name)),
-    ...fresh.map((host) => offerFor(context, host)),
+    ...fresh.map((host) => offerFor(context, host, lacking.has(host.name))),
   ]);
   const present = [...installed.values()].flatMap(({ broker }) => broker?.version ?? []);
   const offers = found.flat().filter(({ host }) => !installed.get(host.name)?.broker);
@@ -51,7 +51,7 @@ export async function brokerReasons(
   return withLines(context, {
     group: first?.setting(haproxySettings, 'haproxy_backend_group') ?? '',
     reasons: [
-      ...lacking,
+      ...lacking.values(),
       ...offers.flatMap(({ host, note }) => (note ? `${host.name}: ${note}` : [])),
       ...(isSplit && moving.length > 0
         ? [
@@ -71,26 +71,26 @@ export async function brokerReasons(
 }
 
 /** What a host would get, and which choice it has. Empty if the roles install nothing there. */
-async function offerFor(context: GateContext, host: HostView) {
+async function offerFor(context: GateContext, host: HostView, isUnavailable: boolean) {
   const [name] = packagesOf(host, context.roles);
   if (name === undefined) return [];
-  const alone = { ...context, next: [host] };
   const wanted = wantedBroker(host, name);
   const [platforms, nodes, pins, problems] = await Promise.all([
     context.query([host], askPlatform),
     context.query([host], askBroker),
     context.query([host], askPin),
-    wanted ? canInstall.check(alone) : unavailableBrokers(alone),
+    canInstall.check({ ...context, next: [host] }),
   ]);
   if (nodes.get(host.name)?.foreign) return [];
   const platform = platforms.get(host.name);
   const distribution = distributionOf(platform);
   const { upstream, series, ...ownSource } = host.setting(joinSettings, 'rabbit_source') ?? {};
   const hasChoice = Object.keys(ownSource).length === 0;
+  const canGet = !isUnavailable && problems.length === 0;
   // No line helps against the pin of an earlier installation.
-  const hasFailed = hasChoice && problems.length > 0 && !pins.get(host.name)?.content;
+  const hasFailed = hasChoice && !canGet && !pins.get(host.name)?.content;
   const isStranded = hasFailed && upstream === true && distribution?.upstream === 'none';
-  const planned = problems.length === 0 ? await plannedVersion(context, host, name, wanted) : undefined;
+  const planned = canGet ? await plannedVersion(context, host, name, wanted) : undefined;
   const isLacking = hasFailed && !upstream;
   const obstacle = platform && upstreamObstacle(platform);
   return {

@@ -22,7 +22,7 @@ export const brokerPlatforms: Gate = {
       blockedPorts(context, roles.includes(joinSettings.name) ? next : [], brokerNeeds),
     ]);
     const fresh = next.filter(({ name }) => missing.get(name));
-    if (fresh.length + lacking.length + blocked.length === 0) return [];
+    if (fresh.length + lacking.size + blocked.length === 0) return [];
     return (await import('./brokers.ts')).brokerReasons(context, fresh, lacking, blocked);
   },
 };

@@ -244,6 +244,15 @@ describe('the table of platforms', () => {
     await assertLines([{ ...NOBLE, rabbitmq: undefined }], ofBrokers(upstream('4.3')));
   });
 
+  it('warns before the installation of a version that is unknown or has no upgrade path', async () => {
+    const warned = async (vars: object, rabbitmq: string) =>
+      (await preflight([{ ...BOOKWORM, rabbitmq }], ofBrokers(vars), {}, [brokerPlatforms])).warnings;
+    assert.match(await warned({}, '9.1.0'), /RabbitMQ 9\.1 is newer than/);
+    assert.match(await warned({ rabbit_version: '9.2.0' }, '4.4.1'), /RabbitMQ 9\.2 is newer than/);
+    assert.match(await warned({}, '3.9.27'), /RabbitMQ 3\.9\.27 .* no upgrade path/);
+    for (const version of ['3.10.0', '3.12.1', '4.4.1']) assert.equal(await warned({}, version), '');
+  });
+
   it('only warns if the package manager has no answer, or the repositories may still change', async () => {
     const update = haproxyUpdate.definition.gates?.filter(({ name }) => name === proxyPlatforms.name);
     for (const [{ reasons, warnings }, expected] of [

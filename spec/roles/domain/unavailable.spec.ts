@@ -56,7 +56,10 @@ async function check(
   return { reasons: (await gate.check(context as unknown as GateContext)).join(), planned };
 }
 
-const isOffered: Gate = { name: 'offered', check: unavailableBrokers };
+const isOffered: Gate = {
+  name: 'offered',
+  check: async (context) => [...(await unavailableBrokers(context)).values()],
+};
 const PASSED = { reasons: '', planned: '' };
 
 describe('the gate for a broker of the distribution', () => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { nameOfStep } from '../../../lib/index.ts';
 import { switchedTo } from '../../../roles/domain/haproxy/tasks/held.ts';
+import { proxyPlatforms } from '../../../roles/domain/platforms/gates.ts';
 import { backendsOf } from '../../../roles/haproxy-build/backends.ts';
 import { keepsCertificate } from '../../../roles/haproxy-build/certificate.ts';
 import {
@@ -49,8 +50,11 @@ describe('the role haproxy-build', () => {
 
   it('has variants that only update, or only compile', () => {
     const { gates, steps } = haproxyBuild.definition;
-    const names = (some: typeof gates) => some?.map(({ name }) => name);
-    assert.deepEqual(names(haproxyUpdate.definition.gates), names(gates?.slice(1)));
+    // The gate of the platforms only warns there, which its own spec shows.
+    const updating = haproxyUpdate.definition.gates?.map((gate) =>
+      gate.name === proxyPlatforms.name ? { ...gate, check: proxyPlatforms.check } : gate,
+    );
+    assert.deepEqual(updating, gates?.slice(1));
     assert.deepEqual(haproxyUpdate.definition.steps.map(nameOfStep), steps.map(nameOfStep));
     assert.deepEqual(haproxySource.definition.steps.map(nameOfStep), [nameOfStep(first(steps))]);
   });

@@ -76,8 +76,8 @@ export const compatibleVersions: Gate = {
   },
 };
 
-/** A reason for each host that leaves the broker to the distribution, and can't get it. The Red Hat family has none. */
-export async function unavailableBrokers(context: GateContext): Promise<readonly string[]> {
+/** By host, why one that leaves the broker to the distribution can't get it. The Red Hat family has none. */
+export async function unavailableBrokers(context: GateContext): Promise<ReadonlyMap<string, string>> {
   const { next, query, roles } = context;
   const missing = await query(next, brokerMissing);
   const reasons = next.map(async (host) => {
@@ -88,9 +88,10 @@ export async function unavailableBrokers(context: GateContext): Promise<readonly
     const problem = await unavailable(context, host, names);
     if (problem === undefined) return [];
     const isPinned = (await query([host], askPin)).get(host.name)?.content;
-    return `${host.name}: ${problem}; ${isPinned ? `delete ${PIN_FILE}, which allows only the series of an earlier installation` : 'enable a repository that has them, or set rabbit_source'}`;
+    const reason = `${host.name}: ${problem}; ${isPinned ? `delete ${PIN_FILE}, which allows only the series of an earlier installation` : 'enable a repository that has them, or set rabbit_source'}`;
+    return [[host.name, reason] as const];
   });
-  return (await Promise.all(reasons)).flat();
+  return new Map((await Promise.all(reasons)).flat());
 }
 
 /** The packages that these roles install. */
