@@ -8,16 +8,10 @@ import { checkAnswers, declaredQueries, hasData, loggedAnswers } from './runner/
 import { root } from './runner/files.mjs';
 import { lastRun, recordAnswered, recordLastRun, unanswered } from './runner/last-runs.mjs';
 import { phasesOf } from './runner/phases.mjs';
-import {
-  forgetLocalPasses,
-  forgetPasses,
-  passedEarlier,
-  rememberPass,
-  SEED,
-  sourceHash,
-} from './runner/progress.mjs';
-import { makeResult, mergeByName, minutes, recordSkip, summary } from './runner/results.mjs';
+import { forgetLocalPasses, forgetPasses, passedEarlier, rememberPass, SEED } from './runner/progress.mjs';
+import { makeResult, mergeByName, minutes, recordSkip, summary, total } from './runner/results.mjs';
 import { select } from './runner/selection.mjs';
+import { LOCAL, sourceHash, subjectHash } from './runner/subjects.mjs';
 
 /** @import { Result } from './runner/results.mjs' */
 
@@ -36,6 +30,12 @@ const description = spawnSync('git', ['describe', '--always', '--dirty'], { enco
 const commit = description.stdout?.trim() || 'an unknown commit';
 const isFull = parts.includes('full');
 const source = parts.includes('record') ? sourceHash() : '';
+if (parts.includes('record')) {
+  process.env['TS_PLAY_TEST_RECORD'] = 'true';
+  // A record has the subject as it was built, even if a file is edited during the run.
+  for (const name of [LOCAL, ...selection.hosts, ...selection.checks.map((check) => check.name)])
+    subjectHash(name);
+}
 if (parts.includes('afresh')) {
   forgetLocalPasses();
   forgetPasses(selection.hosts);
@@ -52,6 +52,7 @@ console.log(notes[0]);
 verifyPrerequisites();
 if (hasPassed()) await runPhases();
 await judgeAnswers();
+recordLocalSpecs();
 finish();
 
 function selectOrExit() {
@@ -118,6 +119,13 @@ function record(result) {
   if (result.failures.length > 0) forgetPasses([result.name]);
   if (parts.includes('record') && tier === 'full' && !selection.local.includes(result.name))
     recordLastRun(result, { commit, source, seed: SEED });
+}
+
+/** The specs without hosts share one record, which needs a result of each. */
+function recordLocalSpecs() {
+  const local = results.filter(({ name }) => selection.local.includes(name));
+  if (parts.includes('record') && tier === 'full' && !postponed.includes(LOCAL))
+    recordLastRun(total(LOCAL, local), { commit, source, seed: SEED });
 }
 
 /** Whether a spec or check can end within the time limit, according to its last run. @param {string} name */

@@ -1,7 +1,10 @@
 // @ts-check
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { HOST_SPECS } from '../host-specs.mjs';
+import { root } from './files.mjs';
 
-const PROPERTIES = ['playbooks', 'isLong'];
+const PROPERTIES = ['subject', 'isKept', 'playbooks', 'isLong'];
 
 /** The rows of the specs on real hosts, in the order in which they start. */
 export const HOST_ROWS = Object.entries(HOST_SPECS).map(([key, row]) => ({ key, ...row }));
@@ -16,6 +19,14 @@ export function tableMistakes(files) {
       Object.keys(row)
         .filter((name) => !PROPERTIES.includes(name))
         .map((name) => `the row "${key}" has the unknown property "${name}"`),
+    ),
+    ...HOST_ROWS.filter(({ subject }) => !subject?.length).map(
+      ({ key }) => `the row "${key}" has no subject`,
+    ),
+    ...HOST_ROWS.flatMap(({ key, subject = [] }) =>
+      subject
+        .filter((path) => !existsSync(join(root, path)))
+        .map((path) => `the subject ${path} of the row "${key}" does not exist`),
     ),
     ...files.filter((file) => !(file in HOST_SPECS)).map((file) => `${file} has no row`),
   ].map((text) => `${text}: correct spec/host-specs.mjs`);

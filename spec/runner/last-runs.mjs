@@ -4,6 +4,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root, specName } from './files.mjs';
+import { isKept, subjectHash } from './subjects.mjs';
 
 const FILE = join(root, 'spec/last-runs.json');
 const VERSION = 1;
@@ -12,16 +13,24 @@ const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 
 /** The code that was tested: its commit, the hash of its files, and the seed of the random cases. */
 /** @typedef {{ commit: string, source: string, seed: string }} Origin */
-/** @typedef {Partial<Origin> & { version: string, date: string, passed: number, failed: number, skipped: number, seconds?: number }} Run */
+/** @typedef {Partial<Origin> & { version: string, subject?: string, date: string, passed: number, failed: number, skipped: number, seconds?: number }} Run */
 
 /** @param {string} name the path of a spec, or the name of a check @returns {Run | undefined} */
 export function lastRun(name) {
   return read().runs?.[specName(name)];
 }
 
-/** Whether all tests have run and passed for this version. @param {Run} run */
-export function isCurrent(run) {
-  return run.version === version && run.failed === 0 && run.skipped === 0;
+/**
+ * Why a spec or check must run before a release, or undefined if all its tests have passed for this version and subject.
+ * @param {string} name the path of a spec, or the name of a check
+ */
+export function whyStale(name) {
+  const run = lastRun(name);
+  if (!run) return 'has no record';
+  if (run.failed > 0) return 'has failed';
+  if (run.version !== version && !isKept(name)) return `last ran with ${run.version}`;
+  if (run.subject !== subjectHash(name)) return 'has a subject that changed since its last run';
+  return run.skipped > 0 ? 'has skipped tests' : undefined;
 }
 
 /** Failed specs first, then those without a record, then the oldest. @param {readonly string[]} files */
@@ -46,6 +55,7 @@ export function recordLastRun({ name, passed, skipped, failures, figures, second
     [specName(name)]: {
       version,
       ...origin,
+      subject: subjectHash(name),
       date,
       seconds: Math.round(seconds),
       passed,

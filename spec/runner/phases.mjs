@@ -9,6 +9,7 @@ import { byUrgency } from './last-runs.mjs';
 import { runMocha } from './mocha.mjs';
 import { runQuickTierAsNobody } from './ordinary-user.mjs';
 import { getPrograms } from './programs.mjs';
+import { LOCAL } from './subjects.mjs';
 import { hasTestsIn, tiersUpTo } from './tiers.mjs';
 
 /** @import { Tier } from './tiers.mjs' */
@@ -17,7 +18,6 @@ import { hasTestsIn, tiersUpTo } from './tiers.mjs';
 
 /** Results and coverage are saved when Mocha ends, so an interrupted `full` repeats at most this many files. */
 const FILES_PER_CHECKPOINT = 100;
-const LOCAL = 'specs without hosts';
 
 /**
  * @param {Selection} selection

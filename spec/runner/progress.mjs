@@ -1,11 +1,10 @@
 // @ts-check
 // What `npm test -- full` has passed, so that it can run in parts. The committed records say that for the specs on real hosts, on
 // any machine. A local file has the rest, and the host specs that must run although their records are current.
-import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { needsHosts, root } from './files.mjs';
-import { isCurrent, lastRun } from './last-runs.mjs';
+import { lastRun, whyStale } from './last-runs.mjs';
 import { makeResult } from './results.mjs';
 
 /** @import { Result } from './results.mjs' */
@@ -15,21 +14,18 @@ import { makeResult } from './results.mjs';
 const VERSION = 3;
 const FILE = join(root, '.ts-play/tests/full.json');
 export const SEED = process.env['SEED'] ?? '1';
-const SOURCE_DIRECTORIES = ['.ci', '.github', 'docs', 'inventory', 'lib', 'playbooks', 'roles', 'spec'];
-/** The run itself writes these files. */
-const OUTPUTS = ['docs/api/', 'spec/last-runs.json'].map((path) => join(root, path));
 
 /**
- * What has passed with this seed. After a change of the source, only the specs on real hosts are kept, because they take hours.
+ * What has passed with this seed. A change of the source keeps only the specs on real hosts whose subject is unchanged.
  * @param {readonly string[]} hosts the selected specs on real hosts
- * @param {string} source from {@link sourceHash}
+ * @param {string} source the hash of the source
  * @returns {(Result & { source: string | undefined })[]}
  */
 export function passedEarlier(hosts, source) {
   const { seed, results, repeat } = read();
   const recorded = hosts.flatMap((name) => {
     const run = lastRun(name);
-    if (!run || !isCurrent(run) || (run.seed ?? '1') !== SEED || repeat.includes(name)) return [];
+    if (!run || whyStale(name) || (run.seed ?? '1') !== SEED || repeat.includes(name)) return [];
     const { passed, seconds = 0, commit } = run;
     return {
       ...makeResult(name, { passed, seconds, note: `earlier run, at ${commit}` }),
@@ -71,19 +67,4 @@ function write(content) {
   mkdirSync(dirname(FILE), { recursive: true });
   writeFileSync(`${FILE}.new`, JSON.stringify({ ...content, version: VERSION }), { flush: true });
   renameSync(`${FILE}.new`, FILE);
-}
-
-export function sourceHash() {
-  const top = readdirSync(root, { withFileTypes: true });
-  const nested = top
-    .filter(({ name }) => SOURCE_DIRECTORIES.includes(name))
-    .flatMap(({ name }) => readdirSync(join(root, name), { recursive: true, withFileTypes: true }));
-  // Other files at the top, such as the log of this run, are no source.
-  const files = [...top.filter(({ name }) => /\.(json|md)$/.test(name)), ...nested]
-    .filter((entry) => entry.isFile())
-    .map(({ parentPath, name }) => join(parentPath, name))
-    .filter((file) => !OUTPUTS.some((output) => file.startsWith(output)));
-  const hash = createHash('sha256');
-  for (const file of files.sort()) hash.update(`\0${file}\0`).update(readFileSync(file));
-  return hash.digest('hex').slice(0, 16);
 }

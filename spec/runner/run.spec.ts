@@ -170,7 +170,12 @@ describe('npm test -- full @full', () => {
 
   const writeRecords = (runs: Readonly<Record<string, object>>) => {
     const passed = { version: version(), date: '2020-01-02', passed: 1, failed: 0, skipped: 0, seconds: 1 };
-    const entries = Object.entries(runs).map(([name, run]) => [name, { ...passed, ...run }]);
+    full();
+    const recorded = JSON.parse(clone.read('spec/last-runs.json')).runs;
+    const entries = Object.entries(runs).map(([name, run]) => [
+      name,
+      { ...recorded[name], ...passed, ...run },
+    ]);
     clone.write('spec/last-runs.json', JSON.stringify({ version: 1, runs: Object.fromEntries(entries) }));
   };
 

@@ -13,7 +13,7 @@ export class SmallClone {
   readonly #root = mkdtempSync(join(tmpdir(), 'ts-play-runner-'));
 
   constructor() {
-    for (const path of ['package.json', 'lib/launch', 'spec/runner', 'spec/run.mjs'])
+    for (const path of ['package.json', 'lib/launch', 'spec/runner', 'spec/run.mjs', 'spec/stale.mjs'])
       cpSync(join(packageRoot, path), join(this.#root, path), {
         recursive: true,
         filter: (file) => !file.endsWith('.ts'),
@@ -34,8 +34,15 @@ export class SmallClone {
     writeFileSync(join(this.#root, path), text);
   }
 
-  writeTable(rows: object): void {
-    this.write('spec/host-specs.mjs', `export const HOST_SPECS = ${JSON.stringify(rows)};`);
+  writeTable(rows: Readonly<Record<string, object | undefined>>): void {
+    const complete = Object.entries(rows).map(([key, row]) => [
+      key,
+      row && { subject: ['lib/launch'], ...row },
+    ]);
+    this.write(
+      'spec/host-specs.mjs',
+      `export const HOST_SPECS = ${JSON.stringify(Object.fromEntries(complete))};`,
+    );
   }
 
   /** The source gets only the tags, so it stays the same. The code can call `ran(word)`. */
@@ -44,10 +51,10 @@ export class SmallClone {
     this.write(`dist/spec/${name}.spec.js`, `const ran = (word) => console.log('RAN', word);\n${code}`);
   }
 
-  run(words: readonly string[], variables: Readonly<Record<string, string>> = {}) {
+  run(words: readonly string[], variables: Readonly<Record<string, string>> = {}, script = 'spec/run.mjs') {
     const env = { PATH: process.env['PATH'], ...variables };
     const options = { cwd: this.#root, encoding: 'utf8', env } as const;
-    const { status, stdout, stderr } = spawnSync(process.execPath, ['spec/run.mjs', ...words], options);
+    const { status, stdout, stderr } = spawnSync(process.execPath, [script, ...words], options);
     const ran = [...stdout.matchAll(/^RAN (.*)/gm)].map(([, word]) => word);
     return { status, stdout, stderr, ran, totals: stdout.trimEnd().split('\n').at(-1) };
   }

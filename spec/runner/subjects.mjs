@@ -1,0 +1,62 @@
+// @ts-check
+// The files on which a record depends, and their hashes.
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { root } from './files.mjs';
+import { HOST_ROWS } from './host-rows.mjs';
+
+/** The name of the one record of all specs that need no hosts. */
+export const LOCAL = 'specs without hosts';
+
+const PRODUCT = ['lib', 'playbooks', 'roles', 'package-lock.json'];
+const SOURCE_DIRECTORIES = ['.ci', '.github', 'docs', 'inventory', 'lib', 'playbooks', 'roles', 'spec'];
+/** The run itself writes these files. */
+const OUTPUTS = ['docs/api/', 'spec/last-runs.json'];
+
+/** The subject of any other check is the whole product. @type {Readonly<Record<string, readonly string[]>>} */
+const CHECK_SUBJECTS = { 'the newest Ansible': ['lib/extras/ansible', 'lib/inventory'] };
+
+/** @type {Map<string, string>} */
+const hashes = new Map();
+
+/** @param {string} name the path of a spec, or the name of a check */
+export const isKept = (name) => HOST_ROWS.some((row) => row.key === name && row.isKept);
+
+/** The hash of what a spec or check tests, as this process first read it. @param {string} name */
+export function subjectHash(name) {
+  const hash = hashes.get(name) ?? hashOf(subjectFiles(name));
+  hashes.set(name, hash);
+  return hash;
+}
+
+/** The hash of all files that a test can read. Other files at the top, such as the log of this run, are no source. */
+export function sourceHash() {
+  const top = readdirSync(root).filter((name) => /\.(json|md)$/.test(name));
+  return hashOf([...top, ...SOURCE_DIRECTORIES].flatMap(filesIn));
+}
+
+/** @param {string} name */
+function subjectFiles(name) {
+  const row = HOST_ROWS.find(({ key }) => key === name);
+  if (!row) return (CHECK_SUBJECTS[name] ?? PRODUCT).flatMap(filesIn);
+  // A spec with a directory of its own has tests in the other files there.
+  const beside = dirname(name) === 'spec/hosts' ? [] : filesIn(dirname(name));
+  return [name, ...beside.filter((file) => !file.endsWith('.spec.ts')), ...row.subject.flatMap(filesIn)];
+}
+
+/** @param {string} path of a file or directory, relative to the root @returns {string[]} */
+function filesIn(path) {
+  if (!existsSync(join(root, path))) return [];
+  if (!statSync(join(root, path)).isDirectory()) return [path];
+  return readdirSync(join(root, path)).flatMap((name) => filesIn(`${path}/${name}`));
+}
+
+/** @param {readonly string[]} files */
+function hashOf(files) {
+  const hash = createHash('sha256');
+  for (const file of [...new Set(files)].sort())
+    if (!OUTPUTS.some((output) => file.startsWith(output)))
+      hash.update(`\0${file}\0`).update(readFileSync(join(root, file)));
+  return hash.digest('hex').slice(0, 16);
+}
