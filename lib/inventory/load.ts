@@ -11,6 +11,7 @@ import { absolutePath, processPath } from '../util/working-directory.ts';
 import { keepPasswords, useRunPasswords } from '../vault/current.ts';
 import type { VaultOptions } from '../vault/identities.ts';
 import type { AnsibleConfig } from './ansible-cfg/config.ts';
+import { PLUGIN_WARNINGS } from './ansible-cfg/unsupported.ts';
 import type { GivenData, GivenInventory, InventoryData, InventoryFunction } from './define-inventory.ts';
 import type { HashBehaviour, Inventory } from './inventory.ts';
 import { draftOf, inventoryOf } from './parts.ts';
@@ -113,6 +114,7 @@ async function readInventory(given: readonly InventorySource[], options: LoadOpt
       ...new Set(near.concat(options.playbookFolder ?? []).map((folder) => absolutePath(folder))),
     ],
     folders: { ...folders, defaults: ansible?.vars, hashBehaviour },
+    pluginWarnings: ansible && Reflect.get(ansible, PLUGIN_WARNINGS),
   });
   const hosts = [...inventory.hosts.values()];
   if (hosts.every(({ vaultError }) => vaultError)) requireDecrypted(hosts);

@@ -18,6 +18,8 @@ export interface Parts {
   readonly folderPaths?: readonly string[];
   /** Set if the inventory is empty because Ansible reads its sources. Reads them with ts-play's parsers. */
   readonly read?: () => Promise<Inventory>;
+  /** The warnings about ansible.cfg that are untrue if Ansible runs a part of the playbook. */
+  readonly pluginWarnings?: readonly string[] | undefined;
 }
 
 /** By the groups of an inventory: they stay the same object when its hosts get extra variables. */

@@ -5,7 +5,7 @@ import type { HashBehaviour, Value } from '../inventory.ts';
 import { isTemplate } from '../vars/templates.ts';
 import { findFile, parseFile, type Surroundings, type Written } from './file.ts';
 import { count, flag, invalid, list, SettingReader, shortPath, text, word } from './reader.ts';
-import { unsupportedSettings, withoutEffect } from './unsupported.ts';
+import { PLUGIN_WARNINGS, unsupportedSettings, withoutEffect } from './unsupported.ts';
 
 /** The settings that are defaults for options of the command line, with their names. */
 export interface AnsibleSettings {
@@ -55,8 +55,11 @@ export function readAnsibleConfig(
   const ours = [...written].filter(
     ([key]) => !isRunByAnsible || /(?:connection|become)(?!_password_file)/.test(key),
   );
-  warnings.push(...unsupportedSettings(new Map(ours), reader.known));
-  return { settings, vars, ignoredSuffixes, summary: summaryOf([...reader.used], file), warnings };
+  const unsupported = unsupportedSettings(new Map(ours), reader.known);
+  warnings.push(...unsupported.map(({ warning }) => warning));
+  const config = { settings, vars, ignoredSuffixes, summary: summaryOf([...reader.used], file), warnings };
+  const ofPlugins = unsupported.flatMap(({ warning, isPlugin }) => (isPlugin ? warning : []));
+  return Object.assign(config, { [PLUGIN_WARNINGS]: ofPlugins });
 }
 
 /** Replaces `remote_user` with the login user of a run's options, so that templates see that user. */

@@ -46,18 +46,17 @@ const UNSUPPORTED: Readonly<Record<string, readonly [next: string, same?: string
   'tags.skip': ['use --skip-tags'],
 };
 
-/** The warnings that are untrue in a playbook with Ansible's roles or plays, which use the plugins. */
-export const pluginWarnings = new Set<string>();
+/** The key of a configuration's warnings that are untrue in a playbook with Ansible's roles or plays, which use the plugins. */
+export const PLUGIN_WARNINGS = Symbol('plugin warnings');
 
 /** Warnings about settings that would change a result, and about misspelt or misplaced ones. @param known the supported ones */
 export function unsupportedSettings(
   written: ReadonlyMap<string, Written>,
   known: ReadonlySet<string>,
-): readonly string[] {
+): readonly { readonly warning: string; readonly isPlugin: boolean }[] {
   return [...written].flatMap(([key, setting]) => {
     const next = known.has(key) || text(setting) === '' ? undefined : adviceFor(key, setting, known);
-    if (next === PLUGINS) pluginWarnings.add(withoutEffect(setting, next));
-    return next === undefined ? [] : [withoutEffect(setting, next)];
+    return next === undefined ? [] : { warning: withoutEffect(setting, next), isPlugin: next === PLUGINS };
   });
 }
 

@@ -39,16 +39,15 @@ export async function readFolders(
 }
 
 async function readFolder(folder: string, draft: Draft): Promise<FolderVars> {
-  const [groups, hosts] = await readAll([
+  const [group, host] = await readAll([
     readKind(folder, 'group_vars', draft.groups.keys(), draft),
     readKind(folder, 'host_vars', draft.hosts.keys(), draft),
   ]);
-  for (const kind of ['group', 'host'] as const) {
-    const entries = await entriesOf(join(folder, `${kind}_vars`));
-    if (entries.length > 0) warnOfMisnamed(entries, folder, kind, { groups, hosts }, draft);
-  }
+  const read = { groups: group.found, hosts: host.found };
+  if (group.entries.size > 0) warnOfMisnamed(group.entries, folder, 'group', read, draft);
+  if (host.entries.size > 0) warnOfMisnamed(host.entries, folder, 'host', read, draft);
   await warnOfMisnamedFolders(folder, draft);
-  return { groups, hosts };
+  return read;
 }
 
 /** Warns about directories such as `group_var`. One with a suffix, such as `group_vars.old`, is a copy. */
@@ -64,7 +63,7 @@ async function warnOfMisnamedFolders(folder: string, draft: Draft) {
 
 /** Warns about each unused entry that seems to be meant for a group or host. */
 function warnOfMisnamed(
-  entries: readonly string[],
+  entries: Iterable<string>,
   folder: string,
   kind: 'group' | 'host',
   read: FolderVars,
@@ -97,10 +96,10 @@ async function readKind(
   kind: 'group_vars' | 'host_vars',
   names: Iterable<string>,
   draft: Draft,
-): Promise<ReadonlyMap<string, readonly Layer[]>> {
+): Promise<{ entries: ReadonlySet<string>; found: ReadonlyMap<string, readonly Layer[]> }> {
   const entries = new Set(await entriesOf(join(folder, kind)));
   const found = new Map<string, readonly Layer[]>();
-  if (entries.size === 0) return found;
+  if (entries.size === 0) return { entries, found };
   const files = await Promise.all(
     [...names].map(async (name) => {
       const named = SUFFIXES.map((suffix) => name + suffix).filter((each) => entries.has(each));
@@ -122,7 +121,7 @@ async function readKind(
       found.set(name, [...(found.get(name) ?? []), layer]);
     }
   }
-  return found;
+  return { entries, found };
 }
 
 /** The names in a folder of variables. Empty if it does not exist. */

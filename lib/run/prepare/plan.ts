@@ -1,7 +1,7 @@
 import { NAMES } from '../../connection/known-vars.ts';
-import { pluginWarnings } from '../../inventory/ansible-cfg/unsupported.ts';
 import { factBook } from '../../inventory/facts/book.ts';
 import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
+import { partsOf } from '../../inventory/parts.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { numberWarnings } from '../../inventory/vars/templates.ts';
 import { requireDecrypted } from '../../inventory/vars/vault-errors.ts';
@@ -113,7 +113,12 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   const uses = playbook.plays.flatMap((play) => play.roles ?? []);
   const hasExternalPlay = playbook.plays.some(externalPlayOf);
   for (const text of inventory.warnings ?? [])
-    if (!(pluginWarnings.has(text) && (hasExternalPlay || uses.some((use) => use.foreign))))
+    if (
+      !(
+        partsOf(inventory)?.pluginWarnings?.includes(text) &&
+        (hasExternalPlay || uses.some((use) => use.foreign))
+      )
+    )
       warn(text, 'inventory');
   for (const text of uses.flatMap(({ warnings = [] }) => warnings)) warn(text, 'arguments');
   const allow = playbook.plays.flatMap(

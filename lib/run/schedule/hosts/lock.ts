@@ -83,13 +83,8 @@ async function withRetries(
   let taking = first;
   for await (const attempt of attempts({ within: RETRY_SECONDS, pause: RIVAL_SECONDS })) {
     if (attempt > 1) taking = again();
-    if (
-      !(await taking.then(
-        () => false,
-        (thrown) => asPlayError(thrown, 'failed').code === 'locked',
-      ))
-    )
-      break;
+    const [own] = await Promise.allSettled([taking]);
+    if (own.status === 'fulfilled' || asPlayError(own.reason, 'failed').code !== 'locked') break;
     const leader = (await Promise.allSettled(all)).find((each) => each.status === 'rejected' || each.value);
     if (leader?.status === 'rejected') break;
   }
