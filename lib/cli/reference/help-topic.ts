@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { forAnsibleKey, forModule } from '../../model/mistakes/ansible-names.ts';
+import { keyRemedy, moduleRemedy } from '../../model/mistakes/ansible-names.ts';
 import { inputError } from '../../util/errors.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import { COMMANDS } from '../commands.ts';
@@ -27,7 +27,7 @@ export function helpOf(words: readonly string[], { playbooks = {} }: Pick<Shippe
   const exact = named(query, all);
   const options = optionsNamed(query);
   const key = query.toLowerCase().replaceAll(' ', '_');
-  const advice = forModule(key) ?? forAnsibleKey(key, exact.length > 0 ? [] : names);
+  const advice = moduleRemedy(key) ?? keyRemedy(key, exact.length > 0 ? [] : names);
   const sections = search(query);
   const isKnown = advice || usage || exact.length > 0 || options.length > 0;
   const unknown = isKnown ? [] : query.split(/[ _-]+/).filter((word) => word && !search(word)[0]);
@@ -38,13 +38,13 @@ export function helpOf(words: readonly string[], { playbooks = {} }: Pick<Shippe
       didYouMean(query, names) ?? (sections[0] ? '' : 'try another word; to list the commands: ts-play help');
     if (next) throw inputError(`there is no help for ${query}`, { why: 'the manual lacks that word', next });
   }
-  const found = exact.length > 0 ? exact : named(advice?.match(/^write (\w+)/)?.[1] ?? '', all);
+  const found = exact.length > 0 ? exact : named(advice?.topic ?? '', all);
   const entries = [...options, ...found];
   const best = entries.length > 0 || usage?.length === 1 ? [] : sections.slice(0, 1);
   const others = sections.filter(({ page }) => ![...best, ...entries].some((each) => each.page === page));
   const listed = others.slice(0, MOST_LISTED).map(({ heading, page }) => `  ${page} (${heading})\n`);
   const parts = [
-    advice && `For Ansible's ${query}, ${advice}\n`,
+    advice && `For Ansible's ${query}, ${advice.text}\n`,
     unknown.length > 0 && `The manual does not have: ${unknown.join(', ')}\n`,
     ...entries.map((each) => describe({ ...each, heading: `${each.name} (${each.kind})` }, each.layout)),
     ...best.map((each) => describe(withMatchingRows(each, query), 'table')),

@@ -1,48 +1,70 @@
 // What to write in place of the names of Ansible's modules, options and keywords.
 import { didYouMean } from '../../util/text/nearest.ts';
 
-/** Each row has names, and what they stand for. */
-type Rows = readonly (readonly [names: string, ours: string])[];
+/** Each row has names, what they stand for, and the entry of the reference that describes that. */
+type Rows = readonly (readonly [names: string, ours: string, topic?: string])[];
 
-const find = (rows: Rows, name: string) => rows.find(([names]) => names.split(' ').includes(name))?.[1];
+interface Remedy {
+  readonly text: string;
+  /** The name of our task type, option or key. */
+  readonly topic: string | undefined;
+}
+
+function find(rows: Rows, name: string): Remedy | undefined {
+  const row = rows.find(([names]) => names.split(' ').includes(name));
+  return row && { text: row[1], topic: row[2] };
+}
 
 /** The remedy for the name of a module, as it may be imported. */
 export function forModule(name: string): string | undefined {
+  return moduleRemedy(name)?.text;
+}
+
+/** As {@link forModule}, with its topic. */
+export function moduleRemedy(name: string): Remedy | undefined {
   const rows: Rows = [
-    ['apt dnf yum package pkg', "packages({ names: ['nginx'] })"],
-    ['apt_repository apt_key yum_repository rpm_key', 'packageRepository({ name, url, key })'],
-    ['copy', 'file({ path, source }) or file({ path, content }), or tree({ path, source }) for a folder'],
-    ['synchronize', 'tree({ path, source })'],
-    ['lineinfile line_in_file', 'line({ path, match, line })'],
-    ['blockinfile block_in_file', 'textBlock({ path, content })'],
-    ['ini_file', 'iniSetting({ path, section, key, value })'],
-    ['shell script raw exec', 'command({ run: sh`…`, creates }) or action({ title, run: sh`…` })'],
-    ['systemd systemd_service', "service({ name, state: 'started', enabled: true })"],
-    ['get_url', 'download({ source, to })'],
-    ['unarchive', 'archive({ source, to })'],
-    ['fetch', 'fetchFile({ path, to })'],
-    ['uri', 'http({ url })'],
-    ['ufw firewalld iptables', 'firewall({ port })'],
-    ['wait_for', 'waitForPort({ port }), or until({ … }) for other conditions'],
-    ['assert', "check({ that, probe, holds }), or condition && fail('…')"],
+    ['apt dnf yum package pkg', "packages({ names: ['nginx'] })", 'packages'],
+    [
+      'apt_repository apt_key yum_repository rpm_key',
+      'packageRepository({ name, url, key })',
+      'packageRepository',
+    ],
+    [
+      'copy',
+      'file({ path, source }) or file({ path, content }), or tree({ path, source }) for a folder',
+      'file',
+    ],
+    ['synchronize', 'tree({ path, source })', 'tree'],
+    ['lineinfile line_in_file', 'line({ path, match, line })', 'line'],
+    ['blockinfile block_in_file', 'textBlock({ path, content })', 'textBlock'],
+    ['ini_file', 'iniSetting({ path, section, key, value })', 'iniSetting'],
+    ['shell script raw exec', 'command({ run: sh`…`, creates }) or action({ title, run: sh`…` })', 'command'],
+    ['systemd systemd_service', "service({ name, state: 'started', enabled: true })", 'service'],
+    ['get_url', 'download({ source, to })', 'download'],
+    ['unarchive', 'archive({ source, to })', 'archive'],
+    ['fetch', 'fetchFile({ path, to })', 'fetchFile'],
+    ['uri', 'http({ url })', 'http'],
+    ['ufw firewalld iptables', 'firewall({ port })', 'firewall'],
+    ['wait_for', 'waitForPort({ port }), or until({ … }) for other conditions', 'waitForPort'],
+    ['assert', "check({ that, probe, holds }), or condition && fail('…')", 'check'],
     ['slurp', 'await query(defineFact({ name, script, parse })) in an async function of tasks'],
-    ['setup gather_facts', 'tasks: ({ facts }) => [ … ]'],
+    ['setup gather_facts', 'tasks: ({ facts }) => [ … ]', 'tasks'],
     ['set_fact', 'const name = value'],
     ['register', '...withResult(task, ({ code, stdout }) => [ … ])'],
     ['include_tasks import_tasks include_role import_role', 'an import of its file'],
-    ['meta', 'flushHandlers() or resetConnection()'],
+    ['meta', 'flushHandlers() or resetConnection()', 'flushHandlers'],
   ];
   const ours = find(rows, snake(name));
-  return ours && `write ${ours}`;
+  return ours && { ...ours, text: `write ${ours.text}` };
 }
 
 /** The remedy for a key of a task's arguments, of its options or of a play. @param known the keys that the object may have */
 export function forKey(key: string, known: readonly string[]): string | undefined {
-  return forAnsibleKey(key, known) ?? didYouMean(key, known);
+  return keyRemedy(key, known)?.text ?? didYouMean(key, known);
 }
 
-/** As {@link forKey}, without the correction of typos. */
-export function forAnsibleKey(key: string, known: readonly string[]): string | undefined {
+/** As {@link forKey}, with its topic, and without the correction of typos. */
+export function keyRemedy(key: string, known: readonly string[]): Remedy | undefined {
   const name = snake(key);
   // The first one that the object has.
   const renamed: Rows = [
@@ -77,14 +99,14 @@ export function forAnsibleKey(key: string, known: readonly string[]): string | u
   const ours =
     known.find((each) => each.toLowerCase() === name.replaceAll('_', '')) ??
     find(renamed, name)
-      ?.split(' ')
+      ?.text.split(' ')
       .find((each) => known.includes(each));
-  if (ours !== undefined) return `write ${ours} in its place`;
+  if (ours !== undefined) return { text: `write ${ours} in its place`, topic: ours };
   const others: Rows = [
     ['when', 'put the condition before the task: isNeeded && file({ … })'],
     ['register', 'write ...withResult(task, ({ code, stdout }) => [ … ])'],
     ['loop with_items with_dict with_list', 'write items.map((item) => file({ … }))'],
-    ['retries delay until', 'write retry: { attempts: 3, delay: 5 } in the second argument'],
+    ['retries delay until', 'write retry: { attempts: 3, delay: 5 } in the second argument', 'retry'],
     ['become', 'set it in the play, in a block, or in the second argument of a task'],
     [
       'changed_when failed_when',
@@ -104,7 +126,7 @@ export function forAnsibleKey(key: string, known: readonly string[]): string | u
     ['cache_valid_time', 'add the task packageLists({ maxAge }) before it'],
     ['daemon_reload', 'notify daemonReload in the task that writes the unit'],
     ['append', 'remove it: groups are added, unless onlyGroups is true'],
-    ['recurse', 'write directory({ path, recurse: true })'],
+    ['recurse', 'write directory({ path, recurse: true })', 'directory'],
     ['age', 'filter the result of find by mtime'],
     ['args', 'put its keys into the first argument'],
   ];
