@@ -27,11 +27,21 @@ export type { PlanChanges, Project, RecordedRun, RequestContext, RequestResult, 
  * and reports.
  * @throws PlayError `input` for mistakes that are found before any host is contacted
  */
+export function runRequest(request: Given<RunRequest>, context?: GivenContext): Promise<RequestResult>;
+/** The exact types come last, because `Parameters` reads this signature. */
+export function runRequest(request: RunRequest, context?: RequestContext): Promise<RequestResult>;
 export function runRequest(request: Given<RunRequest>, context: GivenContext = {}): Promise<RequestResult> {
   return performed(request?.playbook, context, (own) => openJob(withoutUndefined(request), own));
 }
 
 /** Like `ts-play plan`: saves the result of a dry run to a file. @throws PlayError `input` */
+export function savePlan(
+  request: Given<RunRequest>,
+  file: string,
+  context?: GivenContext,
+): Promise<RequestResult>;
+/** The exact types come last, because `Parameters` reads this signature. */
+export function savePlan(request: RunRequest, file: string, context?: RequestContext): Promise<RequestResult>;
 export function savePlan(
   request: Given<RunRequest>,
   file: string,
@@ -96,10 +106,18 @@ export function undoRun(
   );
 }
 
+type Loading = 'playbook' | 'inventory' | 'vault' | 'signal' | 'cwd';
+
 /** Loads the configuration, the playbook, the inventory and the variables of a request. @throws PlayError `input` */
 export function loadProject(
   asked: Given<RunRequest>,
-  context: Pick<GivenContext, 'playbook' | 'inventory' | 'vault' | 'signal' | 'cwd'> = {},
+  context?: Pick<GivenContext, Loading>,
+): Promise<Project>;
+/** The exact types come last, because `Parameters` reads this signature. */
+export function loadProject(asked: RunRequest, context?: Pick<RequestContext, Loading>): Promise<Project>;
+export function loadProject(
+  asked: Given<RunRequest>,
+  context: Pick<GivenContext, Loading> = {},
 ): Promise<Project> {
   return asRun(async () => {
     checkContext(context);

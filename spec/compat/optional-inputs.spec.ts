@@ -13,11 +13,13 @@ const RESULTS =
   RunEvent RunResult Source Task`.split(/\s+/);
 /** Interfaces that an extension implements, and JSON Schema. In them, the presence of a key has a meaning. */
 const DEFINITIONS = ['ConnectionType', 'TaskType', 'ProbeTaskType', 'SecretSource', 'VarsSchema'];
+const OVERLOADED = ['runRequest', 'savePlan', 'loadProject', 'runOnTemporal', 'startOnTemporal'];
 
 const PROGRAM = `
 import { defineInventory, defineOperation, defineParametricPlaybook, definePlaybook, defineRole, file, loadInventory, run } from 'ts-play';
 import type { GivenVars, InventoryData, Play, Role, RunInput, RunRequest, Secret, VarsSchema, WithUndefined, WrittenTaskOptions } from 'ts-play';
-import { runRequest, type RequestContext } from 'ts-play/project';
+import { loadProject, runRequest, savePlan, type RequestContext } from 'ts-play/project';
+import { runOnTemporal, startOnTemporal } from 'ts-play/temporal';
 
 interface Row { ansible_host: string; rack?: number }
 declare const row: Row, version: string | undefined, serial: number | undefined;
@@ -68,6 +70,8 @@ defineRole({ name: 'typo', tasks: ({ vars }) => [file({ path: '/etc/motd', conte
 // Programs that read the exported types, or pass them on.
 export const read = (a: RunRequest, b: RunInput, c: RequestContext, d: Play, e: WrittenTaskOptions) =>
   [a, b, c, d, e] satisfies [{ check?: boolean }, { check?: boolean }, { signal?: AbortSignal }, { tags?: readonly string[] }, { title?: string }];
+export const requestOf = (...[request]: Parameters<typeof ${OVERLOADED.join(' | typeof ')}>): RunRequest => request;
+export const contextOf = (...[, context]: Parameters<typeof runRequest>): RequestContext | undefined => context;
 export const rack = (given: InventoryData) => given['web']?.hosts?.['web1']?.['rack'];
 export const teams = (vars: GivenVars<typeof schema>) => vars.people?.map(({ team }) => team.length);
 export const use = <S extends VarsSchema>(role: Role<S>, vars: GivenVars<S>) => role(vars);
@@ -81,7 +85,7 @@ describe('the inputs of the public API, with exactOptionalPropertyTypes @ci', fu
 
   it('accept undefined for each optional property', () => {
     const files = entriesOf(packageRoot).map(([, { types }]) => types);
-    assert.deepEqual(refusingUndefined(files, [...RESULTS, ...DEFINITIONS]), [
+    assert.deepEqual(refusingUndefined(files, [...RESULTS, ...DEFINITIONS], OVERLOADED), [
       // An unset variable must not turn the verification off.
       'archive(1).sha256',
       'download(1).sha256',

@@ -8,9 +8,14 @@ import { packageRoot } from '../../lib/util/package.ts';
 /**
  * Walks the parameters of all exported functions and classes: their properties, items and entries.
  * @param skipped the names of types that are not entered
+ * @param overloaded the functions whose last signature has the exact types
  * @returns paths such as `run(2).check`; a type that several parameters share has only its first path
  */
-export function refusingUndefined(files: readonly string[], skipped: readonly string[]): readonly string[] {
+export function refusingUndefined(
+  files: readonly string[],
+  skipped: readonly string[],
+  overloaded: readonly string[],
+): readonly string[] {
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-inputs-'));
   const config = join(folder, 'tsconfig.json');
   const compilerOptions = {
@@ -37,6 +42,7 @@ export function refusingUndefined(files: readonly string[], skipped: readonly st
         const type = symbol.flags & SymbolFlags.Value ? checker.getTypeOfSymbol(symbol) : undefined;
         return [SignatureKind.Call, SignatureKind.Construct]
           .flatMap((kind) => (type ? checker.getSignaturesOfType(type, kind) : []))
+          .slice(0, overloaded.includes(exported.name) ? -1 : undefined)
           .flatMap((signature) =>
             signature
               .getParameters()

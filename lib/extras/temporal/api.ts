@@ -24,6 +24,17 @@ export type FleetContext = Pick<RequestContext, 'reporters' | 'onEvent' | 'signa
  */
 export function runOnTemporal(
   request: Given<RunRequest>,
+  options?: FleetOptions,
+  context?: Given<FleetContext>,
+): Promise<RequestResult>;
+/** The exact types come last, because `Parameters` reads this signature. */
+export function runOnTemporal(
+  request: RunRequest,
+  options?: FleetOptions,
+  context?: FleetContext,
+): Promise<RequestResult>;
+export function runOnTemporal(
+  request: Given<RunRequest>,
   options: FleetOptions = {},
   context: Given<FleetContext> = {},
 ): Promise<RequestResult> {
@@ -38,6 +49,17 @@ export function runOnTemporal(
  * Starts a run without waiting for it, like `--detach`. @returns the id of the run, when the workers have accepted it
  * @throws PlayError `input`
  */
+export function startOnTemporal(
+  request: Given<RunRequest>,
+  options?: FleetOptions,
+  context?: Given<Pick<FleetContext, 'signal' | 'vault'>>,
+): Promise<string>;
+/** The exact types come last, because `Parameters` reads this signature. */
+export function startOnTemporal(
+  request: RunRequest,
+  options?: FleetOptions,
+  context?: Pick<FleetContext, 'signal' | 'vault'>,
+): Promise<string>;
 export function startOnTemporal(
   request: Given<RunRequest>,
   options: FleetOptions = {},
