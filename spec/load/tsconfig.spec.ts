@@ -209,9 +209,9 @@ export default [seen, new User().age];`,
     await check({
       ...tsconfig({}, { extends: './base.json' }),
       ...base(false),
-      'main.ts': 'export default (n) => n;',
+      'main.ts': 'export default (a, b) => a + b;',
     });
-    await assert.rejects(check(base(true)), { what: /implicitly has an 'any' type/ });
+    await assert.rejects(check(base(true)), { why: /TS7006/ });
   });
 
   const WARNED: Readonly<Record<string, readonly [Files, RegExp]>> = {

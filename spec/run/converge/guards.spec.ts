@@ -197,7 +197,10 @@ ${guard}`,
   it('warns below level 3 if it holds and prints something', async () => {
     const task = guarded(failing(0));
     assert.match(await outcome(task, 2), /^0 - the guard .* holds, but printed an error \(zz-cause/);
+    const warning = /^0 - the guard .* holds, but printed an error \(.*zz-cause/;
+    assert.match(await outcome(guarded(sh`[ -z "$(zz-cause)" ]`), 2), warning);
     for (const level of [3, 4] as const) assert.equal(await outcome(task, level), '0 -');
+    assert.equal(await outcome(guarded(sh`! ${failing(1)}`, { unlessExitCodes: [1] }), 4), '0 -');
   });
 
   it('may use the syntax of bash at level 4', async () => {
