@@ -23,7 +23,7 @@ const event = (required: Fields, optional?: Fields) =>
 /** The fields that readers rely on, by the type of a line. */
 function schemas(): Readonly<Record<RunEvent['type'] | 'journal', object>> {
   const ref = all(text, 'id play role host task');
-  const error = record(all(text, 'kind what'), all(text, 'where source why next'));
+  const error = record(all(text, 'kind what'), all(text, 'where source builtAt why next'));
   const play = { play: text, hosts: list(text) };
   const status = {
     enum: ['ok', 'changed', 'would change', 'unknown', 'failed', 'ignored', 'rescued', 'skipped'],

@@ -2,7 +2,7 @@
 // reports what it does. The step of such a role returns stand-ins for its tasks, which serve lists, tags and omissions.
 import type { ConnectionType } from '../connection/definition.ts';
 import type { WrittenVars } from '../inventory/vars/as-written.ts';
-import type { PlayError } from '../util/errors.ts';
+import type { Place, PlayError } from '../util/errors.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import type { Script } from '../util/sh.ts';
 import type { Environment } from './environment.ts';
@@ -248,5 +248,7 @@ export interface ExternalOutcome {
   readonly status: Status;
   readonly changes: readonly Change[];
   readonly error?: PlayError;
+  /** The file and line of a failed task. */
+  readonly builtAt?: Place | undefined;
   readonly reason?: string;
 }

@@ -1,5 +1,5 @@
-import type { EventError, HostRecap, RunEvent, Status, TaskRef } from '../model/results/events.ts';
-import { isRecordsUpdate } from '../model/results/events.ts';
+import type { EventError, HostRecap, RunEvent, TaskCounts, TaskRef } from '../model/results/events.ts';
+import { countTask } from '../model/results/events.ts';
 
 export type TaskEvent = Extract<RunEvent, { type: 'task' }>;
 export type RecapEvent = Extract<RunEvent, { type: 'recap' }>;
@@ -47,19 +47,20 @@ export interface FirstError {
   readonly error: EventError;
 }
 
-/** What would change counts as changed. */
-export type Counts = Record<Exclude<Status, 'would change'>, number>;
-
-export function countTasks(tasks: readonly TaskEvent[]): Counts {
-  const counts: Counts = { ok: 0, changed: 0, unknown: 0, failed: 0, ignored: 0, rescued: 0, skipped: 0 };
-  for (const task of tasks)
-    if (!isRecordsUpdate(task)) counts[task.status === 'would change' ? 'changed' : task.status] += 1;
+export function countTasks(tasks: readonly TaskEvent[]): TaskCounts {
+  const counts = { ok: 0, changed: 0, unknown: 0, failed: 0, ignored: 0, rescued: 0, skipped: 0 };
+  for (const task of tasks) countTask(counts, task);
   return counts;
 }
 
 /** Why a failed task failed. */
 export function taskError({ error, reason = 'failed' }: TaskEvent): EventError {
   return error ?? { kind: 'failed', what: reason };
+}
+
+/** Where an error happened, with the line that built its task. Empty if that is unknown. */
+export function errorPlace({ where, builtAt }: EventError): string {
+  return [where, builtAt].filter(Boolean).join(', ');
 }
 
 export function hostTasks(host: HostState): TaskEvent[] {

@@ -1,6 +1,6 @@
 import {
+  countTask,
   type HostRecap,
-  isRecordsUpdate,
   type Listener,
   type RunEvent,
   type TaskRef,
@@ -30,8 +30,7 @@ export class Tally {
         this.#inProgress.delete(event.id);
         break;
       case 'task':
-        if (!isRecordsUpdate(event))
-          this.#of(event.host)[event.status === 'would change' ? 'changed' : event.status] += 1;
+        countTask(this.#of(event.host), event);
         this.#inProgress.delete(event.id);
         break;
       case 'unreachable':

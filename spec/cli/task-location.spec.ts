@@ -67,10 +67,10 @@ describe('the location of a failed task @ci', () => {
   });
   after(() => place.dispose());
 
-  function assertLines(output: string): void {
+  function assertLines(output: string, between = '\\\\?", '): void {
     assert.equal(CASES.length, 9);
     for (const { name, file, line } of CASES)
-      assert.match(output, new RegExp(`${name}\\\\?", ${place.path(file)}:${line}\\b(?!:)`));
+      assert.match(output, new RegExp(`${name}${between}${place.path(file)}:${line}\\b(?!:)`));
   }
 
   it('is in the log, the report and the journal', async () => {
@@ -93,6 +93,7 @@ describe('the location of a failed task @ci', () => {
         entryPoints: [place.path('site.ts')],
         outfile: place.path(outfile),
       });
-      assertLines((await place.run(outfile, '-i', 'hosts.yml', '--output', 'json')).stdout);
+      const { stdout } = await place.run(outfile, '-i', 'hosts.yml', '--output', 'json');
+      assertLines(stdout, '\\\\"",[^{}]*"builtAt":"');
     });
 });

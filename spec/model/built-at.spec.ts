@@ -14,7 +14,7 @@ import {
 import { activeSteps, BUILT_AT, IS_SHIPPED } from '../../lib/model/built-at.ts';
 import { renewed } from '../../lib/model/flow/renewal.ts';
 import { handlerTask } from '../../lib/model/handler.ts';
-import type { RunEvent } from '../../lib/model/results/events.ts';
+import type { EventError, RunEvent } from '../../lib/model/results/events.ts';
 import type { Running } from '../../lib/run/schedule/running.ts';
 import { taskEvents } from '../../lib/run/schedule/task-events.ts';
 import { failedError } from '../../lib/util/errors.ts';
@@ -28,7 +28,7 @@ function onLine<T>(value: T): readonly [T, string] {
   return [value, /:(\d+):\d+\)?$/.exec(String(new Error().stack).split('\n')[2] ?? '')?.[1] ?? ''];
 }
 
-function whereOf(task: Task, where = {}): string | undefined {
+function errorOf(task: Task, where = {}): EventError | undefined {
   const events: RunEvent[] = [];
   const running = { emit: (event: RunEvent) => events.push(event), ids: { last: 0 }, options: {} };
   const of = { play: 'p', role: 'r', host: 'h' };
@@ -39,12 +39,12 @@ function whereOf(task: Task, where = {}): string | undefined {
     error: failedError('no', { where }),
   } as const;
   taskEvents(task, of, running as unknown as Running, () => false).done(outcome);
-  return events.flatMap((event) => (event.type === 'task' ? [event.error?.where] : []))[0];
+  return events.flatMap((event) => (event.type === 'task' ? [event.error] : []))[0];
 }
 
 describe('the line that has built a task', () => {
   const assertLine = (task: Task, line: string) =>
-    assert.match(whereOf(task) ?? '', new RegExp(`built-at.spec.[jt]s:${line}$`));
+    assert.match(errorOf(task)?.builtAt ?? '', new RegExp(`built-at.spec.[jt]s:${line}$`));
   const notifying = (notify: Handler) => handlerTask('r', notify, [action(RUN), action(RUN, { notify })]);
 
   it('stays when another run makes the task again', () => {
@@ -56,7 +56,12 @@ describe('the line that has built a task', () => {
   });
 
   it('does not replace the file of an error', () => {
-    assert.equal(whereOf(action(RUN), { file: 'motd.j2' }), 'motd.j2');
+    const { where, builtAt } = errorOf(action(RUN), { file: 'motd.j2' }) ?? {};
+    assert.deepEqual([where, builtAt], ['motd.j2', undefined]);
+  });
+
+  it('is not part of `where`, which programs compare', () => {
+    assert.equal(errorOf(action(RUN), { task: 'run' })?.where, 'task "run"');
   });
 
   it('is that of the script or of restart for a handler', () => {

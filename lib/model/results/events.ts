@@ -14,6 +14,8 @@ export interface EventError {
   readonly where?: string | undefined;
   /** The line of the file at that place, and below it a caret. Values that may be secret are masked. */
   readonly source?: string | undefined;
+  /** The file and line that built the failed task, as in `/srv/shop/site.ts:12`. */
+  readonly builtAt?: string | undefined;
   readonly why?: string | undefined;
   readonly next?: string | undefined;
 }
@@ -293,4 +295,13 @@ export const RECORDS_UPDATE = 'update the list of managed resources';
 /** Whether a task has only kept these records. That is no change of the user's, so nothing counts it. */
 export function isRecordsUpdate({ auxiliary, task }: Extract<RunEvent, { type: 'task' }>): boolean {
   return auxiliary === true && task === RECORDS_UPDATE;
+}
+
+/** The number of tasks with each status. What would change counts as changed. */
+export type TaskCounts = Record<Exclude<Status, 'would change'>, number>;
+
+/** Adds the result of a task to the counts. */
+export function countTask(counts: TaskCounts, task: Extract<RunEvent, { type: 'task' }>): void {
+  if (task.auxiliary && isRecordsUpdate(task)) return;
+  counts[task.status === 'would change' ? 'changed' : task.status] += 1;
 }

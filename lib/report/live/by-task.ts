@@ -53,7 +53,8 @@ export function linesByTask(
   const failures = tasks.filter(hasError).map((task) => {
     const error = taskError(task);
     // Without a line of a file, the place only repeats the task.
-    const where = error.where === describePlace({ task: task.task }) ? undefined : error.where;
+    const where =
+      !error.builtAt && error.where === describePlace({ task: task.task }) ? undefined : error.where;
     return { host: task.host, place: head(task) + labelOf(task), error: { ...error, where } };
   });
   const errorLines = causesOf(failures).flatMap(({ hosts, place, error }) => [

@@ -138,6 +138,7 @@ function failureLines(host: HostState, { why }: Detail, paint: Paint): string[] 
   const shortened = {
     ...error,
     where: undefined,
+    builtAt: undefined,
     source: undefined,
     why: error.why?.trimEnd().split('\n').slice(-why).join('\n'),
   };

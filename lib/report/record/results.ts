@@ -1,6 +1,7 @@
 import type { EventError, RunEvent, TaskRef } from '../../model/results/events.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { LIMITS } from '../../util/limits.ts';
+import { errorPlace } from '../state.ts';
 import { describeChanges } from '../text/changes.ts';
 import { clean, oneLine, outputLine } from '../text/text.ts';
 import type { Detail, PageData, PageError, PageStatus, ResultRow, Section } from './page-data.ts';
@@ -115,7 +116,8 @@ export class Results {
   }
 }
 
-export function cleanError({ what, where, why, next }: EventError): PageError {
+export function cleanError(error: EventError): PageError {
+  const [where, { what, why, next }] = [errorPlace(error), error];
   return {
     what: clean(what),
     ...(where ? { where: clean(where) } : {}),

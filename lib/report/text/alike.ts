@@ -23,9 +23,9 @@ export class AlikeErrors {
 
   /** @returns how many hosts had this error so far, with this one; and what to show of it */
   add(host: string, error: EventError): { readonly count: number; readonly shown: EventError } {
-    const { kind, what, where, why } = error;
+    const { kind, what, where, builtAt, why } = error;
     // Most failed scripts have the same `what`. The reason of an unreachable host has the places of its own settings.
-    const key = withoutHost(kind === 'unreachable' ? what : [what, where, why].join('\n'), host);
+    const key = withoutHost(kind === 'unreachable' ? what : [what, where, builtAt, why].join('\n'), host);
     const count = (this.#counts.get(key) ?? 0) + 1;
     this.#counts.set(key, count);
     return { count, shown: count > MAX_EXPLAINED ? { kind, what } : error };

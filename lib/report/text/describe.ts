@@ -1,5 +1,5 @@
-import type { EventError, RunEvent, Status, TaskRef } from '../../model/results/events.ts';
-import { type Counts, type TaskEvent, taskError } from '../state.ts';
+import type { EventError, RunEvent, Status, TaskCounts, TaskRef } from '../../model/results/events.ts';
+import { errorPlace, type TaskEvent, taskError } from '../state.ts';
 import { describeChanges } from './changes.ts';
 import type { Paint, Style } from './paint.ts';
 import { clean, oneLine, withoutBulk } from './text.ts';
@@ -69,7 +69,7 @@ export function describeOwnChanges(
 }
 
 /** `5 ok, 1 changed`; zero counts are left out. */
-export function describeCounts(counts: Counts, check: boolean, paint: Paint): string {
+export function describeCounts(counts: TaskCounts, check: boolean, paint: Paint): string {
   const parts = (['ok', 'changed', 'unknown', 'failed', 'ignored', 'rescued', 'skipped'] as const)
     .filter((status) => counts[status] > 0)
     .map((status) => {
@@ -100,7 +100,8 @@ export function describeScript({ host, as, script, code, stdout, stderr }: Scrip
  * Where, why and next, one labelled line each; more lines of a text are indented. The line of the file follows its place.
  * Only very long lines are shortened.
  */
-export function describeError({ where, source, why, next }: EventError, paint: Paint): string[] {
+export function describeError(error: EventError, paint: Paint): string[] {
+  const [where, { source, why, next }] = [errorPlace(error), error];
   return [
     ...labelled('at', where && [where, source].filter(Boolean).join('\n'), (line) => paint('dim', line)),
     ...labelled('why', why, (line) => line),

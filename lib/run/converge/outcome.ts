@@ -2,13 +2,15 @@ import type { Receipt } from '../../host/lease/receipt.ts';
 import type { Reply } from '../../model/fact.ts';
 import type { Basis, Status, TaskRef } from '../../model/results/events.ts';
 import type { Apply, Change, Task } from '../../model/task.ts';
-import type { PlayError } from '../../util/errors.ts';
+import type { Place, PlayError } from '../../util/errors.ts';
 
 /** The result of one task. */
 export interface Outcome {
   readonly status: Status;
   readonly changes: readonly Change[];
   readonly error?: PlayError;
+  /** The line of a failed task that another program has run. */
+  readonly builtAt?: Place | undefined;
   readonly reason?: string;
   /** In check mode: the earlier tasks whose unpredicted effects may change this result. */
   readonly dependsOn?: readonly string[];

@@ -5,7 +5,7 @@ import { isOnceBarrier } from '../../model/flow/once.ts';
 import { isHandlerTask, tasksOfHandler } from '../../model/handler.ts';
 import type { TaskRef } from '../../model/results/events.ts';
 import type { Assessment, Task } from '../../model/task.ts';
-import type { PlayError } from '../../util/errors.ts';
+import { filePlace, type Place } from '../../util/errors.ts';
 import { maskedDiff } from '../../util/secrets/masked-diff.ts';
 import { callerLine } from '../../util/stack.ts';
 import { transferBar } from '../../util/text/transfer-bar.ts';
@@ -79,10 +79,11 @@ export function taskEvents(
       emit({ type: 'output', stream: 'stderr', line: transferBar(transfer), transfer, ...ref() }),
     done(outcome) {
       if (isOnceBarrier(task) && !outcome.error) return;
-      const error = outcome.error && located(outcome.error, task);
+      const { error } = outcome;
       const isAdvised = error && (task.options.as ?? task.options.on) === undefined && canBecome();
-      const shown = error ? { ...outcome, error: isAdvised ? adviseBecome(error) : error } : outcome;
-      const result = taskResult(shown, diffOf(task, outcome, running), options.check);
+      const shown = isAdvised ? { ...outcome, error: adviseBecome(error) } : outcome;
+      const place = error && error.where.file === undefined ? (outcome.builtAt ?? placeOf(task)) : undefined;
+      const result = taskResult(shown, place, diffOf(task, outcome, running), options.check);
       const followUpFor = task.followUpFor ?? (isHandlerTask(task) || isInHandler(task) ? of.host : '');
       emit({
         type: 'task',
@@ -102,14 +103,12 @@ export function taskEvents(
   };
 }
 
-/** Adds the line that has built the task. A handler without a line of its own gets that of a task that notifies it. */
-function located(error: PlayError, task: Task): PlayError {
-  if (error.where.file !== undefined) return error;
+/** The line that has built the task. A handler without a line of its own gets that of a task that notifies it. */
+function placeOf(task: Task): Place | undefined {
   const lineOf = (built: object = {}) => callerLine(Reflect.get(built, BUILT_AT));
-  const place = isHandlerTask(task)
+  return isHandlerTask(task)
     ? (lineOf(task.handler) ?? callerLine(task.handler.script.source?.place) ?? lineOf(task.notifier()))
     : lineOf(task);
-  return place ? error.at(place) : error;
 }
 
 /** With this id, `resume` finds the changes that a play with `always` has reverted. */
@@ -136,6 +135,7 @@ export function shownTitle(task: Task): string {
 
 function taskResult(
   { status, changes, error, reason, dependsOn, basis, reply, durationMs }: TaskOutcome,
+  builtAt: Place | undefined,
   diff: string,
   check = false,
 ) {
@@ -144,7 +144,7 @@ function taskResult(
     changes: changes.map(({ what, from, to }) => ({ what, from, to })),
     durationMs,
     ...(diff ? { diff } : {}),
-    ...(error ? { error: eventError(error) } : {}),
+    ...(error ? { error: { ...eventError(error), ...(builtAt && { builtAt: filePlace(builtAt) }) } } : {}),
     ...(reason === undefined ? {} : { reason }),
     ...(dependsOn && { dependsOn }),
     ...(basis === undefined ? {} : { basis }),

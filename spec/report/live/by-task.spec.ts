@@ -5,7 +5,7 @@ import type { TaskEvent } from '../../../lib/report/state.ts';
 import { painter } from '../../../lib/report/text/paint.ts';
 
 describe('a failed task in the view of many hosts', () => {
-  function shown(where: string): string {
+  function shown(builtAt?: string): string {
     const task: TaskEvent = {
       type: 'task',
       id: '1',
@@ -16,17 +16,17 @@ describe('a failed task in the view of many hosts', () => {
       status: 'failed',
       changes: [],
       durationMs: 1,
-      error: { kind: 'failed', what: 'exit code 1', where },
+      error: { kind: 'failed', what: 'exit code 1', where: 'task "migrate"', builtAt },
     };
     const context = { tracker: { check: false }, paint: painter(false) } as unknown as DrawContext;
     return linesByTask([task], 12, context, false).join('\n');
   }
 
   it('shows its file and line', () => {
-    assert.match(shown('task "migrate", /p/site.mjs:3'), /at: .*\/p\/site\.mjs:3/);
+    assert.match(shown('/p/site.mjs:3'), /at: .*\/p\/site\.mjs:3/);
   });
 
   it('does not repeat its title as its place', () => {
-    assert.doesNotMatch(shown('task "migrate"'), /at:/);
+    assert.doesNotMatch(shown(), /at:/);
   });
 });

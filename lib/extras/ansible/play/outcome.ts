@@ -19,7 +19,7 @@ export function outcomeOf(
   const parts = partsOf(result);
   if (status === 'unreachable') return { status: 'failed', changes: [], error: failureOf(result) };
   if (status !== 'ok' && status !== 'skipped')
-    return { status, changes: [], error: failureOf(result).at(place ?? {}) };
+    return { status, changes: [], error: failureOf(result), builtAt: place ?? undefined };
   if (status === 'ok' && result['changed'] === true) {
     const changes = parts
       .filter((part) => part['changed'] !== false)

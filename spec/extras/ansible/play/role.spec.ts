@@ -302,7 +302,8 @@ for i in $(seq 600); do [ -s log ] || exec "$@"; sleep 0.1; done`,
   it('names the file and line of a failed task', async () => {
     project.write({ 'roles/boom/tasks/main.yml': '- debug: {}\n- fail: {}\n' });
     const { errors } = await play(() => [{ roles: [role('boom')] }]);
-    assert.equal(errors[0]?.where, `${project.path('roles/boom/tasks/main.yml')}:2`);
+    assert.equal(errors[0]?.builtAt, `${project.path('roles/boom/tasks/main.yml')}:2`);
+    assert.equal(errors[0]?.where, undefined);
   });
 
   it('fails its hosts if Ansible ends early, also with exit code 0', async () => {
