@@ -31,14 +31,14 @@ export async function leadingHosts(all: readonly LaidOutStep[], batch: PlayBatch
   return failed.length > 0 ? [...firsts, ...failed] : [];
 }
 
-/** The play, with the hosts on which one of its own such handlers has failed in its first batches. A saved plan keeps its order. */
-export async function withFailedTurnsFirst(planned: PlannedPlay, running: Running): Promise<PlannedPlay> {
+/** Moves the hosts on which one of the play's own such handlers has failed to its first batches. A saved plan keeps its order. */
+export async function putFailedTurnsFirst(planned: PlannedPlay, running: Running): Promise<void> {
   const { options, pool, steps, removed } = running;
   const own = steps.filter(
     ({ plannedStep, turns }) => turns.size > 0 && plannedStep.planned.hosts === planned.hosts,
   );
   const isFixed = options.check || options.refuse || keepsOrder(planned.play);
-  if (own.length === 0 || isFixed || !isFatal('failed-host-later', options.strict)) return planned;
+  if (own.length === 0 || isFixed || !isFatal('failed-host-later', options.strict)) return;
   const batch = new PlayBatch(
     planned,
     planned.hosts.filter(({ name }) => !removed?.has(name)),
@@ -57,7 +57,8 @@ export async function withFailedTurnsFirst(planned: PlannedPlay, running: Runnin
     `where "${failed[0]?.title}" has failed`,
     batch.warn,
   );
-  return { ...planned, ...paceOf(hosts, planned.play) };
+  // The play is updated in place, because its steps identify it by reference, and must see its batches.
+  Object.assign(planned, paceOf(hosts, planned.play));
 }
 
 /** What a failure in this run means for the tasks of a step that have the same lock. */

@@ -85,9 +85,10 @@ export function onceTasks(host: string, laid: LaidOutStep, batch: PlayBatch, sou
       if (isFatal('repeated-once', running.options.strict)) throw strictFailure(text, 'repeated-once');
       batch.warn(withDeclaration(`${text}: it runs again`, 'repeated-once'), 'repeated-once');
     }
-    const { play, allHosts, hosts: ordered } = planned;
+    const { play, allHosts, batches } = planned;
     if (task.options.on || keepsOrder(play) || play.order === 'shuffle') return;
     if (!isFatal('failed-host-later', running.options.strict)) return;
+    const ordered = batches.flat();
     const rest = new Set(
       ordered
         .slice(ordered.findIndex(({ name }) => name === host))

@@ -6,7 +6,7 @@ import type { PlannedPlay } from '../prepare/plan.ts';
 import { BatchLoop, warnOfStop } from './batch-loop.ts';
 import { batchWork } from './batch-work.ts';
 import { type BranchOf, type Section, sectionsOf } from './branches.ts';
-import { withFailedTurnsFirst } from './failed-turns.ts';
+import { putFailedTurnsFirst } from './failed-turns.ts';
 import { preflight } from './play-gates.ts';
 import type { Running } from './running.ts';
 
@@ -78,11 +78,11 @@ async function runPlay(planned: PlannedPlay, { order, removed, ...running }: Bra
   const external = externalPlayOf(planned.play);
   if (external) running.controllerWrites.push({ title: planned.name, isSpeculative: true });
   const inPlay = planned.play.always ? running : { ...running, removed };
-  const ordered = planned.batches.length > 1 ? await withFailedTurnsFirst(planned, inPlay) : planned;
+  if (planned.batches.length > 1) await putFailedTurnsFirst(planned, inPlay);
   const { check, drift, basis } = running.options;
   const readsAll = check && (drift || basis);
   const batchLoop = () =>
-    new BatchLoop({ ...prioritized(ordered), readsAll }, batchWork(planned, inPlay, order.reached), removed);
+    new BatchLoop({ ...prioritized(planned), readsAll }, batchWork(planned, inPlay, order.reached), removed);
   const later = () => (order.isOver ? [] : [...order.waiting]);
   const holds = external
     ? await (await import('./external/run-external-play.ts')).runExternalPlay(
