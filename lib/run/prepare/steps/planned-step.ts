@@ -59,11 +59,11 @@ export interface PlannedStep extends StepTraits, AllowOption {
   /** Whether its role applies to the host. The other hosts have no tasks. */
   includes(host: InventoryHost): boolean;
   vars(host: InventoryHost): CheckedVars;
-  readonly decide?: PlannedRole['decide'] | undefined;
-  /** The checks of its role that had to wait for facts. */
-  readonly validate?: ((context: StepContext<CheckedVars>) => void) | undefined;
-  /** @throws PlayError `failed` if the step returns neither a function nor nothing */
-  step(context: StepContext<CheckedVars>): Promise<Layout<CheckedVars>>;
+  /**
+   * @param validates whether to make the checks of its role that had to wait for facts
+   * @throws PlayError `failed` if the step returns neither a function nor nothing
+   */
+  step(context: StepContext<CheckedVars>, validates?: boolean): Promise<Layout<CheckedVars>>;
   /**
    * A host's tasks, followed by the handlers that they notify. Unless `host` is `first`, barriers replace the tasks with `once`.
    * Undefined if the function is async.
@@ -168,10 +168,20 @@ export function joined(
 interface Source extends Omit<PlannedStep, 'step' | 'layOut' | 'layOutReading'>, Omit<Staging, 'tags'> {
   /** The name for errors. */
   readonly title: string;
+  readonly decide?: PlannedRole['decide'] | undefined;
+  readonly validate?: ((context: StepContext<CheckedVars>) => void) | undefined;
   step(context: StepContext<CheckedVars>): unknown;
 }
 
-function plannedStepOf({ title, step, secretFiles, failedHosts, ...rest }: Source): PlannedStep {
+function plannedStepOf({
+  title,
+  step,
+  decide,
+  validate,
+  secretFiles,
+  failedHosts,
+  ...rest
+}: Source): PlannedStep {
   const { planned, options, use } = rest;
   const active = activeSteps();
   const kind = use && Reflect.get(use, IS_SHIPPED) ? 'shipped' : 'others';
@@ -251,8 +261,9 @@ function plannedStepOf({ title, step, secretFiles, failedHosts, ...rest }: Sourc
   };
   return {
     ...rest,
-    async step(context) {
-      rest.decide?.(context.hosts);
+    async step(context, validates) {
+      decide?.(context.hosts);
+      if (validates) validate?.(context);
       const hosts = context.hosts.map(({ name }) => name);
       if (hosts.length === 0) return () => [];
       const inputs: unknown[] = [rest.hasContext ? hosts : undefined];

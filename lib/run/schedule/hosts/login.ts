@@ -15,8 +15,7 @@ export function userOf({ host, become }: LoginTarget, running: Running): string 
 }
 
 /** The target with another login. If the run is root, that login must be able to become root. */
-export function withLogin(target: LoginTarget, login: Login | undefined, running: Running): LoginTarget {
-  if (login === undefined) return target;
+export function withLogin(target: LoginTarget, login: Login, running: Running): LoginTarget {
   const { user, address, port, password, becomePassword, privateKeyFile } = login;
   const keyFile =
     privateKeyFile && (privateKeyFile.startsWith('~') ? privateKeyFile : absolutePath(privateKeyFile));

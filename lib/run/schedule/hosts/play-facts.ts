@@ -66,9 +66,7 @@ export class PlayFacts {
       book.use(this.#known);
       const [refused, known, from] = [book.refused.length, this.#known.size, book.unreadable.length];
       try {
-        plannedStep.decide?.(context.hosts);
-        plannedStep.validate?.(context);
-        const layout = await plannedStep.step(context);
+        const layout = await plannedStep.step(context, true);
         warnAboutUnreadable(book.unreadable.slice(from), warn);
         return layout;
       } catch (thrown) {
