@@ -74,7 +74,7 @@ describe('confirmed @full', () => {
       { notify: handlers.map((each) => ({ name: each, script: sh`echo ${each} >>${world().top}/log` })) },
     );
 
-  it('keeps the order of notify lists in a revert', async () => {
+  it('keeps the order of notify lists in a revert @ci', async () => {
     await play(confirmed({ tasks: [notifying('a', ['restart']), notifying('door', ['build', 'restart'])] }));
     assert.equal(world().sh('xargs <../log'), 'build restart build restart');
   });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { file, group, service, sh, type Task, user } from '../../lib/index.ts';
+import { RECORDS_UPDATE } from '../../lib/model/results/events.ts';
 import { canAffectLogin, canRollbackAffectLogin } from '../../lib/undo/confirmed/login-risk.ts';
 import { entryOf, type RecordedTask } from '../../lib/undo/record/entry.ts';
 import { keyOf, UNKNOWN } from '../../lib/undo/record/footprint.ts';
@@ -91,6 +92,41 @@ describe('the plan of a rollback @ci', () => {
       /^\/l link > absent \| \/d\/f file > absent \| lost make/,
       { children, force: true },
     ],
+    'a built clone': [
+      [
+        ['', D + directoryAt('/d/.git') + fileAt('/d/f', 1)],
+        ['', '', { handlers: [handler('make')] }],
+      ],
+      D + directoryAt('/d/.git') + fileAt('/d/f', 1),
+      /^lost the new directory \/d: [^|]*$/,
+      { children },
+    ],
+    'a built directory that is neither a release nor a clone': [
+      [['', D + fileAt('/d/f', 1), { repeats: [handler('make')] }]],
+      D + fileAt('/d/f', 1),
+      /^\/d\/f file > absent \| run make \| lost the new directory \/d: [^|]*$/,
+      { children },
+    ],
+    'a foreign file after the last build': [
+      [
+        ['', '', { lost: ['make'] }],
+        ['', D],
+      ],
+      D,
+      /^keep \/d: [^|]*\| lost make$/,
+      { children },
+    ],
+    'a refreshed file in a Git submodule': [
+      [[fileAt('/.git/modules/a/b/FETCH_HEAD', 1), fileAt('/.git/modules/a/b/FETCH_HEAD', 2)]],
+      fileAt('/.git/modules/a/b/FETCH_HEAD', 3),
+      '',
+    ],
+    'a later edit of a file that only resembles the Git index': [
+      [[fileAt('/.git/index.lock', 1), fileAt('/.git/index.lock', 2)]],
+      fileAt('/.git/index.lock', 3),
+      /^keep .*changed since/,
+    ],
+    'a foreign mode between two tasks': [[EDIT, [fileAt('/f', 2, '8180'), F3]], F3, /between two tasks$/],
     'a foreign file without a build': [[['', D]], D, /^keep \/d: /, { children }],
     'a link': [[[linkAt('/l', 'a'), linkAt('/l', 'b')]], linkAt('/l', 'b'), '/l > link to a'],
     'secret states': [
@@ -183,6 +219,44 @@ describe('the result of a rollback @ci', () => {
     );
   });
 
+  it('does not count a failed command for a removed file, or a change that has gone by itself', () => {
+    const repeats = [{ name: 'c', script: 'cat /f', isCommand: true }];
+    const plan = planFor(
+      [
+        ['', F1, { repeats }],
+        [G1, G2],
+      ],
+      F1 + fileAt('/g', 3),
+      { force: true },
+    );
+    const failureMarkers = new Set([`/store/run/failed-${keyOf('c\ncat /f')}`]);
+    const { restored, remaining, irreversible } = resultOf(
+      'h',
+      plan,
+      planFor([], G1, { failureMarkers }).current,
+    );
+    assert.deepEqual([plan.kept.size, restored, remaining], [1, 1, []]);
+    assert.match(irreversible.join(), /^"c": it failed, and names a path that undo removed$/);
+  });
+
+  it('does not count the records of pruned', () => {
+    const plan = planFor(
+      [
+        [F1, F2, { title: RECORDS_UPDATE }],
+        [G1, G2],
+      ],
+      F2 + G2,
+    );
+    assert.deepEqual(
+      [actionsOf(plan).map(({ title }) => title), resultOf('h', plan).restored],
+      [['undo t1', RECORDS_UPDATE], 1],
+    );
+    assert.match(
+      failure(planFor([[F1, F2, { title: RECORDS_UPDATE }], RESTART], F2)) ?? '',
+      /restored nothing/,
+    );
+  });
+
   it('is a failure if a change stays, or if undo covers no change', () => {
     assert.match(failure(planFor([EDIT], F3)) ?? '', /one change/);
     assert.match(failure(planFor([['', ''], RESTART], '')) ?? '', /restored nothing/);
@@ -226,6 +300,12 @@ describe('the timer of a rollback @ci', () => {
     assert.deepEqual([seconds(mixed), seconds(mixed, true)], [600, undefined]);
   });
 
+  it('has more time for many paths', () => {
+    const files = (content: number) =>
+      Array.from({ length: 25 }, (_, n) => fileAt(`/${n}`, content)).join('');
+    assert.equal(seconds(planFor([[files(1), files(2), { isConfirmed: true }]], files(2))), 62);
+  });
+
   it('keeps only the changes that need it if it has no space', () => {
     const restored = (free: number) => {
       const disks = new Map(['/', '/store'].map((path) => [path, { device: '1', free }]));
@@ -255,7 +335,28 @@ describe('the timer of a rollback @ci', () => {
       [...risky, ...harmless].filter((name) => canRollbackAffectLogin(name)),
       risky,
     );
-    const scripts = ['ip route show', 'ip route add x', 'ip -4 -br addr flush', 'ip6tables -F'];
+    const paths =
+      'ssh ssh/sshd_config ssh/ssh_host_key sudoers shadow sssd doas.conf pam.d security nsswitch.conf nologin shells passwd hosts.allow hosts.deny ufw default/ufw default/ssh firewalld nftables.conf iptables network netplan NetworkManager sysconfig/iptables systemd/network systemd/system/ssh.service';
+    assert.deepEqual(
+      `${paths} shadow.d ssh/ssh_config hosts default/grub`
+        .split(' ')
+        .filter((name) => canRollbackAffectLogin(`/etc/${name}`)),
+      paths.split(' '),
+    );
+    assert.deepEqual(
+      ['restart ssh.service.d', 'my rules of ufw', 'restart "networking"', "a;'ufw'"].map((name) =>
+        canRollbackAffectLogin(name),
+      ),
+      [false, true, true, true],
+    );
+    const scripts = [
+      'ip route show',
+      'ip route add x',
+      'ip -4 -br addr flush',
+      'ip6tables -F',
+      'iptables-restore',
+      'service sshd reload',
+    ];
     assert.deepEqual(
       scripts.filter((script) => canRollbackAffectLogin('h', script)),
       scripts.slice(1),
@@ -314,6 +415,15 @@ describe('the record of a change @ci', () => {
       changes.map((change) => entryOf([change], [check], '').checks.length),
       [0, 1, 1],
     );
+  });
+
+  it('has no handler if its changes notify none', () => {
+    const task = file({ path: '/f', content: '' }, { notify: { name: 'n', script: sh`:` } });
+    const counts = [false, undefined].map((notifies) => {
+      const change = { ...changeOf(task), assessment: { notifies } } as RecordedTask;
+      return entryOf([change], [task], '').handlers.length;
+    });
+    assert.deepEqual(counts, [0, 1]);
   });
 
   it('omits a file that appeared during a recursive change of attributes', () => {

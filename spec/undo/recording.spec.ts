@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { action, command, file, secret, sh, type Task } from '../../lib/index.ts';
+import { action, command, confirmed, file, secret, sh, type Task } from '../../lib/index.ts';
 import { handlerTask } from '../../lib/model/handler.ts';
 import type { RecordedStep } from '../../lib/undo/engine.ts';
 import { footprintOf, secretPathsOf } from '../../lib/undo/record/footprint.ts';
+import type { StoredTask } from '../../lib/undo/store/format.ts';
 import { customStore, undoSetting } from '../../lib/undo/store/location.ts';
 import { changeOf, SimulatedStep, writing } from './simulated-step.ts';
 
@@ -179,6 +180,24 @@ describe('the records of a step @ci', () => {
     assert.equal(stored('host', step.apply(task)).phase, about.phase);
     assert.equal(step.apply(handler).recording, undefined);
     assert.notEqual(stored('host', step.apply(task)).phase, about.phase);
+  });
+
+  it('fail a task of confirmed whose footprint is unknown', () => {
+    const [task] = confirmed({ tasks: [writing('/f')] });
+    assert.ok(task);
+    assert.throws(
+      () => new SimulatedStep().apply(changeOf(task, { undo: () => assert.fail('broken') })),
+      /broken/,
+    );
+  });
+
+  it('assign no handler to a task whose changes notify none', () => {
+    const task = writing('/f', { notify: repeat });
+    const about = stored('host', new SimulatedStep().apply(changeOf(task, { notifies: false }), task));
+    assert.deepEqual(
+      about.tasks.map(({ handlers }: StoredTask) => handlers),
+      [[], ['restart']],
+    );
   });
 
   it('include a reload command only after a file, and ignore its exit code with failedWhen', () => {

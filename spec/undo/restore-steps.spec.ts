@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { notified } from '../../lib/model/handler.ts';
 import { STAMP } from '../../lib/tasks/transfers/replace-tree.ts';
 import { actionsOf, pathCalls, valueCall } from '../../lib/undo/restore/actions.ts';
 import { archiveTimeCalls } from '../../lib/undo/restore/archive-times.ts';
@@ -14,6 +15,7 @@ import { recordsFact, storeFact } from '../../lib/undo/restore/read.ts';
 import { findLaterRefs, findMissingTargets, gitDirectoryOf } from '../../lib/undo/restore/references.ts';
 import { failureOf, resultOf } from '../../lib/undo/restore/result.ts';
 import { pathsIn } from '../../lib/undo/restore/rules/rule.ts';
+import { tasksOf } from '../../lib/undo/restore/tasks.ts';
 import { withSpaceForTimer } from '../../lib/undo/restore/timer-space.ts';
 import { inRunOrder } from '../../lib/undo/store/handler-order.ts';
 import { parseSnapshot, typeOf } from '../../lib/undo/store/parse-snapshot.ts';
@@ -118,6 +120,19 @@ describe('the scripts of a rollback @ci', () => {
     assert.equal(remaining(), '');
   });
 
+  it('tell a check when the rollback began, but not a handler', () => {
+    const script = 'echo began $undo_began';
+    const plan = after(F1, F2, { handlers: [{ name: 'h', script }], checks: [{ name: 'c', script }] });
+    world().sh('touch -d @5 undo-began');
+    const history = { ...plan.history, store: world().top, id: 'root' };
+    const execution = { check: true, isRolling: false, confirmation: undefined, verify() {} };
+    const handlers = tasksOf({ ...plan, history }, [], execution).flatMap(notified);
+    assert.deepEqual(
+      handlers.map((each) => run(each.script)),
+      ['began', 'began 5'],
+    );
+  });
+
   it('note their first start and their end', () => {
     const { history: plain } = after(F1, F2);
     const history = {
@@ -216,6 +231,18 @@ describe('the answers of a host to undo @ci', () => {
     assert.deepEqual(
       [isComplete, entry?.lists, entry?.after, entry?.before.nodes.get('/f')?.sha256],
       [false, [['c/f'], ['a/g'], []], undefined, '1'.repeat(64)],
+    );
+  });
+
+  it('may have format 1, whose entries list no tasks', () => {
+    const run = { version: 1, id: 'r', playbook: '', who: '', since: '' };
+    const about = { title: 't', count: 1, values: [], handlers: [{ name: 'n' }], lost: [] };
+    const { entries } = recordsFact('/s', run).parse(
+      reply(`\n== e\n${JSON.stringify(about)}\nc/f\nc/g\nend\nend`),
+    );
+    assert.deepEqual(
+      entries.map(({ lists, about }) => [lists, about.tasks]),
+      [[[['c/f', 'c/g']], [{ values: [], handlers: ['n'] }]]],
     );
   });
 

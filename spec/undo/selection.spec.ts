@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { handlerTasks, NEEDS_PLAYBOOK } from '../../lib/model/flow/task-handler.ts';
 import { notified } from '../../lib/model/handler.ts';
+import { RECORDS_UPDATE } from '../../lib/model/results/events.ts';
 import { watchReads } from '../../lib/model/vars/read-rules.ts';
 import { asRun } from '../../lib/run/as-run.ts';
 import { action } from '../../lib/tasks/commands/action.ts';
@@ -33,7 +34,7 @@ describe('the attempts of a deployment @ci', () => {
       ...tasks
         .split(' ')
         .map((each) => each.split(':'))
-        .map(([task, status]) => ({ type: 'task', host: 'h', task, status })),
+        .map(([task, status]) => ({ type: 'task', host: 'h', task: task?.replaceAll('_', ' '), status })),
       {
         type: 'recap',
         exitCode,
@@ -68,6 +69,11 @@ describe('the attempts of a deployment @ci', () => {
       both,
       [journal(1, { tasks: 'a:changed c:failed' })],
       '3 selected,1 retried',
+    ],
+    'include a run whose removals by pruned do not recur': [
+      journal(2),
+      [journal(1, { tasks: `a:changed b:changed ${RECORDS_UPDATE.replaceAll(' ', '_')}:changed` })],
+      '2 selected,1 retried',
     ],
     'include only resumed runs if the run is named': [
       journal(4, { start: { request: { resume: 2 } } }),
@@ -348,6 +354,34 @@ describe('the preparation of a rollback @ci', () => {
     const a = [recordsOf(1, NEW, { isRolling: true })];
     assert.match((await fleet({ a, b: a }).undo()).said, /--serial 1/);
     assert.equal((await fleet({ a, b: a }).undo({ serial: 1 })).said + (await fleet({ a }).undo()).said, '');
+  });
+
+  it('warns once if it repeats a restart with old and new files', async () => {
+    const edits: Edit[] = [NEW, ['', fileAt('/d/g', 1)], ['', '', { repeats: [{ name: 'r', script: ':' }] }]];
+    const a = [{ ...recordsOf(1), entries: planFor(edits, '').history.entries }];
+    const said = async (content: number) =>
+      (
+        await fleet({ a }, { check: false, now: NEW[1] + fileAt('/d/g', content) }).undo({
+          approve: () => true,
+        })
+      ).said;
+    assert.deepEqual(
+      [await said(2), await said(1)],
+      ['a: undo repeats a restart with a mix of old and new files', ''],
+    );
+  });
+
+  it('keeps a new file if another user has removed a file without a copy', async () => {
+    const said = async (removal: Edit) => {
+      const rollback = new Rollback({}, []);
+      const { context, warnings } = fleet({ a: [recordsOf(1)] });
+      await rollback.load(1, fleet({ a: [recordsOf(1, removal)] }).context);
+      await rollback.prepare(0, context);
+      await rollback.tasks(0, context);
+      return warnings.join();
+    };
+    assert.match(await said([fileAt('/old', 2), '']), /would keep \/f: it may replace \/old/);
+    assert.equal(await said([fileAt('/old', 2), fileAt('/old', 3)]), '');
   });
 
   it('warns that format 1 cannot exclude an alias', async () => {

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
-import { action, command, group, restart, sh, type Task } from '../../lib/index.ts';
+import { action, command, group, PlayError, restart, sh, type Task } from '../../lib/index.ts';
 import type { Confirmation } from '../../lib/model/flow/confirmation.ts';
 import { handlerTask } from '../../lib/model/handler.ts';
+import { logInBefore } from '../../lib/undo/confirmed/new-login.ts';
 import { pendingTimers } from '../../lib/undo/confirmed/pending.ts';
+import { Cause } from '../../lib/util/cause.ts';
 import { elapsed, simulateSleep } from '../support/simulated-clock.ts';
 import { changeOf, REFUSED, SILENT, SimulatedStep, writing } from './simulated-step.ts';
 
@@ -255,6 +257,49 @@ describe('the guard of a login @ci', () => {
       );
     });
 
+  it("only warns, and rolls nothing back, if the controller's credential has expired", async () => {
+    const failing = (cause: Cause) => {
+      const step = guarded();
+      step.apply(script());
+      step.failures = Array(9).fill(new PlayError({ ...REFUSED.toTrouble(), cause }));
+      return step;
+    };
+    const step = failing(new Cause('lost-credential', 'the certificate has expired'));
+    assert.equal(await step.records.verifyLogins(false), undefined);
+    assert.deepEqual(step.log, ['login root', 'login root']);
+    assert.match(
+      step.warnings.join(),
+      /can't be tested after "script" .*because the certificate has expired/,
+    );
+    assert.ok(await failing(new Cause('wrong-password', 'x')).records.verifyLogins(false));
+  });
+
+  it('restores no further files if the credential expires during the rollback', async () => {
+    const step = guarded();
+    step.apply(script());
+    const expired = new PlayError({ kind: 'failed', code: 'connection-settings', what: 'no key' });
+    step.failures = [REFUSED, REFUSED, expired, expired];
+    assert.match((await step.records.verifyLogins(false))?.what ?? '', /could not be restored/);
+    assert.deepEqual(
+      step.log.filter((line) => line !== 'login root'),
+      ['old revert', 'outdate', 'old discard'],
+    );
+  });
+
+  it('names the keys that its rollback has put back', async () => {
+    const step = guarded();
+    step.apply(script());
+    step.failures = Array(4).fill(REFUSED);
+    step.answers = [
+      'reverted\nkey /a/keys:from="::1" ssh-rsa AAAA0123456789abcdef ann\nlog\nkey to nothing',
+      `/archive\nkey /b/keys:ssh-ed25519 AAAAx ${'c'.repeat(99)}\nno key /c:ssh-rsa AAAAy`,
+    ];
+    assert.deepEqual((await step.records.verifyLogins(false))?.why?.split('\n').slice(2, -1), [
+      'this key is valid again in /a/keys: ssh-rsa …456789abcdef ann',
+      `this key is valid again in /b/keys: ssh-ed25519 …AAAAx ${'c'.repeat(79)}`,
+    ]);
+  });
+
   it('outlasts the rate limit of ufw', async () => {
     const step = guarded();
     step.apply(script());
@@ -278,5 +323,37 @@ describe('the guard of a login @ci', () => {
         assert.equal(await step.records.abandon(), undefined);
         assert.deepEqual(step.log, isLockOutAllowed ? [] : ['later file /etc/sudoers']);
       }
+  });
+});
+
+describe('the attempts of a new login @ci', () => {
+  simulateSleep();
+  /** The time limit of each attempt. */
+  async function limits(failure: PlayError, seconds: number, isBrief = false) {
+    const found: number[] = [];
+    const logIn = async (limit: number) => {
+      found.push(limit);
+      return failure;
+    };
+    await logInBefore(performance.now() + seconds * 1000, { logIn }, undefined, isBrief);
+    return found;
+  }
+
+  it('get the remaining time, but between 2 and 20 seconds', async () => {
+    assert.deepEqual(await limits(SILENT, 23), [20, 20, 20, 16, 8]);
+    assert.deepEqual(await limits(SILENT, 0), [2]);
+  });
+
+  it('end after two refusals of any kind', async () => {
+    const password = new PlayError({ kind: 'unreachable', code: 'password-refused', what: 'x' });
+    for (const failure of [password, new PlayError({ kind: 'failed', what: 'no sudo' })])
+      assert.equal((await limits(failure, 60)).length, 2);
+  });
+
+  it('end sooner in the test at the end of a run', async () => {
+    assert.deepEqual(
+      [(await limits(SILENT, 60, true)).length, (await limits(REFUSED, 60, true)).length],
+      [2, 1],
+    );
   });
 });

@@ -3,7 +3,7 @@ import { Progress } from '../../../lib/journal/progress.ts';
 import type { Play } from '../../../lib/model/play.ts';
 import type { Strictness } from '../../../lib/model/results/warning-codes.ts';
 import { Site } from '../site.ts';
-import { action } from '../things.ts';
+import { action, thing } from '../things.ts';
 
 /** What h2 has run after a play whose only host has failed, followed by the codes of the warnings. */
 async function outcome(strict: Strictness, first: Partial<Play> = {}, second: Partial<Play> = {}) {
@@ -33,6 +33,54 @@ describe('a play in which every host has failed', () => {
   it('lets later plays run with allow or always', async () => {
     assert.deepEqual(await outcome(2, { allow: ['failed-play'] }), ['deploy']);
     assert.deepEqual(await outcome(2, {}, { always: true }), ['deploy']);
+  });
+
+  it('also ends the run at level 2 if only its first batch has failed, unless maxFailed tolerates that', async () => {
+    async function later(more: Partial<Play>) {
+      const site = new Site((host, { code }) =>
+        host === 'h1' && code.includes('do a') ? { code: 1 } : undefined,
+      );
+      const plays = [
+        { serial: 1, tasks: [action({ name: 'a' })], ...more },
+        { hosts: 'h9', tasks: [action({ name: 'later' })] },
+      ];
+      await site.run(plays, { strict: 2 });
+      const warning = site.of('warning').find(({ code }) => code === 'failed-play');
+      return [site.host('h9').done, /^all hosts (.*?) play/.exec(warning?.text ?? '')?.[1]];
+    }
+    assert.deepEqual(await later({}), [[], 'in a batch of']);
+    assert.deepEqual(await later({ hosts: 'h1' }), [[], 'of']);
+    for (const more of [{ maxFailed: 1 }, { serial: 2 }])
+      assert.deepEqual(await later(more), [['later'], undefined]);
+  });
+
+  it('stops neither drift nor a plan, which read all hosts despite failures and gates', async () => {
+    const gates = [{ name: 'g', at: ['before'] as const, check: () => ['closed'] }];
+    for (const [options, more, expected] of [
+      [{ drift: true }, {}, 'h1,h2,h3,h9'],
+      [{ drift: true }, { gates, maxFailed: 0 }, 'h1,h2,h3,h9'],
+      [{ check: true, basis: true }, {}, 'h1,h2,h3,h9'],
+      [{ check: true }, {}, 'h1'],
+    ] as const) {
+      const site = new Site((host, { code }) =>
+        host === 'h1' && code.includes('get a') ? { code: 1 } : undefined,
+      );
+      const tasks = [thing({ name: 'a', value: 'new' })];
+      await site.run(
+        [
+          { serial: 1, tasks, ...more },
+          { hosts: 'h9', tasks },
+        ],
+        { strict: 2, ...options },
+      );
+      assert.equal(
+        site
+          .of('task')
+          .map(({ host }) => host)
+          .join(),
+        expected,
+      );
+    }
   });
 
   it('is followed by its cleanup again when the run is resumed', async () => {

@@ -1,9 +1,19 @@
 import assert from 'node:assert/strict';
-import { block, type GateContext, playSteps, sh, withResult } from '../../../lib/index.ts';
+import {
+  block,
+  type GateContext,
+  playSteps,
+  type RunOptions,
+  action as script,
+  secret,
+  sh,
+  withResult,
+} from '../../../lib/index.ts';
 import { Progress } from '../../../lib/journal/progress.ts';
 import type { Play } from '../../../lib/model/play.ts';
 import type { Task } from '../../../lib/model/task.ts';
-import { role, Site } from '../site.ts';
+import { withEarlierRuns } from '../../../lib/run/prepare/earlier-runs.ts';
+import { type Override, role, Site } from '../site.ts';
 import { action, thing } from '../things.ts';
 
 const act = (name: string, options = {}) => action({ name }, options);
@@ -37,6 +47,79 @@ describe('what a resumed run says about the tasks that it skips', () => {
         [named, [], '1'],
       );
     });
+});
+
+describe('a resumed run with a task that it skips', () => {
+  async function named(before: readonly Task[], after: readonly Task[], hosts = 'h1', override?: Override) {
+    const hashKey = () => 'key';
+    const first = new Site();
+    await first.run([{ hosts, tasks: before }], { hashKey });
+    const resumed = new Progress();
+    for (const event of first.events) resumed.take(event);
+    const site = new Site(override);
+    const options: Partial<RunOptions> = {
+      hashKey,
+      limit: hosts.slice(-2),
+      finished: (...of) => resumed.finished(...of),
+      made: (...of) => resumed.made(...of),
+    };
+    await site.run([{ hosts, tasks: after }], withEarlierRuns(options, { resumed }));
+    return site
+      .of('warning')
+      .map(({ code, host, text }) => `${code} ${host} ${/since: (.*);/.exec(text)?.[1]}`);
+  }
+
+  it('notices a new value of its secret', async () => {
+    const login = (password: string) => [script({ title: 'login', run: sh`do ${secret(password)}` })];
+    assert.deepEqual(await named(login('hunter-1'), login('hunter-1')), []);
+    assert.deepEqual(await named(login('hunter-1'), login('hunter-2')), ['resume-skips-change h1 "login"']);
+  });
+
+  it('notices another user', async () => {
+    assert.equal((await named([act('a')], [act('a', { as: 'ann' })])).length, 1);
+  });
+
+  it('does not miss a task with once on a host that has not run it', async () => {
+    const tasks = [act('migrate', { once: true }), act('a')];
+    assert.deepEqual(await named(tasks, tasks, 'h1,h2'), []);
+    assert.deepEqual(await named(tasks, [act('other', { once: true }), act('a')]), [
+      'resume-skips-change h1 "other"',
+    ]);
+  });
+
+  it('names it if its probe does not answer', async () => {
+    const hanging: Override = (_, { code }) => (code.includes('get t') ? 'HANG' : undefined);
+    assert.deepEqual(await named([set('old')], [set('old')], 'h1', hanging), ['resume-skips-change h1 "t"']);
+  });
+});
+
+describe('a task that reverts the task of an earlier play', () => {
+  async function warnings(second: Partial<Play>, options: Partial<RunOptions> = {}) {
+    const site = new Site((_, { code }) => (code.includes('do bad') ? { code: 1 } : undefined));
+    await site.run(
+      [
+        { hosts: 'h1', tasks: [set('1')] },
+        { hosts: 'h1', ...second },
+      ],
+      options,
+    );
+    return site.of('warning').map(({ code, host }) => `${code} ${host}`);
+  }
+
+  it('causes a warning', async () =>
+    assert.deepEqual(await warnings({ tasks: [set('2')] }), ['task-order h1']));
+
+  it('causes none in a rollback, or in a self-contained role', async () => {
+    const roles = [playSteps('r', [() => () => [set('2')]], { selfContained: true })];
+    assert.deepEqual(
+      [
+        await warnings({ tasks: [act('bad')], undo: [set('2')] }),
+        await warnings({ tasks: [set('2')] }, { playbookName: 'undo' }),
+        await warnings({ roles }),
+      ].flat(),
+      [],
+    );
+  });
 });
 
 describe('the events of a step', () => {

@@ -1,6 +1,6 @@
 // The parts of a batch that an executor, such as a Temporal worker, controls.
 import assert from 'node:assert/strict';
-import { defineFact, type RunOptions, sh } from '../../../lib/index.ts';
+import { defineFact, parallel, type RunOptions, sh } from '../../../lib/index.ts';
 import type { Play } from '../../../lib/model/play.ts';
 import { closeRunning, openRunning } from '../../../lib/run/open-running.ts';
 import { prepareRun } from '../../../lib/run/prepare/prepare.ts';
@@ -128,6 +128,42 @@ describe('a slice of a batch', () => {
       ),
     );
     assert.deepEqual([names, seen], [['\np\nbefore\ng', 'closed'], [[[...'abc'], '/cache', 3]]]);
+  });
+
+  it('tells the executor about each step, its changes and its end', async () => {
+    const log: string[] = [];
+    const around: Running['around'] = ({ play, role, host, branch }, tasks) => {
+      log.push(`${play} ${role} ${host} [${branch}] ${tasks.map(({ title }) => title)}`);
+      return {
+        task: (_, work) => work(),
+        applying: ({ title }, apply) => void log.push(`${title}: ${apply?.script}`),
+        ended: (isOk) => void log.push(`end ${isOk}`),
+      };
+    };
+    const play = { roles: roles.slice(0, 2), tasks: [action({ name: 'bad' })] };
+    await inSlice(play, runBatch, { hooks: { around }, options: { skipTags: ['b'] } });
+    assert.deepEqual(log, [
+      ...['p a h1 [] a', 'a: do a', 'end true'],
+      ...['p b h1 [] ', 'end true'],
+      ...['p tasks h1 [] bad', 'bad: do bad', 'end false'],
+    ]);
+    const steps = parallel(...roles.slice(0, 2));
+    log.length = 0;
+    await inSlice({ roles: steps }, runBatch, { hooks: { around } });
+    assert.equal(new Set(log.flatMap((line) => /\[.*\]/.exec(line)?.[0] ?? [])).size, 2);
+  });
+
+  it("gives the executor the common shell of the play's user or of the login user", async () => {
+    const same = await inSlice(
+      { roles, become: true },
+      async ({ shells, planned: { hosts } }) => {
+        const own = await Promise.all(hosts.map((host) => shells.session(host)));
+        const common = [false, true].map((isLogin) => shells.forBranch('/1').commonSession('h1', isLogin));
+        return (await Promise.all(common)).map((session) => own.includes(session));
+      },
+      { options: { user: 'ops' } },
+    );
+    assert.deepEqual(same, [true, false]);
   });
 
   it('counts an unreadable task as differing', async () => {

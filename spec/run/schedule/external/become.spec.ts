@@ -4,6 +4,8 @@ import type { RelayOptions } from '../../../../lib/host/session-options.ts';
 import { PlayError, sh } from '../../../../lib/index.ts';
 import { relayAs } from '../../../../lib/run/schedule/external/relay-as.ts';
 import type { Shells } from '../../../../lib/run/schedule/hosts/shells.ts';
+import { Site } from '../../site.ts';
+import { command, externalRole, relaying } from './stand-ins.ts';
 
 describe("the shell for another program's command with become", () => {
   /** Sends two commands, and returns where they ran. */
@@ -50,5 +52,40 @@ describe("the shell for another program's command with become", () => {
     assert.equal(await route(sudo, { error: failure('no terminal') }), 'login:root,login:root');
     for (const error of [wrong, new PlayError({ kind: 'unreachable', what: 'lost' })])
       await assert.rejects(route(sudo, { error }), error);
+  });
+});
+
+describe("another program's command that sudo refuses", () => {
+  /** Sends two commands. sudo refuses the first attempts with these messages. Returns the attempts. */
+  async function attempts(...refusals: string[]) {
+    const log: string[] = [];
+    const site: Site = new Site((host, { as, code }) => {
+      if (!code.includes('echo module')) return undefined;
+      log.push(as ? 'sudo' : 'shell');
+      const stderr = as && refusals.shift();
+      return stderr
+        ? { code: 1, stdout: `\n${site.host(host).batches.at(-1)?.mark} switch\n`, stderr }
+        : undefined;
+    });
+    const program = externalRole(async (job) => {
+      for (const _ of [1, 2])
+        log.push(`exit ${(await job.host('h1', {}).run({ ...command, user: 'root' })).code}`);
+    });
+    await site.run([{ hosts: 'h1', become: true, roles: [program] }], {
+      user: 'ops',
+      connect: async ({ name }) => relaying(site.host(name)),
+    });
+    return log.join();
+  }
+  const TERMINAL = 'sudo: sorry, you must have a tty to run sudo';
+
+  it("runs in the play's shell from then on", async () => {
+    assert.equal(await attempts(), 'sudo,exit 0,sudo,exit 0');
+    assert.equal(await attempts('ops is not in the sudoers file'), 'sudo,shell,exit 0,shell,exit 0');
+  });
+
+  it('is repeated once on a terminal if sudo asks for one', async () => {
+    assert.equal(await attempts(TERMINAL), 'sudo,sudo,exit 0,sudo,exit 0');
+    assert.equal(await attempts(TERMINAL, TERMINAL), 'sudo,sudo,shell,exit 0,shell,exit 0');
   });
 });

@@ -2,20 +2,14 @@
 import assert from 'node:assert/strict';
 import { standIn } from '../../../../lib/extras/ansible/play/stand-in.ts';
 import { defineRole, PlayError, type RunOptions, sh } from '../../../../lib/index.ts';
-import type {
-  ExternalJob,
-  ExternalOutcome,
-  ExternalPlay,
-  PlayJob,
-  RolesJob,
-} from '../../../../lib/model/external.ts';
+import type { ExternalJob, ExternalOutcome, PlayJob, RolesJob } from '../../../../lib/model/external.ts';
 import { asRoleUse } from '../../../../lib/model/role.ts';
 import { eachWorld, rewriting } from '../../../undo/world.ts';
 import { names, role, Site } from '../../site.ts';
 import { action } from '../../things.ts';
+import { command, externalPlay } from './stand-ins.ts';
 
 const BROKEN = new PlayError({ kind: 'failed', what: 'broken' });
-const command = { title: 'module', script: sh`echo module`, signal: new AbortController().signal };
 const tasks = [action({ name: 'later' })];
 let site: Site;
 
@@ -304,28 +298,13 @@ describe('a play of another program', () => {
   ) {
     site = new Site((host, { code }) => (host === 'h1' && code.includes('do bad') ? { code: 1 } : undefined));
     jobs = [];
-    const external: ExternalPlay = {
-      file: 'site.yml',
-      name: 'other',
-      pattern: 'web',
-      hosts,
-      roles: ['a'],
-      tasks: [],
-      startNames: ['module'],
-      tags: ['own'],
-      hasIncludes: false,
-      standIn: standIn(() => 'module'),
-      async run(job) {
-        jobs.push(job);
-        await job.start(names);
-        await work(job);
-        return { failed, isAborted };
-      },
+    const run = async (job: PlayJob) => {
+      jobs.push(job);
+      await job.start(names);
+      await work(job);
+      return { failed, isAborted };
     };
-    const placeholder = {
-      hosts: 'all',
-      foreignPlaybook: { open: async () => ({ plays: [external], warnings: [], async close() {} }) },
-    };
+    const placeholder = externalPlay(run, { hosts });
     return site.run([{ tasks: [], ...before }, placeholder, { tasks }], options);
   }
 

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
+import type { InventoryHost } from '../../../../lib/inventory/inventory.ts';
 import { parseInventory } from '../../../../lib/inventory/load.ts';
+import { connectingAhead } from '../../../../lib/run/schedule/hosts/connect-ahead.ts';
 import { PlayError } from '../../../../lib/util/errors.ts';
 import { Latch, othersFirst } from '../../../support/latch.ts';
 import { Site } from '../../site.ts';
@@ -51,5 +53,46 @@ describe('connecting to more hosts than --forks', () => {
     } finally {
       mock.timers.reset();
     }
+  });
+});
+
+describe('the number of pending connections', () => {
+  beforeEach(() => mock.timers.enable({ apis: ['setInterval'] }));
+  afterEach(() => mock.timers.reset());
+  const hosts = [...parseInventory('web: {hosts: {"h[001:700]": }}', 'hosts.yml').hosts.values()];
+
+  /** After each interval of two seconds, and once more after the end. `answers` are the intervals in which a host has answered. */
+  async function growth(forks: number, answers: readonly number[] = []) {
+    const contacted = new Set(hosts.slice(0, forks));
+    const attempts = { pending: forks, succeeded: 3 };
+    const pool = {
+      attempts,
+      isContacted: (host: InventoryHost) => contacted.has(host),
+      connectEarly(host: InventoryHost) {
+        attempts.pending = contacted.add(host).size;
+      },
+    };
+    const work = new Latch();
+    const ended = connectingAhead(hosts, pool, forks, work.opened);
+    const counts = [0, 1, 2].map((interval) => {
+      if (answers.includes(interval)) attempts.succeeded += 1;
+      mock.timers.tick(2000);
+      return attempts.pending;
+    });
+    work.open();
+    await ended;
+    mock.timers.tick(2000);
+    return [...counts, attempts.pending];
+  }
+
+  it('grows fivefold while no host answers, up to 500', async () => {
+    assert.deepEqual(await growth(2), [10, 50, 250, 250]);
+    assert.deepEqual(await growth(20), [100, 500, 500, 500]);
+    assert.deepEqual(await growth(600), [600, 600, 600, 600]);
+  });
+
+  it('stays after an answer, and with one fork', async () => {
+    assert.deepEqual(await growth(2, [0, 2]), [2, 10, 10, 10]);
+    assert.deepEqual(await growth(1), [1, 1, 1, 1]);
   });
 });

@@ -105,6 +105,10 @@ describe('a run that needs a lock', () => {
     assert.ok(elapsed() >= 2 && elapsed() <= 6);
   });
 
+  it('tries a busy lock once if it is on the first host, where its rival leads', async () => {
+    assert.equal((await lock(['busy ann', 'held '])).log, 'release busy');
+  });
+
   it('shows the task that it follows as a play', async () => {
     const play = 'other run on h1';
     const of = { play, host: 'h1', role: 'follow' };
@@ -129,5 +133,77 @@ describe('a run that needs a lock', () => {
         ],
       );
     }
+  });
+});
+
+describe('a lock on several hosts', () => {
+  simulateSleep();
+  /** The playbook lists h3 first. A host without further answers is unreachable. Returns the attempts and the outcome. */
+  async function lock(
+    answers: Record<string, string[]>,
+    options: Partial<Running['options']> = {},
+    plays: object[] = [],
+  ) {
+    const log: string[] = [];
+    const sessionOn = (name: string) => ({
+      name,
+      async hold() {
+        log.push(name);
+        const line = answers[name]?.shift() ?? 'busy ann';
+        return { line, ended: new Promise(() => {}), release() {} };
+      },
+      async ask() {
+        log.push(`ask ${name}`);
+        return [{ stdout: '' }];
+      },
+    });
+    async function session({ name }: { readonly name: string }) {
+      if (name === 'h9' && !answers[name]) throw new PlayError({ kind: 'aborted', what: 'interrupted' });
+      if (!answers[name]) throw new PlayError({ kind: 'unreachable', what: 'lost' });
+      return sessionOn(name);
+    }
+    const running = {
+      options,
+      plays,
+      locked: ['h3', 'h1', 'h2'].map((name) => inventory.hosts.get(name)),
+      playbook: { lock: { name: 'db' } },
+      author: { run: 'own', lock: 'db', who: 'me', playbook: 'site', since: 'today', process: '1' },
+      connections: { route: () => ({ user: 'root' }) },
+      pool: { attempts: {}, session },
+      emit: (event: RunEvent) =>
+        event.type === 'gate' && log.push(`refused ${event.code} ${event.reasons.length}`),
+    } as unknown as Running;
+    await inNewScope(() => withLock(running, async () => log.push('work')));
+    return log.join();
+  }
+  const free = () => ({ h1: ['held '], h2: ['held '], h3: ['held '] });
+
+  it('is taken in the order of their names', async () => {
+    assert.equal(await lock(free(), { wait: true }), 'h1,h2,h3,work');
+  });
+
+  it('is tried again by the run that has the first reachable host', async () => {
+    assert.equal(await lock({ ...free(), h3: ['busy ann', 'held '] }), 'h1,h2,h3,h3,work');
+    assert.equal(await lock({ h2: ['held '], h3: ['busy ann', 'held '] }), 'h2,h3,h3,work');
+  });
+
+  it('is given up at once by a run without that host, and after two seconds by the other', async () => {
+    assert.deepEqual(
+      [await lock({ ...free(), h1: [], h2: [] }), elapsed()],
+      ['h1,h2,h3,refused locked 1', 0],
+    );
+    assert.match(await lock({ ...free(), h2: [] }), /^h1,h2,h3(,h2){6,7},refused locked 1$/);
+  });
+
+  it('is not tried again after an error', async () => {
+    assert.equal(await lock({ ...free(), h2: ['no flock'] }), 'h1,h2,h3,refused undefined 1');
+    assert.equal(await lock({ h1: ['no flock'], h2: [] }), 'h1,h2,refused locked 2');
+  });
+
+  it('looks for running scripts on the other hosts of the run, unless they need no shell', async () => {
+    const hosts = ['h1', 'h9'].map((name) => inventory.hosts.get(name));
+    assert.match(await lock({ ...free(), h9: [] }, {}, [{ play: {}, hosts }]), /^(?!.*ask h1).*ask h9/);
+    assert.equal(await lock(free(), {}, [{ play: { inProcess: true }, hosts }]), 'h1,h2,h3,work');
+    await assert.rejects(lock(free(), {}, [{ play: {}, hosts }]), { kind: 'aborted' });
   });
 });

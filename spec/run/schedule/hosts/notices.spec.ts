@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
-import { file, type RunEvent, secret, sh, type Task } from '../../../../lib/index.ts';
+import { defineTask, file, type RunEvent, secret, sh, type Task } from '../../../../lib/index.ts';
 import { handlerTask, notifierId } from '../../../../lib/model/handler.ts';
 import { playbookNote } from '../../../../lib/model/handler-notes.ts';
 import { FailedTurns } from '../../../../lib/model/handler-turns.ts';
 import { withoutContent } from '../../../../lib/run/schedule/hosts/file-content.ts';
 import { OrphanedHandlers } from '../../../../lib/run/schedule/hosts/orphaned-handlers.ts';
 import { SecretFiles } from '../../../../lib/run/schedule/hosts/secret-files.ts';
+import { thingType } from '../../things.ts';
 
 const config = file({ path: '/conf', content: '' });
 
@@ -106,6 +107,15 @@ describe('file content in the output', () => {
         files.has(config, undefined),
       ],
       [true, true, false, false],
+    );
+    const resources = ['/key', '/other'].map((id) => ({ kind: 'file', id, state: { type: 'file' } }));
+    const tree = defineTask({ ...thingType, claims: () => ({}), resources: () => resources })({
+      name: 't',
+      value: '',
+    });
+    assert.deepEqual(
+      ['/other', '/key', 'unnamed'].map((path) => files.has(tree, path)),
+      [false, true, true],
     );
   });
 });

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
+import { mock } from 'node:test';
 import { PlayError, type RunEvent, sh } from '../../../../lib/index.ts';
 import type { InventoryHost } from '../../../../lib/inventory/inventory.ts';
 import { firstLogin } from '../../../../lib/run/schedule/hosts/first-login.ts';
 import { warnOfLockOuts } from '../../../../lib/run/schedule/hosts/lock-outs.ts';
-import { withLogin } from '../../../../lib/run/schedule/hosts/login.ts';
+import { logIn, withLogin } from '../../../../lib/run/schedule/hosts/login.ts';
 import { Pool, type PoolOptions } from '../../../../lib/run/schedule/hosts/pool.ts';
 import { Shells } from '../../../../lib/run/schedule/hosts/shells.ts';
 import type { Running } from '../../../../lib/run/schedule/running.ts';
@@ -113,6 +114,23 @@ describe('the pool of connections', () => {
     pool.outdate('h1');
     await ask();
     assert.deepEqual([pool.roundTrips('h1'), pool.hasChanged], [2, true]);
+  });
+
+  it('ends a new login after its time limit, or at an interrupt', async () => {
+    mock.timers.enable({ apis: ['setTimeout'] });
+    const interrupt = new AbortController();
+    const connect: PoolOptions['connect'] = (_, signal) =>
+      new Promise((_, reject) => signal?.addEventListener('abort', () => reject(signal.reason)));
+    open([], { connect, run: { signal: interrupt.signal } });
+    const logins = [5, 6].map((seconds) => pool.anew(h1, undefined, seconds).catch(({ what }) => what));
+    mock.timers.tick(5000);
+    interrupt.abort(DOWN);
+    assert.deepEqual(await Promise.all(logins), ['the login timed out after 5 s', 'no route']);
+  });
+
+  it('fails a new login whose shell does not answer', async () => {
+    open([], { connect: async () => new ThingHost({}, () => 'HANG') });
+    assert.match(String(await logIn({ host: h1, become: false }, 5, running({ pool }))), /does not answer/);
   });
 
   it('falls back to a declared login', async () => {

@@ -1,0 +1,193 @@
+// What a step does around its tasks: the removals of `pruned`, and the test of a new login.
+import assert from 'node:assert/strict';
+import {
+  block,
+  definePlay,
+  defineRole,
+  defineTask,
+  file,
+  type Play,
+  PlayError,
+  pruned,
+  type RunOptions,
+  action as script,
+  sh,
+  type TaskList,
+} from '../../../lib/index.ts';
+import { simulateSleep } from '../../support/simulated-clock.ts';
+import { eachWorld } from '../../undo/world.ts';
+import { Site } from '../site.ts';
+import { action } from '../things.ts';
+
+describe('the removals of a step @ci', () => {
+  const world = eachWorld();
+  const at = (name: string) => world().at(name);
+  const write = (name: string, options = {}) => file({ path: at(name), content: '' }, options);
+  const list = (names: string, more = {}, options = {}) =>
+    pruned({ name: 'list', tasks: [...names].map((name) => write(name, options)), ...more });
+  async function run(tasks: TaskList, options: Partial<RunOptions> = {}, play: Partial<Play> = {}) {
+    const played = await world().run(
+      { plays: [{ ...definePlay({ name: 'p', hosts: 'all', tasks }), ...play }] },
+      { strict: 4, playbookName: 'site.ts', undo: false, ...options },
+    );
+    const codes = played.events.flatMap((event) => (event.type === 'warning' ? event.code : []));
+    return { ...played, outcome: [played.exitCode, world().sh('echo $(ls)'), ...codes].join() };
+  }
+  const DRY = { check: true };
+
+  describe('that would empty a block', () => {
+    beforeEach(() => run(list('ab')));
+
+    it('stop the block before its first change, also after an earlier change, and can be rescued', async () => {
+      assert.equal((await run([write('x'), list('c')])).outcome, '2,a b x');
+      assert.equal((await run(block({ tasks: list('c'), rescue: [write('y')] }))).outcome, '0,a b x y');
+    });
+
+    it('are only a warning below level 4, in a plan and in drift', async () => {
+      for (const options of [{ ...DRY, strict: 3 }, { ...DRY, basis: true }, { drift: true }] as const) {
+        const { events, outcome } = await run(list('c'), options);
+        assert.match(outcome, /,a b,unconfirmed-removal$/);
+        assert.ok(!events.some((event) => 'error' in event));
+      }
+    });
+
+    it('are accepted with the name of the block, with the declaration, and from a plan', async () => {
+      const allow = ['unconfirmed-removal'] as const;
+      const outcomes = [
+        await run(list('c'), { ...DRY, confirmRemoval: 'other' }),
+        await run(list('c'), { ...DRY, confirmRemoval: ['other', 'list'] }),
+        await run(list('c'), DRY, { allow }),
+        await run(list('c', { maxRemoved: 1 }), { ...DRY, strict: 3 }, { allow }),
+        await run(list('c'), { refuse: () => undefined }),
+      ];
+      assert.deepEqual(
+        outcomes.map(({ outcome }) => outcome),
+        ['2,a b', '0,a b', '0,a b', '2,a b', '0,c'],
+      );
+    });
+
+    it('stop at maxRemoved after an earlier change, at any level', async () => {
+      assert.equal((await run([write('x'), list('c', { maxRemoved: 1 })], { strict: 3 })).outcome, '2,a b x');
+    });
+  });
+
+  it('are named if tags prevent them', async () => {
+    const tags = { tags: ['t'] };
+    await run(list('ab', {}, tags));
+    const { said, outcome } = await run(list('a', {}, tags), { ...tags, strict: 3 });
+    assert.equal(outcome, '0,a b,task');
+    assert.match(said, /keeps \S+b until/);
+  });
+
+  it('name a block without an origin only at level 4, and not as drift', async () => {
+    await run(list('a'));
+    world().sh('rm ../pruned/list/.origin*');
+    const other = pruned({ name: 'other', tasks: [] });
+    const outcomes = [
+      await run(other, { drift: true }),
+      await run(other, { ...DRY, strict: 3 }),
+      await run(other, { ...DRY, playbookName: '' }),
+    ];
+    assert.deepEqual(
+      outcomes.map(({ outcome }) => outcome),
+      ['0,a,orphaned-block', '0,a', '0,a'],
+    );
+  });
+
+  describe('that fail', () => {
+    /** It can be removed only after the file `b`. */
+    const flag = defineTask<object, boolean>({
+      name: 'flag',
+      title: () => 'flag',
+      resources: () => [{ kind: 'flag', id: 'f', state: 'set' }],
+      fact: () => ({ name: 'flag', script: sh`test -e ${at('f')}`, parse: ({ code }) => code === 0 }),
+      diff: (isSet) => (isSet ? [] : [{ what: 'flag' }]),
+      apply: () => sh`touch ${at('f')}`,
+      removal: () => ({ script: sh`test ! -e ${at('b')}; rm -f ${at('f')}`, exists: (isSet) => isSet }),
+    });
+    const first = (...more: TaskList) => pruned({ name: 'first', tasks: [write('k'), more] });
+    beforeEach(() => run([first(flag({})), list('abc')]));
+
+    it('are tried again after a later block, without a second question', async () => {
+      const asked: string[] = [];
+      const confirm: RunOptions['confirm'] = async ({ task }) => asked.push(task) > 0;
+      const { outcome, said } = await run(list('ac'), { confirm }, { preTasks: first() });
+      assert.deepEqual([outcome, asked], ['0,a c k,retry', ['flag absent', `file ${at('b')} absent`]]);
+      assert.match(said, /"flag absent" failed: .*tried again after pruned "list"$/);
+    });
+
+    it('fail the host if the later block does not help', async () => {
+      assert.equal((await run([first(), list('ab')])).outcome, '2,a b f k,retry');
+    });
+
+    it('are not postponed to a block that has already run', async () => {
+      assert.equal((await run(first(), {}, { preTasks: list('abc') })).outcome, '2,a b c f k');
+    });
+  });
+});
+
+describe('the login after a step that may have closed it @quick', () => {
+  simulateSleep();
+  const firewall = (options = {}) => script({ title: 'close', run: sh`iptables -F` }, options);
+  /** Only the first login to each host works. */
+  async function run(
+    play: Partial<Play>,
+    strict: 2 | 3,
+    failure: Partial<PlayError> = { code: 'login-refused' },
+  ) {
+    const [site, known] = [new Site(), new Set<string>()];
+    const connect: RunOptions['connect'] = async ({ name }) => {
+      if (known.has(name)) throw new PlayError({ kind: 'unreachable', what: 'refused', code: failure.code });
+      known.add(name);
+      return site.host(name);
+    };
+    const later = { hosts: 'h1', tasks: [action({ name: 'later' })] };
+    const { exitCode } = await site.run([{ hosts: 'h1', tasks: [firewall()], ...play }, later], {
+      connect,
+      strict,
+    });
+    const warnings = site.of('warning');
+    const outcome = [
+      exitCode,
+      ...site.host('h1').done,
+      ...warnings.map(({ code, host }) => `${code} ${host}`),
+    ];
+    return { site, outcome: outcome.join(), text: warnings[0]?.text ?? '' };
+  }
+
+  it('fails as a task of its own at level 3, which no block rescues', async () => {
+    const { site, outcome } = await run(
+      { tasks: block({ tasks: [firewall()], rescue: [action({ name: 'r' })] }) },
+      3,
+    );
+    const { task, status, changes, error } = site.of('task').at(-1) ?? {};
+    assert.deepEqual(
+      [outcome, site.of('role').at(-1)?.tasks, task, status, changes],
+      ['2', ['test a new login'], 'test a new login', 'failed', []],
+    );
+    assert.match(error?.what ?? '', /new login failed after "close"/);
+  });
+
+  it('causes a warning at the end of the run below level 3', async () => {
+    const { outcome, text } = await run({}, 2);
+    assert.equal(outcome, '0,later,lock-out h1');
+    assert.match(text, /^you may be locked out: .*"close"/);
+    assert.match((await run({}, 2, { code: 'connection-settings' })).text, /can't be tested after "close"/);
+  });
+
+  it('causes a warning about the host of the change if the play or the role allows it', async () => {
+    const allow = ['lock-out'] as const;
+    assert.equal((await run({ allow, tasks: [firewall({ on: 'h9' })] }, 3)).outcome, '0,later,lock-out h9');
+    const roles = [defineRole({ name: 'r', allow, tasks: [firewall()] })()];
+    assert.equal((await run({ roles, tasks: [] }, 3)).outcome, '0,later,lock-out h1');
+  });
+
+  it('is not tested after the unknown scripts of a self-contained role', async () => {
+    const tasks = [script({ title: 'unknown', run: sh`:` })];
+    const roles = [defineRole({ name: 'r', selfContained: true, tasks })()];
+    assert.deepEqual(
+      [(await run({ roles, tasks: [] }, 3)).outcome, (await run({ tasks }, 3)).outcome],
+      ['0,later', '2'],
+    );
+  });
+});
