@@ -1,9 +1,18 @@
 // Reads a server's catalog. The tasks of a server share one script, and so do those of a database, so the engine runs it once.
-import { type Change, type Fact, type Pending, predicted, type Reply, type Script, sh } from '../../index.ts';
+import {
+  type Change,
+  type Fact,
+  type Pending,
+  predicted,
+  type Reply,
+  type Script,
+  type Secret,
+  sh,
+} from '../../index.ts';
 import { type Acl, aclSummary, DATABASE_ACLS, SCHEMA_ACLS } from './acl.ts';
 import { VERIFIERS } from './password.ts';
 import { ATTRIBUTES, type Attributes, MEMBERSHIPS, type Membership, OWNED } from './role-sql.ts';
-import { locationOf, NO_CONNECTION, type PostgresServer, printSql, psql } from './server.ts';
+import { locationOf, NO_CONNECTION, type PostgresServer, printSql, psql, psqlWithEither } from './server.ts';
 
 /** What every query reports. */
 export interface Catalog {
@@ -123,12 +132,13 @@ export function catalogFact<Parsed, State>(
   };
 }
 
-/** Reads the roles and databases of a server. */
+/** Reads the roles and databases of a server. @param newPassword the one that the task gives the administrator */
 export function serverFact<State>(
   server: PostgresServer | undefined,
   select: (catalog: ServerCatalog) => State,
+  newPassword?: Secret,
 ): Fact<State> {
-  return catalogFact(server, psql(server, SERVER_QUERY), select);
+  return catalogFact(server, psqlWithEither(server, newPassword, SERVER_QUERY), select);
 }
 
 /** Reads one database. Without a connection, the server's list of databases tells whether it is missing. */

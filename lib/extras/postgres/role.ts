@@ -26,10 +26,12 @@ import {
 } from './role-sql.ts';
 import {
   definePg,
+  isPeer,
   locationOf,
   type PostgresServer,
   PROGRAMS,
   psql,
+  psqlWithEither,
   SERVER,
   STATE,
   storedRemoval,
@@ -96,6 +98,12 @@ function attributesOf(want: PostgresRoleWant): Attributes {
   return Object.fromEntries(
     ATTRIBUTE_NAMES.flatMap((name) => (all[name] === undefined ? [] : [[name, all[name]]])),
   );
+}
+
+/** The password, if the task's own login needs it after the change. */
+function ownPassword({ name, password, server }: PostgresRoleWant): Secret | undefined {
+  const isOwn = password !== undefined && name === (server?.user ?? 'postgres') && !isPeer(server);
+  return isOwn ? secret(password) : undefined;
 }
 
 /** What separates a role from the wanted one. */
@@ -184,13 +192,16 @@ const roleType: FactTaskType<PostgresRoleWant, State> = {
       server: SERVER,
     },
   },
-  validate({ name, memberOf, password, expires = 'never', server }) {
+  validate(want) {
+    const { name, memberOf, password, expires = 'never', server } = want;
     validateServer(server);
     validateNames({ name, memberOf });
     if (name === 'public' || name === 'PUBLIC')
       throw new Error(`${name} stands for all roles: choose another name`);
     if (password !== undefined && !secret(password).matches(/^[^\0]+$/))
       throw new Error('password is empty or has a NUL character: set another, or omit it');
+    if (ownPassword(want)?.matches(/[\r\n]/))
+      throw new Error("the administrator's password has a line break, which psql can't read: remove it");
     if (expires !== 'never' && new Date(expires).toJSON() !== `${expires}T00:00:00.000Z`)
       throw new Error(`expires is "${expires}": write a date such as '2030-01-31', or 'never'`);
   },
@@ -228,6 +239,7 @@ const roleType: FactTaskType<PostgresRoleWant, State> = {
           scramIterations,
         };
       },
+      ownPassword({ name, password, server }),
     ),
   predict(state, want, pending) {
     const { kind, id } = resourceOf('role', want.name, want.server);
@@ -255,7 +267,7 @@ const roleType: FactTaskType<PostgresRoleWant, State> = {
     if (want.state === 'absent') return removeRole(server, name);
     const { wanted, names, added, removed, isPasswordNew } = differences(role ?? NEW_ROLE, want);
     const scriptWith = (verifier?: Secret) =>
-      psql(server, [
+      psqlWithEither(server, ownPassword(want), [
         'BEGIN;',
         (!role || names.length > 0) &&
           `${role ? 'ALTER' : 'CREATE'} ROLE ${identifier(name)} ${clausesOf(wanted, names)};`,
@@ -269,7 +281,10 @@ const roleType: FactTaskType<PostgresRoleWant, State> = {
   },
   undo(want, { role, canReadPasswords }) {
     if (!role || want.state === 'absent') return { isPartial: true };
-    const isPartial = differences(role, want).isPasswordNew && !canReadPasswords;
+    const { isPasswordNew } = differences(role, want);
+    // The stored scripts would log in with the old password.
+    if (isPasswordNew && ownPassword(want)) return { isPartial: true };
+    const isPartial = isPasswordNew && !canReadPasswords;
     return storedUndo(want.server, { values: restorables(role, want, canReadPasswords), isPartial });
   },
   removal: ({ name, server }) => ({

@@ -71,6 +71,16 @@ export function locationOf({ host, port }: PostgresServer = {}): string {
   return ` at ${host}${port === undefined ? '' : `:${port}`}`;
 }
 
+/** Whether the administrator logs in as the system user `postgres`. */
+export function isPeer({
+  host = '/',
+  user = 'postgres',
+  password,
+  passwordFile,
+}: PostgresServer = {}): boolean {
+  return user === 'postgres' && (password ?? passwordFile) === undefined && host.startsWith('/');
+}
+
 /** Defines the shell function `pg [DATABASE]`, which runs the SQL on its standard input. */
 export function definePg(server: PostgresServer = {}): Script {
   const { host, port, user = 'postgres', password, passwordFile, database = 'postgres' } = server;
@@ -82,10 +92,8 @@ export function definePg(server: PostgresServer = {}): Script {
     PGSSLMODE: server.sslMode,
     PGSSLROOTCERT: server.sslRootCert,
   };
-  const isPeer =
-    user === 'postgres' && (password ?? passwordFile) === undefined && (host ?? '/').startsWith('/');
   const run = lines(
-    isPeer &&
+    isPeer(server) &&
       sh`if [ "$(id -u)" = 0 ] && id postgres >/dev/null 2>&1; then
   exec "$(command -v runuser || echo su)" -s /bin/sh -c ${PSQL.quoted()} postgres
 fi`,
@@ -120,6 +128,20 @@ export function printSql(sql: Sql): Script {
 /** A script that runs SQL, and stops at the first error. */
 export function psql(server: PostgresServer | undefined, sql: Sql, database?: string): Script {
   return lines(definePg(server), sh`${printSql(sql)} | pg ${database === undefined ? [] : [database]}`);
+}
+
+/** As {@link psql}, but with another password of the administrator if the server's own one no longer logs in. */
+export function psqlWithEither(
+  server: PostgresServer | undefined,
+  password: Secret | undefined,
+  sql: Sql,
+): Script {
+  if (password === undefined) return psql(server, sql);
+  return sh`if { ${psql(server, [])}; } 2>/dev/null; then
+${psql(server, sql)}
+else
+${psql({ ...server, password, passwordFile: undefined }, sql)}
+fi`;
 }
 
 /** Hosts store the scripts of a rollback, so these must not contain the administrator's password. */

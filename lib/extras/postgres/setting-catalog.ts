@@ -3,7 +3,7 @@ import { didYouMean, type Fact, lines, type Script, sh } from '../../index.ts';
 import { catalogFact, rowsOf } from './catalog.ts';
 import { READ_FILES } from './restart.ts';
 import { type PostgresServer, psql } from './server.ts';
-import { checkFiles, PRINT_UNUSABLE, type UnusableFile } from './setting-files.ts';
+import { checkFiles, PRINT_UNUSABLE, type UnusableFile, type Values } from './setting-files.ts';
 import type { Definition } from './setting-values.ts';
 
 interface Setting extends Definition {
@@ -38,6 +38,8 @@ export interface SettingState {
   readonly unusable: readonly UnusableFile[];
   /** Whether the task has just notified its handlers. */
   readonly isAfterChange: boolean;
+  /** For a setting of TLS: the values of the later tasks for TLS in the step. */
+  readonly later?: Values;
 }
 
 const QUERY = [

@@ -17,6 +17,18 @@ const PEM_LABELS = {
   ssl_key_file: 'PRIVATE KEY',
 };
 
+/** The values of ALTER SYSTEM by the name of the setting; null for a reset. */
+export type Values = Readonly<Record<string, string | null>>;
+
+/** A query for the `name` and `value` of each setting at the next start, after these changes. */
+export function nextSettings(values: Values): string {
+  const own = `${literal(JSON.stringify(values))}::jsonb`;
+  return `SELECT name, coalesce(CASE WHEN source = 'command line' THEN setting ELSE ${own} ->> name END,
+      (SELECT f.setting FROM pg_file_settings f WHERE lower(f.name) = s.name
+        AND NOT (${own} ? s.name AND f.sourcefile LIKE '%/postgresql.auto.conf') ORDER BY seqno DESC LIMIT 1), boot_val) AS value
+    FROM pg_settings s`;
+}
+
 /**
  * Sets psql's variables `unusable` to a list of {@link UnusableFile}, and `key` and `cert` to the checked paths, for the state
  * after a change. A setting is checked for its own file, and `ssl` for all files of TLS. Empty for other settings.
@@ -24,11 +36,8 @@ const PEM_LABELS = {
  */
 export function checkFiles(name: string, text: string | undefined): Sql {
   if (!/^(?:ssl|(?:ssl_\w+|hba|ident)_file)$/.test(name)) return [];
-  const [own, value] = [literal(name), text === undefined ? 'NULL' : literal(text)];
-  const files = `WITH next AS (SELECT name, coalesce(CASE WHEN source = 'command line' THEN setting WHEN name = ${own} THEN ${value} END,
-      (SELECT f.setting FROM pg_file_settings f WHERE lower(f.name) = s.name
-        AND NOT (s.name = ${own} AND f.sourcefile LIKE '%/postgresql.auto.conf') ORDER BY seqno DESC LIMIT 1), boot_val) AS value
-    FROM pg_settings s)
+  const own = literal(name);
+  const files = `WITH next AS (${nextSettings({ [name]: text ?? null })})
   SELECT name, CASE WHEN value LIKE '/%' THEN value ELSE current_setting('data_directory') || '/' || value END AS path FROM next
   WHERE (value <> '' OR name IN ('ssl_cert_file', 'ssl_key_file')) AND name ~ '_file$' AND (name = ${own} AND ${text !== undefined}
     OR name ~ '^ssl' AND ${own} IN (name, 'ssl') AND (SELECT lower(value) ~ '^(on|t|y|1)' FROM next WHERE name = 'ssl'))`;
@@ -75,7 +84,7 @@ export const PRINT_UNUSABLE: Sql = [
     ELSE jsonb_build_array(jsonb_build_object('name', 'ssl_key_file', 'path', :'key', 'reason', :'fault')) END);`,
 ];
 
-/** Fails for ciphers or a curve that the host's OpenSSL rejects. The server finds that only when it loads its certificate. */
+/** Fails for ciphers or a curve that the host's OpenSSL rejects. While TLS is off, the server can't judge them. */
 export function requireKnownToOpenSsl(name: string, text: string | undefined): Script | undefined {
   if (text === undefined || (name !== 'ssl_ciphers' && name !== 'ssl_ecdh_curve')) return undefined;
   const test = name === 'ssl_ciphers' ? sh`ciphers -- ${text}` : sh`ecparam -noout -name ${text}`;

@@ -6,6 +6,7 @@ import {
   lines,
   type Pending,
   predicted,
+  type Resource,
   sh,
   type Task,
   type TaskHandler,
@@ -28,7 +29,8 @@ import {
   validateServer,
 } from './server.ts';
 import { probeAfterChange, type SettingState, settingFact } from './setting-catalog.ts';
-import { requireKnownToOpenSsl, requireResettable } from './setting-files.ts';
+import { requireKnownToOpenSsl, requireResettable, type Values } from './setting-files.ts';
+import { isTls, requireStartable, trialFact } from './setting-tls.ts';
 import { alterSystem, isRunning, itemsOf, normalize, textOf, validateValue } from './setting-values.ts';
 import { literal, type Sql } from './sql.ts';
 
@@ -49,6 +51,7 @@ export interface PostgresSettingWant {
 
 type Want = PostgresSettingWant;
 
+const KIND = 'PostgreSQL setting';
 const RELOAD = 'SELECT pg_reload_conf() \\gset';
 /** With these sources, the administrator's session hides the server's value. */
 const SESSION_SOURCES = ['global', 'database', 'user', 'database user', 'client', 'session'];
@@ -110,12 +113,36 @@ function requirePossible({ setting, canChange, libraries }: SettingState, value:
 function requireFiles({ unusable }: SettingState, want: Want, pending: readonly Pending[]): void {
   for (const { name, path, reason } of unusable) {
     const file = predicted(pending, 'file', path);
-    if ((file && file.exists !== false) || predicted(pending, 'PostgreSQL setting', idOf({ ...want, name })))
-      continue;
+    if ((file && file.exists !== false) || predicted(pending, KIND, idOf({ ...want, name }))) continue;
     throw new Error(
       `PostgreSQL can't use the ${name} ${path} (${reason}): provide the file, or set ${name} to another, before ${nameOf(want) === 'ssl' ? 'ssl is switched on' : 'this task'}`,
     );
   }
+}
+
+/** The values of TLS that these resources give the task's server. */
+function tlsValues(resources: readonly Resource[], want: Want): Values {
+  return Object.fromEntries(
+    resources.flatMap(({ kind, id, state }) => {
+      const [name = ''] = id.split(' ');
+      if (kind !== KIND || !isTls(name) || id !== idOf({ ...want, name })) return [];
+      return [[name, Object(state).value ?? null]];
+    }),
+  );
+}
+
+/** A key and its certificate have a task each, so a value may be usable only together with those of later tasks. */
+function trialOf(want: Want, { later = {} }: SettingState, pending: readonly Pending[] = []): Sql {
+  if (!isTls(nameOf(want))) return [];
+  const earlier = tlsValues(
+    pending.flatMap(({ resources = [] }) => resources),
+    want,
+  );
+  const own = { ...earlier, [nameOf(want)]: wantedText(want) ?? null };
+  return requireStartable(
+    Object.keys(later).length > 0 ? [own, { ...own, ...later }] : [own],
+    'correct the value; if it needs another setting, write the files first, and put both tasks into one list',
+  );
 }
 
 function changesOf(state: SettingState, want: Want, hasHandler: boolean): readonly Change[] {
@@ -135,6 +162,13 @@ function changesOf(state: SettingState, want: Want, hasHandler: boolean): readon
 function write(name: string, text: string | undefined): Sql {
   const declare = `SELECT count(set_config(${literal(name)}, '', false)) WHERE current_setting(${literal(name)}, true) IS NULL \\gset`;
   return [name.includes('.') && declare, alterSystem(name, text), RELOAD];
+}
+
+/** The statements for a setting that leaves `pruned`. */
+function reset(name: string): Sql {
+  const next = `keep the task for ${name}, or give it and those of the settings that it needs state: 'absent'`;
+  const trial = isTls(name) ? requireStartable([{ [name]: null }], next) : [];
+  return [...requireResettable(name), ...trial, ...write(name, undefined)];
 }
 
 function undoOf(want: Want, state: SettingState): Undo {
@@ -191,16 +225,27 @@ function settingType(hasHandler: boolean): FactTaskType<Want, SettingState> {
     programs: () => PROGRAMS,
     resources: (want) => [
       {
-        kind: 'PostgreSQL setting',
+        kind: KIND,
         id: idOf(want),
         state: { exists: want.state !== 'absent', value: wantedText(want) },
       },
     ],
     fact: (want) => settingFact(want.server, nameOf(want), wantedText(want)),
+    beside(state, want, step) {
+      if (!isTls(nameOf(want))) return state;
+      const all = step();
+      const at = all.findIndex(({ kind, id }) => kind === KIND && id === idOf(want));
+      return { ...state, later: tlsValues(all.slice(at + 1), want) };
+    },
     diff(state, want, pending) {
       requireFiles(state, want, pending);
       return changesOf(state, want, hasHandler);
     },
+    // In check mode, the files of other earlier tasks are missing.
+    consequences: (want, _, state, pending) =>
+      isTls(nameOf(want)) && pending.every(({ type }) => type?.startsWith('postgres'))
+        ? trialFact(want.server, trialOf(want, state, pending))
+        : undefined,
     notifies: (changes) => changes.some(({ what }) => what === 'restart'),
     warnings: (state, want) =>
       !hasHandler && needsOf(state, want).restart
@@ -211,17 +256,17 @@ function settingType(hasHandler: boolean): FactTaskType<Want, SettingState> {
     apply: (want, _, state) => ({
       script: lines(
         requireKnownToOpenSsl(nameOf(want), wantedText(want)),
-        psql(want.server, needsOf(state, want).write ? write(nameOf(want), wantedText(want)) : [RELOAD]),
+        psql(want.server, [
+          ...trialOf(want, state),
+          ...(needsOf(state, want).write ? write(nameOf(want), wantedText(want)) : [RELOAD]),
+        ]),
       ),
       probe: probeAfterChange(want.server),
     }),
     undo: (want, state) => storedUndo(want.server, undoOf(want, state)),
     removal: (want) => ({
-      kind: 'PostgreSQL setting',
-      script: storedRemoval(
-        want.server,
-        psql(want.server, [...requireResettable(nameOf(want)), ...write(nameOf(want), undefined)]),
-      ),
+      kind: KIND,
+      script: storedRemoval(want.server, psql(want.server, reset(nameOf(want)))),
       exists: ({ auto }) => auto !== undefined,
     }),
   };

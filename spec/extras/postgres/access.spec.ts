@@ -154,6 +154,80 @@ function tests(cluster: () => Cluster): void {
     await world().change([setting('ssl', false)]);
   });
 
+  it('writes no TLS setting with which the server would not start', async () => {
+    const { data, version } = cluster();
+    for (const name of ["a'\\ b", 'next']) {
+      const request = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=db'.split(' ');
+      execFileSync('openssl', [...request, '-keyout', `${name}.key`, '-out', `${name}.crt`], {
+        cwd: data,
+        stdio: 'ignore',
+      });
+      chownSync(join(data, `${name}.key`), statSync(data).uid, statSync(data).gid);
+    }
+    const pair = (name: string) => [
+      setting('ssl_key_file', `${name}.key`),
+      setting('ssl_cert_file', `${name}.crt`),
+    ];
+    await converge(world(), [...pair("a'\\ b"), setting('ssl', true)]);
+    const written = () => readFileSync(join(data, 'postgresql.auto.conf'), 'utf8');
+    const before = written();
+    const tooOld = setting('ssl_max_protocol_version', 'TLSv1.1');
+    const key = setting('ssl_key_file', 'next.key');
+    const elsewhere = postgresSetting({ name: 'ssl_cert_file', value: 'next.crt', server: { host: '/zz' } });
+    for (const [tasks, reason] of [
+      [[tooOld], /protocol version range/],
+      [[key], /key values mismatch/],
+      [[key, elsewhere], /key values mismatch/],
+      [[...pair('next'), tooOld], /protocol version range/],
+      ...(version >= 18 ? [[[setting('ssl_groups', 'zz')], /ssl_groups/] as const] : []),
+    ] as const)
+      for (const check of [true, false]) {
+        const { exitCode, said } = await world().play(tasks, { check });
+        assert.match(said, /would not start with these TLS settings/);
+        assert.match(said, reason);
+        assert.deepEqual([exitCode, written()], [2, before]);
+      }
+    assert.equal((await converge(world(), pair('next'))).length, 2);
+    const range = [setting('ssl_min_protocol_version', 'TLSv1'), tooOld];
+    await world().change(pruned({ name: 'range', tasks: range }), { undo: false });
+    const { said } = await world().play(pruned({ name: 'range', tasks: [tooOld] }));
+    assert.match(said, /would not start .*keep the task for ssl_min_protocol_version/s);
+    cluster().control('restart');
+    assert.equal(cluster().sql('SHOW ssl_cert_file'), 'next.crt');
+    assert.equal(cluster().sql('SELECT count(*) FROM pg_ls_tmpdir()'), '0');
+
+    const standby = cluster().standby();
+    try {
+      const on = (value: string) =>
+        postgresSetting({ name: 'ssl_min_protocol_version', value, server: standby.server });
+      assert.match((await world().play([on('TLSv1.3')])).said, /protocol version range/);
+      await world().change([on('TLSv1.1')]);
+    } finally {
+      standby.remove();
+    }
+    await world().change([setting('ssl', false), setting('ssl_max_protocol_version')]);
+  });
+
+  it("rotates the administrator's own password, and a rerun changes nothing", async () => {
+    cluster().sql("CREATE ROLE root LOGIN SUPERUSER PASSWORD 'one'");
+    writeFileSync(world().at('pgpass'), '*:*:*:root:two\n', { mode: 0o600 });
+    for (const [login, password] of [
+      [{ password: 'one' }, 'two'],
+      [{ passwordFile: world().at('pgpass') }, 'three'],
+    ] as const) {
+      const want = { name: 'root', password, server: { ...cluster().server, user: 'root', ...login } };
+      assert.deepEqual(changesIn(await world().change([postgresRole(want)])), ['password: another → set']);
+      assert.equal(cluster().client('root', password), 'root');
+      assert.deepEqual(changesIn(await world().change([postgresRole(want)])), []);
+      assert.match(
+        (await world().play([postgresRole({ ...want, password: 'x' })])).said,
+        /authentication failed/,
+      );
+      assert.throws(() => postgresRole({ ...want, password: 'a\nb' }), /has a line break/);
+    }
+    await world().change([postgresRole({ name: 'postgres', password: 'a\nb', server: cluster().server })]);
+  });
+
   it('fails an undo while the server is down, unless a handler starts it', async () => {
     await world().change([setting('work_mem', '5MB')]);
     cluster().control('stop');
