@@ -76,11 +76,12 @@ export class Script {
         all.push(value);
         continue;
       }
-      if (hasSecret(value))
+      const isObject = typeof value === 'object';
+      if (isObject && hasSecret(value))
         checkTemplate(source.place, () =>
           holes.isProcessArgument(i, outlines) ? VISIBLE_SECRET : undefined,
         );
-      if (value instanceof Script) {
+      if (isObject && value instanceof Script) {
         const inner = Script.#toQuoteAgain(value);
         if (inner && holes.isNested(i, outlines)) {
           const inlined = holes.inlined(i, holesOf(inner.literals));

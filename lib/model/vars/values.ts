@@ -181,6 +181,7 @@ function recordStrings(value: unknown, origin: Origin): void {
 
 function withNamedSecrets(value: unknown, schema: Schema, name: string): unknown {
   const wrapped = withSecrets(value, schema);
+  if (typeof wrapped !== 'object') return wrapped;
   for (const each of secretsIn(wrapped)) if (!isDecrypted(each)) namedSecret(each, name);
   return wrapped;
 }

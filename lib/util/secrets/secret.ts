@@ -132,7 +132,7 @@ export class ComposedSecret extends Secret {
 
 /** The value in plain text, whether or not it is a secret. */
 export function reveal(value: string | Secret): string {
-  return value instanceof Secret ? value.reveal() : value;
+  return typeof value === 'object' && value instanceof Secret ? value.reveal() : value;
 }
 
 /** A variable for a setting of the engine: a secret in plain text, and any other value unchanged. */

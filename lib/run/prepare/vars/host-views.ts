@@ -13,7 +13,7 @@ import type { Play } from '../../../model/play.ts';
 import type { CodedWarn } from '../../../model/results/warning.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import { maskedHost, valueForCode, varsForCode } from '../../../model/vars/decrypted-vars.ts';
-import type { SettingOf, VarsSchema } from '../../../model/vars/schema.ts';
+import type { VarsSchema } from '../../../model/vars/schema.ts';
 import type { Place } from '../../../util/errors.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { revealValue } from '../../../util/secrets/secret.ts';
@@ -100,7 +100,7 @@ export class HostViews {
       },
       toJSON: maskedHost,
       // The schema check guarantees the type.
-      setting: (of, name) => this.#setting(host, of, name) as SettingOf<typeof of.vars, typeof name>,
+      setting: this.#setting.bind(this, host) as HostView['setting'],
       selection: () => this.selection.of(host.name),
       extraVarNames: () => Object.keys(this.extra.vars),
       givenByPlaybook: () =>

@@ -45,13 +45,13 @@ export function roleVars(reading: Reading, defaults: CheckedVars = {}): CheckedV
   const unset: string[] = [];
   const facts = factBook();
   for (const [name, schema] of Object.entries(role.schema.properties)) {
-    const read = (book = factBook()) => book.attempt(() => givenValue(name, schema, reading));
+    const read = () => givenValue(name, schema, reading);
     const get = () => {
-      const { missing } = read();
+      const { missing } = factBook().attempt(read);
       return missing ? factBook().miss(missing, name).fail() : roleVar(reading, name, defaults);
     };
     mistakes.attempt(() => {
-      const { value, missing } = read(facts);
+      const { value, missing } = facts.attempt(read);
       if (missing) late[name] = { get, enumerable: true, configurable: true };
       else given[name] = value === undefined ? defaults[name] : value;
       if (!missing && value === undefined) unset.push(name);

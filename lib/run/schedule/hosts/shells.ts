@@ -28,16 +28,24 @@ export function hostsByName({ hosts }: PlannedPlay): ReadonlyMap<string, Invento
 export class Shells {
   readonly #planned: PlannedPlay;
   readonly #running: Running;
+  /** Each step asks for these. A host whose login changes is a new object. */
+  readonly #becomeUsers: WeakMap<InventoryHost, BecomeUser | undefined>;
 
-  constructor(planned: PlannedPlay, running: Running) {
+  constructor(
+    planned: PlannedPlay,
+    running: Running,
+    becomeUsers = new WeakMap<InventoryHost, BecomeUser | undefined>(),
+  ) {
     this.#planned = planned;
     this.#running = running;
+    this.#becomeUsers = becomeUsers;
   }
 
   /** The shells for a branch of the play's roles. */
   forBranch(key: string): Shells {
     if (key === '') return this;
-    return new Shells(this.#planned, { ...this.#running, branch: `${this.#running.branch}/roles${key}` });
+    const branch = `${this.#running.branch}/roles${key}`;
+    return new Shells(this.#planned, { ...this.#running, branch }, this.#becomeUsers);
   }
 
   /** The host's common shell, or the shell of a branch. @throws PlayError `unreachable` */
@@ -171,7 +179,9 @@ export class Shells {
   }
 
   #become(host: InventoryHost): BecomeUser | undefined {
-    return becomeUser(host, this.#planned.play.become, this.#running);
+    if (!this.#becomeUsers.has(host))
+      this.#becomeUsers.set(host, becomeUser(host, this.#planned.play.become, this.#running));
+    return this.#becomeUsers.get(host);
   }
 
   #host(name: string): InventoryHost {
