@@ -52,9 +52,8 @@ export function linesByTask(
     changeLines.push(paint('dim', `… and ${changes.size - kept.length} more (-v lists all)`));
   const failures = tasks.filter(hasError).map((task) => {
     const error = taskError(task);
-    // Without a line of a file, the place only repeats the task.
-    const where =
-      !error.builtAt && error.where === describePlace({ task: task.task }) ? undefined : error.where;
+    // Such a place only repeats the task.
+    const where = error.where === describePlace({ task: task.task }) ? undefined : error.where;
     return { host: task.host, place: head(task) + labelOf(task), error: { ...error, where } };
   });
   const errorLines = causesOf(failures).flatMap(({ hosts, place, error }) => [

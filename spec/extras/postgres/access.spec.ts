@@ -217,6 +217,7 @@ function tests(cluster: () => Cluster): void {
     ] as const) {
       const want = { name: 'root', password, server: { ...cluster().server, user: 'root', ...login } };
       assert.deepEqual(changesIn(await world().change([postgresRole(want)])), ['password: another → set']);
+      assert.match((await world().undo()).said, /undo can't roll back "PostgreSQL role root/);
       assert.equal(cluster().client('root', password), 'root');
       assert.deepEqual(changesIn(await world().change([postgresRole(want)])), []);
       assert.match(
