@@ -1,7 +1,7 @@
 // @ts-check
 // `node spec/compat/upgrade.mjs COMMIT [playbooks|init]`: a release builds the cluster on a lab, and this clone takes it over with no flag.
 // With `playbooks`, this clone then runs the ten playbooks of 4ea9c33. With `init`, the release's `init` writes the inventory, and
-// this clone must change nothing. It needs root, Debian and the git history.
+// this clone must change nothing, and apply the release's plan. It needs root, Debian and the git history.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -67,6 +67,20 @@ function takeOverProject() {
   cli(release, '-i p/inventory.yml', join(release, 'playbooks/site.ts'));
   assert.match(cli(root, '-i p/inventory.yml', join(root, 'playbooks/site.ts')), /nothing changed/);
   cli(root, '-i p/inventory.yml', join(root, 'playbooks/status.ts'));
+
+  const planned = {
+    ...vars,
+    ha_policy_definition: { 'max-length': 777, overflow: 'reject-publish' },
+    rabbit_entities_vhosts: [{ name: 'shop' }],
+    rabbit_entities_users: [{ name: 'app', password: 'lab-app-password' }],
+    rabbit_entities_permissions: [{ user: 'app', vhost: 'shop' }],
+    rabbit_entities_queues: [{ name: 'orders', vhost: 'shop', type: 'quorum' }],
+  };
+  writeFileSync(join(cwd, 'p/group_vars/all/vault.yml'), JSON.stringify(planned));
+  cli(release, 'plan p/site.ts -i p/inventory.yml -o plan.json');
+  cli(root, 'apply plan.json');
+  assert.match(on('hadoop001', 'rabbitmqctl list_policies'), /777/);
+  assert.match(on('hadoop001', 'rabbitmqctl list_queues -p shop name'), /orders/);
 }
 
 function applyPlans() {

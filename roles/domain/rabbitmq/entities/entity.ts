@@ -59,9 +59,9 @@ interface EntityWant {
   readonly held: () => Fact<Entities>;
 }
 
-/** The task for one entity. Stored plans have a hash of its arguments, so those are without `things` and `user`. */
+/** The task for one entity. Stored plans have a hash of its arguments, so those are without `things`, `user` and `policy`. */
 export function entityTask(
-  { entity: { things: _, user: __, ...entity }, held }: EntityWant,
+  { entity: { things: _, user: __, policy: ___, ...entity }, held }: EntityWant,
   options?: TaskOptions,
 ): Task {
   return task({ entity, held }, options);
