@@ -65,10 +65,11 @@ describe('firewall', () => {
   });
 
   it('needs ip only to choose between the zones of interfaces', () => {
-    const assess = (host: string) =>
-      firewall({ port: 80 }).assess({ code: 0, stdout: `${host}== no ip\n`, stderr: '' }, []).changes;
+    const assess = (host: string, zone?: string) =>
+      firewall({ port: 80, zone }).assess({ code: 0, stdout: `${host}== no ip\n`, stderr: '' }, []).changes;
     assert.throws(() => assess(firewalld('')), /zone internal needs ip: install iproute2/);
     assert.equal(assess(firewalld('').replaceAll('interfaces: eth1', 'interfaces:')).length, 1);
+    assert.equal(assess(firewalld(''), 'internal').length, 1);
     assert.equal(assess(ufw([])).length, 1);
   });
 

@@ -30,12 +30,19 @@ export function planOf(installed: readonly Firewall[], want: FirewallWant, allow
   const { enabled, policy } = want;
   const before = choose(installed, want);
   refuseUnsupported(before, want);
+  const bound = before.chains.find(
+    ({ name, interfaces }) => interfaces.length > 0 && name !== before.defaultZone,
+  );
   const { beside, ...rest } = before;
   const drafts = new Map(
     before.chains.map((chain) => [chain, new Draft(chain, BACKENDS[before.backend], want, beside)]),
   );
   const each = (all: readonly Traffic[], change: (draft: Draft, traffic: Traffic) => void) => {
     for (const traffic of all) {
+      if (bound && before.lacksIp && want.zone === undefined)
+        throw new Error(
+          `finding the clients of the zone ${bound.name} needs ip: install iproute2 (Red Hat: iproute), or set zone`,
+        );
       const chains = chainsFor(before, traffic.from, want);
       if (chains.length === 0)
         throw new Error(`ufw has no rules for ${traffic.from}: set IPV6=yes in /etc/default/ufw`);

@@ -12,6 +12,8 @@ export interface Firewall extends Ruleset {
   readonly backend: keyof typeof BACKENDS;
   /** The narrowest first. A default route has no network. */
   readonly routes: readonly { readonly network: string | undefined; readonly device: string }[];
+  /** The routes are unknown. */
+  readonly lacksIp?: true | undefined;
   /** The run's own connection, as the host sees it behind address translation or a bastion. */
   readonly ssh: Traffic | undefined;
   readonly beside?: Beside | undefined;
@@ -65,14 +67,8 @@ function parse({ code, stdout, stderr }: Reply): readonly Firewall[] {
     port && !/^(127\.|::1$)/.test(from) ? { protocol: 'tcp', ports: rangeOf(port), from } : undefined;
   return (['firewalld', 'ufw'] as const).flatMap((backend) => {
     const ruleset = BACKENDS[backend].parse(section);
-    const bound = ruleset?.chains.find(
-      ({ name, interfaces }) => interfaces.length > 0 && name !== ruleset.defaultZone,
-    );
-    if (bound && section('no ip') !== undefined)
-      throw new Error(
-        `finding the clients of the zone ${bound.name} needs ip: install iproute2 (Red Hat: iproute)`,
-      );
-    return ruleset ? [{ ...ruleset, backend, routes, ssh }] : [];
+    const lacksIp = section('no ip') !== undefined;
+    return ruleset ? [{ ...ruleset, backend, routes, ssh, ...(lacksIp && { lacksIp }) }] : [];
   });
 }
 
