@@ -223,8 +223,11 @@ describe('a pruned block @ci', () => {
         await quiet(list('ab'), { playbookName: own });
         for (const playbookName of others) await quiet([write('a')], { playbookName, drift: true });
         assert.match((await run([write('a')], { playbookName: own })).said, /pruned "list"/);
+        // As after 0.4.0 or a saved plan. Two packages without a name then differ only in the paths of their files.
         if (manifest) world().sh(`sed -i 's/,"location":"[^"]*"//' ../pruned/list/.origin*`);
-        for (const playbookName of others) await quiet([write('a')], { playbookName, drift: true });
+        for (const playbookName of others.filter((each) => manifest !== '{}' || each !== at('two/site.ts')))
+          await quiet([write('a')], { playbookName, drift: true });
+        assert.match((await run([write('a')], { playbookName: own })).said, /pruned "list"/);
       });
 
     it('belongs to the playbook that has last run it', async () => {

@@ -25,13 +25,12 @@ export function originOf({
 /** Whether it names the run's playbook, or a playbook that was renamed or deleted in the same package. */
 export function isOwnOrigin({ playbook, project, file, location }: BlockOrigin, run: Named): boolean {
   const own = originOf(run);
-  // 0.4.0 has stored no location. Outside a package, the name of the file then decides.
-  const isElsewhere = own.location !== location && (location ?? project) !== undefined;
-  if (playbook === '' || own.project !== project || isElsewhere) return false;
+  if (playbook === '' || own.project !== project) return false;
+  const isSameFile = playbook === own.playbook && file === own.file;
+  // 0.4.0 and saved plans store no location, so only the name of the file can decide.
+  if (own.location !== location) return location === undefined && isSameFile;
   const root = packageOf(run.options.playbookName ?? '')?.root;
-  return (
-    (playbook === own.playbook && file === own.file) || !!(root && file && !existsSync(join(root, file)))
-  );
+  return isSameFile || !!(root && file && !existsSync(join(root, file)));
 }
 
 /** A file outside any package has only its directory. */
