@@ -71,6 +71,8 @@ export interface ExternalPlay {
   readonly standIn: Task;
   /** Set if the run has no other plays. The program then validates the options, and decides the result. */
   readonly wholeRun?: { result?: ExternalResult } | undefined;
+  /** Whether one of its files has the name of this variable. */
+  mayRead?(name: string): boolean;
   run(job: PlayJob): Promise<PlayResult>;
 }
 

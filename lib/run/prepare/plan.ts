@@ -153,7 +153,8 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   const taken = formerParams.map(({ variable }) => variable);
   const misspelled = withCode(strictly(warn, false, { allow }), 'misspelled-variable');
   const isExternal = (name: string) =>
-    hasExternalPlay || uses.some((use) => use.foreign?.mayRead?.(name, inventory.playbookFolder));
+    playbook.plays.some((play) => externalPlayOf(play)?.mayRead?.(name)) ||
+    uses.some((use) => use.foreign?.mayRead?.(name, inventory.playbookFolder));
   mistakes.attempt(() => refuseUnknownVars(uses, hosts, extra, taken, misspelled, isExternal));
   for (const { variable, param } of formerParams)
     warn(`${variable} is now the parameter ${param}: replace it with -e ${param}=…`, 'deprecated');

@@ -8,6 +8,7 @@ import type {
 } from '../../../model/external.ts';
 import { type AnsibleCommand, ansibleProgram, ansibleTerminal } from '../../../util/ansible-program.ts';
 import { failedError, inputError } from '../../../util/errors.ts';
+import { hasWord } from '../../../util/has-word.ts';
 import { withoutSecrets } from '../../../util/secrets/redact.ts';
 import { quote } from '../../../util/sh.ts';
 import type { PlayOutline } from './messages.ts';
@@ -61,6 +62,7 @@ export async function openPlaybook(
         standIn: standIn(() => file),
         // Events do not redact the names of plays.
         name: outline.isNameTemplated ? withoutSecrets(outline.name) : outline.name,
+        mayRead: (name) => hasWord(outline.sources, name),
         run: (job) => runOutlined(session, outline, index, job, recap),
         wholeRun: recap,
       }),

@@ -1,10 +1,9 @@
-import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { distance } from 'fastest-levenshtein';
 import type { RoleUse } from '../../../model/role.ts';
 import type { RoleSource } from '../../../model/vars/role-source.ts';
 import { filePlace, inputError, type Place } from '../../../util/errors.ts';
-import { orUndefined } from '../../../util/or-undefined.ts';
+import { hasWord } from '../../../util/has-word.ts';
 
 /** Whether two names differ in one letter, or in the order of two. `web_host` is no typo of `web_port`, nor is `web_port2`. */
 export function isNear(name: string, meant: string): boolean {
@@ -53,12 +52,6 @@ export function refuseTypo(
 
 /** Whether the code, a template or a file of variables of the role mentions the name, as for an optional variable. */
 function isUsedBy({ folder, place }: RoleSource, name: string): boolean {
-  const files = ['templates', 'defaults', 'vars'].flatMap((part) =>
-    (orUndefined(() => readdirSync(join(folder, part), { recursive: true, encoding: 'utf8' })) ?? []).map(
-      (file) => join(folder, part, file),
-    ),
-  );
-  const mentions = (file: string, names: RegExp): boolean =>
-    orUndefined(() => readFileSync(file, 'utf8').match(names))?.includes(name) ?? false;
-  return files.some((file) => mentions(file, /\w+/g)) || mentions(place.file ?? '', /(?<=\.|\[['"])\w+/g);
+  const folders = ['templates', 'defaults', 'vars'].map((part) => join(folder, part));
+  return hasWord(folders, name) || hasWord([place.file ?? ''], name, /(?<=\.|\[['"])\w+/g);
 }

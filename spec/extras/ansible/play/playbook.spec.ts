@@ -54,6 +54,25 @@ describe('plays that Ansible runs @full', function () {
   }
 
   describe('a YAML playbook', () => {
+    it("makes a name near a typed role's variable no typo only if one of its files has the name", async () => {
+      project.write({
+        'group_vars/all.yml': 'http_prot: 8080',
+        'old.yml': `- { hosts: one, roles: [a], tasks: [{ import_tasks: more.yml }] }`,
+        'more.yml': `- ${say('more')}`,
+        'roles/a/tasks/main.yml': `- ${say('a')}`,
+        'site.mjs': typed(`...ansiblePlaybook('old.yml'),
+          { name: 'p', hosts: 'one', roles: [t.defineRole({ name: 'web', defaults: { http_port: 80 }, tasks: [] })()] }`),
+      });
+      const check = () => project.run('site.mjs', '--syntax-check');
+      assert.match((await check()).stderr, /unknown variable http_prot for role web/);
+      for (const file of ['more.yml', 'roles/a/tasks/main.yml', 'templates/a.j2']) {
+        project.write({ [file]: `- ${say('{{ http_prot }}')}` });
+        const { code, stderr } = await check();
+        assert.equal(code, 0, `${file}: ${stderr}`);
+        project.write({ [file]: `- ${say('other')}` });
+      }
+    });
+
     it('has the results, files and exit code of ansible-playbook, with all common play keywords', async () => {
       project.write(ALL_KEYWORDS);
       const argsFor = (out: string) => {

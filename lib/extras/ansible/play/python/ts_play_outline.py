@@ -1,4 +1,5 @@
 """Describes the plays of a playbook before any host is contacted."""
+import os
 import re
 
 from ansible import constants
@@ -78,6 +79,11 @@ def describe(play):
         'tasks': [dict(zip(('role', 'title'), locate(task, play))) for task in selected],
         'startNames': [name for task in selected for name in (task.name, task.get_name()) if name],
         'tags': sorted({str(tag) for task in tasks for tag in task.tags}),
+        'sources': sorted({
+            *(each.get_path().rpartition(':')[0] for each in (play, *tasks, *tasks_in(play.handlers))),
+            *(task._role._role_path for task in tasks if task._role),
+            os.path.join(play.get_loader().get_basedir(), 'templates'),
+        }),
         'hasIncludes': any(action_of(task) in ('include', 'include_tasks', 'include_role') for task in tasks),
     }
 
