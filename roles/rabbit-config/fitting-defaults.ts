@@ -63,11 +63,17 @@ export function fittingGate({ prefetch, ...gate }: PrefetchingGate): Gate {
   };
 }
 
-/** The same step, for brokers without the defaults that do not fit. It warns about each of them. */
-export function fittingStep(body: ConfigStep): ConfigStep {
+/**
+ * The same step, for brokers without the defaults that do not fit. It warns about each of them.
+ * @param prefetch reads the step's facts, so that they share the round trip in which the defaults are fitted
+ */
+export function fittingStep(
+  body: ConfigStep,
+  prefetch?: (context: StepContext<Vars>) => Promise<unknown>,
+): ConfigStep {
   return async (context) => {
     if (!context.playHosts.some(hasReleaseDefaults)) return body(context);
-    const misfits = await misfitsOf(context, context.hosts);
+    const [misfits] = await Promise.all([misfitsOf(context, context.hosts), prefetch?.(context)]);
     const fit = fitterOf(misfits);
     if (fit === undefined) return body(context);
     const notes = [...misfits.values()].flatMap((reasons) => Object.entries(reasons));

@@ -7,9 +7,10 @@ import {
   type Task,
 } from '../../lib/index.ts';
 import { brokerNeeds } from '../domain/firewall/broker.ts';
+import { askProtection } from '../domain/firewall/facts.ts';
 import { protectionTasks } from '../domain/firewall/step.ts';
 import { reachesPrivatePorts } from '../domain/host-names/private-ports.ts';
-import { createdOnHost } from '../domain/ownership/on-host.ts';
+import { askMade, createdOnHost } from '../domain/ownership/on-host.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { clusterOf } from '../domain/rabbitmq/cluster-step.ts';
 import { askPrivatePorts } from '../domain/rabbitmq/facts/private-ports.ts';
@@ -98,6 +99,19 @@ function withFreed(
   return all;
 }
 
+/** The facts of {@link writeConfiguration} that fitting the defaults does not read. */
+function prefetchConfiguration(context: StepContext<Vars>) {
+  const { hosts, query } = context;
+  return Promise.all([
+    query(hosts, readEnv),
+    query(hosts, readSecrecy),
+    query(hosts, askPrivatePorts),
+    query(hosts, askMade),
+    query(hosts, askProtection),
+    watchedProxies(context),
+  ]);
+}
+
 async function writeConfiguration(context: StepContext<Vars>) {
   const { hosts, playHosts, query } = context;
   // In parallel, so that all facts arrive in one round trip.
@@ -183,7 +197,7 @@ export const rabbitConfig = defineRole({
   steps: [
     // Before the files are written: a broker that starts later reads them anyway and needs no restart.
     step('clear empty brokers for peer discovery', formationStep(blank)),
-    step('write the configuration', fittingStep(writeConfiguration)),
+    step('write the configuration', fittingStep(writeConfiguration, prefetchConfiguration)),
     ...restartSteps<Vars>(async (host, context) => {
       const [fitted, found, ports] = await Promise.all([
         fittingHost(host, context),

@@ -91,8 +91,8 @@ describe("the README's commands on servers with a public and a private network @
       assertUnchanged(again);
       return Math.max(...Object.values(again.recap.hosts).map((host) => host.roundTrips));
     };
-    // The inventory of init also takes three without them. On a loaded machine, the look-ahead may time out and add more.
-    await until(roundTrips, (count) => count <= 3, 300);
+    // On a loaded machine, the look-ahead may time out and add more.
+    await until(roundTrips, (count) => count <= 2, 300);
   });
 
   it('rerun one role', async () => {

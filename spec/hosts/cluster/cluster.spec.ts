@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Ledger } from '../../../roles/proof/ledger/ledger.ts';
+import { until } from '../../support/polling.ts';
 import { followAdvice, interrupt } from '../interruptions/trial.ts';
 import { type Play, paused, survive } from '../states/situations.ts';
 import { BROKERS, PROXIES, untilBackendsUp, vipHolder } from '../support/cluster.ts';
@@ -31,6 +32,15 @@ describe('a cluster from the inventory of ts-play init @ci', function () {
     await assertMembers(BROKERS);
     await untilBackendsUp();
     assertUnchanged(await succeeds('site.ts'));
+  });
+
+  it('needs two round trips for a run without changes', async () => {
+    const roundTrips = async () => {
+      const { recap } = await succeeds('site.ts');
+      return Math.max(...Object.values(recap.hosts).map((host) => host.roundTrips));
+    };
+    // On a loaded machine, the look-ahead may reach its time limit. Its probes then run again, in further round trips.
+    await until(roundTrips, (count) => count <= 2, 120);
   });
 
   itRepairsDriftByRole((args) => project.play('site.ts', args));
