@@ -1,5 +1,10 @@
 import { defineFact, type Reply, type Script, sh } from '../../lib/index.ts';
-import { printWritten, setConfigFiles, writtenIn } from '../domain/rabbitmq/scripts/config-files.ts';
+import {
+  ONE_LINE,
+  printWritten,
+  setConfigFiles,
+  writtenIn,
+} from '../domain/rabbitmq/scripts/config-files.ts';
 import { CLIENT_WATCHDOG } from '../domain/settings/failover.ts';
 import { WATCHDOG } from '../domain/settings/watchdog.ts';
 import { ADVANCED, CONF, DROP_INS, ENV, FOLDER, PARTITIONS, REJOIN } from './paths.ts';
@@ -59,7 +64,7 @@ case $main in ${FOLDER}/rabbitmq | ${CONF}) ;; *) echo "main=$main" ;; esac
 case $a in ${ADVANCED}) ;; *) echo "advanced=$a" ;; esac
 case $d in ${DROP_INS}/\*.conf) ;; *) echo "elsewhere=\${set_CONFIG_FILES:-$d}" ;; esac
 in_conf() { sed -nE "s/^[[:space:]]*(${KEY}|${TICK_KEY})[[:space:]]*=[[:space:]]*'?([a-z_0-9]*).*/\\2/p" "$1"; }
-in_erlang() { sed 's/%.*//' "$1" | tr -d ' \t\r\n' | sed -nE "h;s/.*${KEY}'*,[{']*([a-z_]*).*/\\1 /p;g;s/.*${TICK_KEY}'*,([0-9]*).*/\\1 /p;g;s/.*[{]poll_interval,.*/detector/p"; }
+in_erlang() { sed -nE ${`${ONE_LINE};h;s/.*${KEY},[{]*([a-z_]*).*/\\1 /p;g;s/.*${TICK_KEY},([0-9]*).*/\\1 /p;g;s/.*[{]poll_interval,.*/detector/p`} "$1"; }
 look() {
   case $1 in *.config) values=$(in_erlang "$1") ;; *) values=$(in_conf "$1") ;; esac
   v=

@@ -42,8 +42,11 @@ if [ -e ${PID_FILE} ]; then
   if [ "$f" -nt ${PID_FILE} ] && [ ${LOADED} -nt ${PID_FILE} ]; then f=${LOADED}; fi
 fi
 if [ -r ${CHECK_LOGIN} ]; then
-  check_login() { sed -n 's/^login Basic //p' ${CHECK_LOGIN} | base64 -d; }
-  printf 'user=%s\nlogin=%s\n' "$(check_login | cut -d: -f1)" "$(check_login | sha256sum | cut -d' ' -f1)"
+  # The dot keeps a final newline.
+  login=$(sed -n 's/^login Basic //p' ${CHECK_LOGIN} | base64 -d; echo .)
+  login=\${login%.}
+  sum=$(printf %s "$login" | sha256sum)
+  printf 'user=%s\nlogin=%s\n' "\${login%%:*}" "\${sum%% *}"
 fi
 grep -sE '^(# (Written by ts-play|From haproxy_extra_config)|listen |frontend |[[:space:]]*(bind|server|tcp-check connect)[[:space:]])' "$f" || :`,
   parse(reply) {

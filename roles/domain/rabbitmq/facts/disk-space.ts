@@ -30,7 +30,7 @@ df -kP -- "$d"
 grep -s '^MemTotal:' /proc/meminfo || :
 ${printSettings(ABSOLUTE, RELATIVE, MEMORY)}
 # shellcheck disable=SC2086
-grep -ls '^[^#%]*disk_free_limit' $d "$a" "\${RABBITMQ_CONF_ENV_FILE:-$broker_prefix/etc/rabbitmq/rabbitmq-env.conf}" | sed 's/^/limit_file=/'`,
+echo "limit_file=$(grep -ls '^[^#%]*disk_free_limit' $d "$a" "\${RABBITMQ_CONF_ENV_FILE:-$broker_prefix/etc/rabbitmq/rabbitmq-env.conf}")"`,
   parse: ({ stdout }) => ({
     free: 1024 * Number(/(\d+) +\d+% /.exec(stdout)?.[1]),
     memory: 1024 * Number(/^MemTotal: *(\d+)/m.exec(stdout)?.[1]),

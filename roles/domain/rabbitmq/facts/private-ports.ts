@@ -37,7 +37,7 @@ export const askPrivatePorts = defineFact<PrivatePorts | undefined>({
   name: 'private ports',
   script: sh`if [ -e ${EPMD_DROP_IN} ]; then
 ${setNode}
-echo "recorded=$(sed -n 's/^ListenStream=\(.*\):.*/\1/p' ${EPMD_DROP_IN} | head -n 1)"
+echo "recorded=$(sed -n '/^ListenStream=.*:/{s/^[^=]*=//;s/:[^:]*$//p;q;}' ${EPMD_DROP_IN})"
 if systemctl is-active -q epmd.socket; then echo epmd-unit=yes; fi
 ss -Hltne | awk -v uid="uid:$(id -u "$broker_user")" '{ print ($6 == uid ? "broker" : "other"), $4 }'
 echo "distribution=$(timeout 5 epmd -names 2>/dev/null | sed -n "s/^name \${node%@*} at port //p")"

@@ -22,6 +22,9 @@ case $c in *.config) a=$c c= ;; esac
 case $d in '') d=$broker_prefix${DROP_INS}/*.conf ;; ${DROP_INS} | ${DROP_INS}/ | ${DROP_INS}/\* | ${DROP_INS}/\*.conf) d=${DROP_INS}/*.conf ;; esac
 if [ -d "$d" ]; then d=$d/*; fi`;
 
+/** Commands of sed that join a file of Erlang terms to one line, without comments, spaces and single quotes. */
+export const ONE_LINE = "s/%.*//;H;$!d;x;s/[[:space:]']//g";
+
 /**
  * Prints `KEY=VALUE` for these keys of rabbitmq.conf in the order in which the broker reads them, so the last line counts. In files
  * with Erlang terms, it finds a key without a dot whose value is an atom. It overwrites the variables of {@link setConfigFiles}.
@@ -31,7 +34,7 @@ export function printSettings(...keys: readonly string[]): Script {
   return sh`${setConfigFiles}
 # shellcheck disable=SC2086
 sed -nE ${`s/^[[:space:]]*${key}[[:space:]]*=[[:space:]]*'?([^[:space:]'#]*).*/\\1=\\2/p`} "$c" $d 2>/dev/null || :
-sed 's/%.*//' "$a" 2>/dev/null | tr -d " \t\r\n'" | sed -nE ${`s/.*[{]${key},([a-z_]+)[}].*/\\1=\\2/p`}
+sed -nE ${`${ONE_LINE};s/.*[{]${key},([a-z_]+)[}].*/\\1=\\2/p`} "$a" 2>/dev/null || :
 echo`;
 }
 
