@@ -51,10 +51,15 @@ end_connections() {
  * Stops Keepalived and ends the connections to these virtual IPs.
  * A reset reaches a client only while the host has the address, so HAProxy refuses reconnects until the address is gone.
  * The second reset is for an unmanaged HAProxy.
+ * @param awaitsExit false to return once the addresses are gone. Keepalived removes them at once, and exits a second later.
  */
-export function releaseVips(vips: readonly string[]): Script {
+export function releaseVips(vips: readonly string[], awaitsExit = true): Script {
   const stop = sh`systemctl stop keepalived`;
   if (vips.length === 0) return stop;
+  const release = sh`systemctl stop --no-block keepalived
+sleep 0.1 2>/dev/null || :
+addresses=$(ip -o -4 addr show)
+if systemctl is-active -q keepalived || printf '%s\n' "$addresses" | grep -qF ${vips.flatMap((vip) => ['-e', ` ${vip}/`])}; then ${stop}; fi`;
   return sh`${connectionFunctions(socketFilter(vips))}
 resume() { for each in $paused; do tell enable frontend "$each" || systemctl reload haproxy; done; }
 (
@@ -64,7 +69,7 @@ trap resume EXIT
 trap 'exit 1' HUP INT TERM
 for each in $paused; do ask disable frontend "$each" >/dev/null; done
 end_connections
-${stop}
+${awaitsExit ? stop : release}
 end_connections
 )`;
 }

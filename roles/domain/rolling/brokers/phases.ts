@@ -155,7 +155,7 @@ function vipsHandedOver(
   stopped: Component | undefined,
 ): readonly Task[] {
   if (stopped === undefined) return [];
-  const stop = takeOut({ ...stopped, remove: releaseVips(virtualAddresses([host])) });
+  const stop = takeOut({ ...stopped, remove: releaseVips(virtualAddresses([host]), !!stopped.persist) });
   if (context.check) return [stop];
   const inUse = virtualAddresses([host]).filter((vip) =>
     [...proxies.values()].some(({ addresses }) => addresses.includes(vip)),

@@ -46,6 +46,7 @@ export function seenUp(broker: Broker, proxy: string): Task {
         return !waiting || `it is ${waiting.up ? 'up' : 'down'}, and its state is ${waiting.state}`;
       },
       within: 120,
+      every: 0.2,
       next: `see why with ts-play status.ts, and on ${proxy}: journalctl -u haproxy. If a changed setting is the cause, correct it before you run this again`,
     },
     { on: proxy },

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { action, sh } from '../../../../lib/index.ts';
-import { endingConnections } from '../../../../roles/domain/rolling/release.ts';
+import { endingConnections, releaseVips } from '../../../../roles/domain/rolling/release.ts';
 import { inEveryShell } from '../../../support/sandbox.ts';
 
 const DISABLE = 'systemctl disable keepalived';
@@ -26,6 +26,25 @@ inEveryShell('a planned release of virtual IPs', (box) => {
     const reset = 'ss -Kt src 192.0.2.200';
     assert.deepEqual(await release(['192.0.2.200']), [reset, 'systemctl stop keepalived', reset, DISABLE]);
   });
+
+  for (const [state, address, active, stops] of [
+    ['has removed the addresses', '192.0.2.20', 'false', ['--no-block keepalived']],
+    ['still has an address', '192.0.2.201', 'false', ['--no-block keepalived', 'keepalived']],
+    ['has not begun to stop', '192.0.2.20', 'true', ['--no-block keepalived', 'keepalived']],
+  ] as const)
+    it(`${stops.length > 1 ? 'waits' : 'does not wait'} for the exit of a Keepalived that ${state}`, async () => {
+      box().standIn('ss');
+      box().standIn('ip', `echo '2: eth0    inet ${address}/24 scope global eth0'`);
+      box().standIn('systemctl', `[ "$1" != is-active ] || ${active}`);
+      const script = releaseVips(['192.0.2.200', '192.0.2.201'], false);
+      const { code, stderr } = await box().run(script, { setE: true });
+      assert.equal(code, 0, stderr);
+      const calls = box().calls();
+      assert.deepEqual(
+        calls.filter(([, verb]) => verb === 'stop').map((call) => call.slice(2).join(' ')),
+        stops,
+      );
+    });
 
   it('resets nothing on a host without virtual IPs', async () => {
     box().standIn('ss');
