@@ -1,4 +1,4 @@
-import type { Step, StepBody, StepContext } from '../../lib/index.ts';
+import { defineHandoff, type Step, type StepBody, type StepContext } from '../../lib/index.ts';
 import { provide } from '../domain/build/provide.ts';
 import { keepalivedNeeds } from '../domain/firewall/proxies.ts';
 import { protectionTasks } from '../domain/firewall/step.ts';
@@ -54,6 +54,13 @@ export const rolling: ProxySteps<KeepalivedVars> = proxySteps({
   changeOf: async (context, proxies) => (await import('./change.ts')).keepalivedChange(context, proxies),
 });
 
+/** The seconds in which the run has already watched an election end. */
+const watchedSeconds = defineHandoff<number>({
+  name: 'duration of the election',
+  from: 'the role keepalived-build',
+  scope: 'play',
+});
+
 /** Brings back a virtual IP that no proxy has, although Keepalived runs. */
 export const repairAddresses: StepBody<KeepalivedVars> = async (context) => {
   const { rollout, isStarting } = await rolling.progressOf(context);
@@ -65,7 +72,12 @@ export const repairAddresses: StepBody<KeepalivedVars> = async (context) => {
     misplaced(vips, seen).every(({ holders }) => holders.length > 0)
   )
     return;
+  const started = performance.now();
   const tasks = await (await import('./repair.ts')).repairTasks(context, vips);
+  const seconds = (performance.now() - started) / 1000;
+  // After a longer time, a failing check has delayed the election, and may delay it further on another proxy.
+  if (tasks.length === 0 && seconds <= electionSeconds(context.playHosts))
+    context.handOff(watchedSeconds, seconds);
   return ({ name }) => (name === context.hosts[0]?.name ? tasks : []);
 };
 
@@ -76,6 +88,9 @@ export async function checkAddresses(context: StepContext<KeepalivedVars>): Prom
   const { rollout, isStarting } = await rolling.progressOf(context);
   // A Keepalived that has just started takes the addresses, too, if it does not hear the others.
   const mayCollide = isStarting && !rollout && context.playHosts.length > 1;
-  await awaitVips(context, allVips(first.vars), mayCollide ? electionSeconds(context.playHosts) + 1 : 0);
+  const left = mayCollide
+    ? electionSeconds(context.playHosts) + 1 - (await context.received(watchedSeconds, () => 0))
+    : 0;
+  await awaitVips(context, allVips(first.vars), left);
   await checkClientPath(context);
 }

@@ -50,7 +50,7 @@ export function failoverSeconds(proxies: readonly HostView[]): number {
  * @throws PlayError `failed` with the holders and Keepalived's state
  */
 export async function awaitVips(context: Context, vips: readonly string[], stableFor = 0): Promise<void> {
-  const within = TIMEOUT + stableFor;
+  const within = TIMEOUT + Math.ceil(stableFor);
   const { wrong, unreachable } = await watchVips(context, vips, { within, stableFor });
   if (wrong.length === 0) return;
   // The host that does not answer may have the address.

@@ -147,6 +147,34 @@ describe('the final test of the virtual IPs', () => {
     }
   });
 
+  describe('after the first start of all proxies', () => {
+    /** @param from the milliseconds after which each proxy has the virtual IP */
+    async function start(from: Readonly<Record<string, number>>) {
+      const { context, tasksOf } = keepalivedScene(
+        { keepalived_install: 'package' },
+        {
+          'state of keepalived': '',
+          [ADDRESSES]: (host) => (performance.now() >= (from[host] ?? Infinity) ? ipOutput(VIP) : ''),
+        },
+        { differing: async () => [] },
+      );
+      await rolling.changeStandby(context);
+      await tasksOf(repairAddresses);
+      await checkAddresses(context);
+    }
+
+    it('counts the time of the election', async () => {
+      await start({ a: 3000 });
+      assert.equal(performance.now(), 5000);
+    });
+
+    it('notices a proxy that ends its own election later', () =>
+      assert.rejects(start({ a: 3000, b: 4900 }), /is on a and b at the same time/));
+
+    it('outlasts another election if the first one was delayed', () =>
+      assert.rejects(start({ a: 4500, b: 9000 }), /is on a and b at the same time/));
+  });
+
   it('warns about a missing greeting only after a second, uncached failure', async () => {
     for (const [retry, count] of [
       ['', 0],
