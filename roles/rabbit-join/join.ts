@@ -1,5 +1,5 @@
 import { lines, type Script, sh } from '../../lib/index.ts';
-import { brokerWord } from '../domain/rabbitmq/erlang/call.ts';
+import { brokerWord, brokerWriter } from '../domain/rabbitmq/erlang/call.ts';
 import { hostOfNode } from '../domain/rabbitmq/facts/node-names.ts';
 import type { Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import type { FounderView } from '../domain/rabbitmq/rules/founding-node.ts';
@@ -47,13 +47,14 @@ export function join(founder: FounderView, nodeType: NodeType, state: Snapshot, 
     forgotten && putAside,
     findBroker,
     sh`${isUp} || systemctl start ${BROKER_SERVICE}`,
-    writer.stopApp(),
+    // If a direct call fails, RabbitMQ's slower tool repeats it, and explains a second failure.
+    sh`( ${brokerWriter<[]>('join_steps:stop')()} ) || ${writer.stopApp()}`,
     // If the node lost its disk, the cluster still has a member of this name. It must forget it before the node can
     // join.
     stale && orStartAgain(writer.forget(state.node, { on: founder.node })),
     !resetsItself(state) && orStartAgain(writer.reset()),
     orStartAgain(writer.join(founder.node, nodeType)),
-    writer.startApp(),
+    sh`( ${brokerWriter<[]>('join_steps:start')()} ) || ${writer.startApp()}`,
   );
 }
 

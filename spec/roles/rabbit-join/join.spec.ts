@@ -24,6 +24,17 @@ inEveryShell('a change of membership', (box) => {
     assert.deepEqual(commands(), ['stop_app', 'reset', 'join_cluster --ram rabbit@a', 'start_app']);
   });
 
+  it('stops and starts the application without the tool if the broker takes direct calls', async () => {
+    box().standIn('erl_call', 'systemctl "$(grep -oE "rabbit:(stop|start)")"; echo ts_play_done');
+    assert.equal((await run(join(founder, 'disc', running('c', { version: '3.13.7' }), false))).code, 0);
+    assert.deepEqual(commands(), [
+      'systemctl rabbit:stop',
+      'reset',
+      'join_cluster rabbit@a',
+      'systemctl rabbit:start',
+    ]);
+  });
+
   it('starts the node again if a step fails', async () => {
     const node = running('c', { version: '3.13.7' });
     const stale = { node: 'rabbit@a', members: ['rabbit@a', 'rabbit@c'] };
