@@ -12,12 +12,12 @@ import { time, times } from './table.mjs';
 
 /**
  * @typedef {import('./lab.mjs').Lab} Lab
- * @typedef {{ lab: Lab, peerLab: Lab, baselineLab: Lab, queueLab: Lab, baseline?: string, temp: string, rounds: number,
- *   peers: import('./peers.mjs').Peers, say: (text: string) => void }} Bench
+ * @typedef {{ lab: Lab, peerLab: Lab, baselineLab: Lab, queueLab: Lab, initLab: Lab, initBaselineLab: Lab,
+ *   baseline?: string, temp: string, rounds: number, peers: import('./peers.mjs').Peers, say: (text: string) => void }} Bench
  * @typedef {{ ms: number, cpuMs: number, roundTrips: number, phases: Record<string, number> }} Rerun
  */
 
-const PHASES = ['--import', pathToFileURL(join(root, 'spec/bench/phases.mjs')).href];
+export const PHASES = ['--import', pathToFileURL(join(root, 'spec/bench/phases.mjs')).href];
 
 /** The round trips of the busiest host. @param {{ hosts: Record<string, { roundTrips: number }> }} recap */
 const roundTripsOf = ({ hosts }) => Math.max(...Object.values(hosts).map(({ roundTrips }) => roundTrips));
@@ -31,22 +31,21 @@ export async function tsPlayCluster(
 ) {
   const cache = process.env['TS_PLAY_CACHE'] ?? join(bench.temp, 'cache');
   const site = () => play(lab, cache, 'playbooks/site.ts', args, { clone, nodeOptions: PHASES });
-  /** @type {{ roundTrips: number, hasCompiled: boolean }} */
-  const firstRun = await lab.setUpOnce(async () => {
+  await lab.setUpOnce(async () => {
     bench.say(`building the cluster in lab ${lab.name}`);
-    const { recap, events } = await site();
+    await site();
     await assertComplete(lab);
-    return { roundTrips: roundTripsOf(recap), hasCompiled: events.some(({ task }) => /^build /.test(task)) };
+    return {};
   });
   // Fills the caches, and applies what has changed in the clone since the set-up.
   await site();
-  /** @returns {Promise<Rerun>} */
-  const rerun = async () => {
-    const { ms, changed, recap, stderr } = await site();
-    if (changed > 0) throw new Error(`ts-play changed ${changed} things in the converged lab ${lab.name}`);
-    return { ms, roundTrips: roundTripsOf(recap), ...JSON.parse(stderr.slice(stderr.lastIndexOf('\n'))) };
-  };
-  return { firstRun, rerun };
+  return { rerun: async () => rerunOf(await site(), lab) };
+}
+
+/** The figures of a run with `PHASES`, which must change nothing. @param {Awaited<ReturnType<typeof play>>} played @param {Lab} lab @returns {Rerun} */
+export function rerunOf({ ms, changed, recap, stderr }, lab) {
+  if (changed > 0) throw new Error(`ts-play changed ${changed} things in the converged lab ${lab.name}`);
+  return { ms, roundTrips: roundTripsOf(recap), ...JSON.parse(stderr.slice(stderr.lastIndexOf('\n'))) };
 }
 
 /** The same with the clone of `--baseline`, if there is one. @param {Bench} bench */

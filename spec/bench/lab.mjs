@@ -49,7 +49,8 @@ export class Lab {
   constructor(name, temp, hosts) {
     this.#hosts = hosts;
     this.name = name;
-    this.sshConfig = `/var/lib/ts-play/labs/${name}/ssh_config`;
+    this.folder = `/var/lib/ts-play/labs/${name}`;
+    this.sshConfig = join(this.folder, 'ssh_config');
     this.elapsed = join(temp, `${name}.elapsed`);
   }
 
@@ -68,7 +69,7 @@ export class Lab {
   /** Calls `setUp` on new hosts, unless this benchmark or one with `--keep` has done so. @returns the result of that call */
   async setUpOnce(setUp) {
     // Deleted together with the lab.
-    const file = join(this.sshConfig, '..', 'bench-set-up.1.json');
+    const file = join(this.folder, 'bench-set-up.1.json');
     this.#up = existsSync(file) && (await this.exec(names[0], 'true').then(Boolean, () => false));
     if (this.#up) await this.delay(0);
     else {

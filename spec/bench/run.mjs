@@ -3,7 +3,7 @@
 //   --pairs N     rounds of each comparison; each part has its own default
 //   --baseline DIRECTORY   a built checkout of another version, which runs in the same rounds; not for fleet-*, growth, size and install
 //   --commit COMMIT   a commit of this repository, which install measures too
-//   --prepare     only installs the peers and builds the clusters for queues, floor, floor-far and converged, and keeps them; the machine need not be idle
+//   --prepare     only installs the peers and builds the clusters for queues, floor, floor-far, rolling-restart and converged, and keeps them; the machine need not be idle
 //   --keep        leaves the labs running, so that the next benchmark reuses these clusters; queues always removes its lab
 //   --save        stores each part's rows in results.json, from which `npm run generate` writes the tables
 
@@ -25,6 +25,7 @@ import { ansibleCluster, baselineCluster, tsPlayCluster } from './clusters.mjs';
 import { interrupt } from './execute.mjs';
 import { fleetOverSsh } from './fleet/parts.mjs';
 import { largeFleet, simulatedFleet } from './fleet/simulated.mjs';
+import { initClusters } from './init-cluster.mjs';
 import { Lab } from './lab.mjs';
 import { lock, unlock } from './lock.mjs';
 import { describeMachine } from './machine.mjs';
@@ -59,10 +60,10 @@ const parts = {
   'first-run': { measure: firstRun, rounds: firstRunRounds, peer: true, lab: true },
   'first-run-packages': { measure: firstRunPackages, rounds: 3, lab: true },
   queues: { measure: queues, rounds: 5, lab: true, clusters: true },
-  floor: { measure: againstFloor, rounds: 9, lab: true, clusters: true },
-  'floor-far': { measure: (bench) => againstFloor(bench, 50), rounds: 3, lab: true, clusters: true },
+  floor: { measure: againstFloor, rounds: 9, lab: true, init: true },
+  'floor-far': { measure: (bench) => againstFloor(bench, 50), rounds: 3, lab: true, init: true },
   converged: { measure: converged, rounds: convergedRounds, peer: true, lab: true, clusters: true },
-  'rolling-restart': { measure: rollingRestart, rounds: 3, lab: true },
+  'rolling-restart': { measure: rollingRestart, rounds: 3, lab: true, init: true },
   webapp: { measure: webapp, rounds: 3, peer: true, lab: true },
   postgres: { measure: postgres, rounds: 1 },
   latency: { measure: latency, rounds: latencyRounds, lab: true },
@@ -120,14 +121,18 @@ try {
 }
 const chosen = Object.entries(parts).filter(([name]) => only.length === 0 || only.includes(name));
 const temp = await mkdtemp(join(os.tmpdir(), 'ts-play-bench-'));
+const prefix = process.env.TS_PLAY_TEST_LAB ?? 'bench';
+const EMPTY = ['--profile', 'spec/bench/empty.profile.yml'];
 const labs = {
-  lab: new Lab('bench', temp),
-  peerLab: new Lab('bench-ansible', temp),
-  baselineLab: new Lab('bench-baseline', temp),
-  queueLab: new Lab('bench-size', temp),
-  bareLab: new Lab('bench-bare', temp, ['--hosts', '1', '--packages', 'python3,rsync']),
-  emptyLab: new Lab('bench-empty', temp, ['--profile', 'spec/bench/empty.profile.yml']),
-  webLab: new Lab('bench-web', temp, ['--profile', 'spec/hosts/tasks/tasks.profile.yml']),
+  lab: new Lab(prefix, temp),
+  peerLab: new Lab(`${prefix}-ansible`, temp),
+  baselineLab: new Lab(`${prefix}-baseline`, temp),
+  queueLab: new Lab(`${prefix}-size`, temp),
+  bareLab: new Lab(`${prefix}-bare`, temp, ['--hosts', '1', '--packages', 'python3,rsync']),
+  emptyLab: new Lab(`${prefix}-empty`, temp, EMPTY),
+  initLab: new Lab(`${prefix}-init`, temp, EMPTY),
+  initBaselineLab: new Lab(`${prefix}-init-old`, temp, EMPTY),
+  webLab: new Lab(`${prefix}-web`, temp, ['--profile', 'spec/hosts/tasks/tasks.profile.yml']),
 };
 let exitCode = 0;
 
@@ -140,8 +145,11 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
 }
 
 async function prepareClusters(bench) {
-  await tsPlayCluster(bench);
-  await baselineCluster(bench);
+  if (chosen.some(([, { init }]) => init)) await initClusters(bench);
+  if (chosen.some(([, { clusters }]) => clusters)) {
+    await tsPlayCluster(bench);
+    await baselineCluster(bench);
+  }
   if (chosen.some(([name]) => name === 'converged')) await ansibleCluster(bench);
   if (chosen.some(([name]) => name === 'queues')) await queueCluster(bench);
   return [];
@@ -151,13 +159,14 @@ async function prepareClusters(bench) {
 async function measureParts(bench) {
   const about = await describeMachine();
   const all = [];
-  for (const [name, { measure, rounds, lab, clusters }] of chosen) {
+  for (const [name, { measure, rounds, lab, clusters, init }] of chosen) {
     say(`${name} …`);
     // Idle brokers take CPU time from other parts.
     if (lab && !clusters && !keep) for (const idle of [labs.peerLab, labs.baselineLab]) await idle.down();
+    if (lab && !init && !keep) for (const idle of [labs.initLab, labs.initBaselineLab]) await idle.down();
     const own = await measure({ ...bench, rounds: pairs ?? rounds });
     const compared = takeBaselineRows();
-    if (baseline && !clusters && compared.length === 0) say(`${name} does not measure --baseline`);
+    if (baseline && !clusters && !init && compared.length === 0) say(`${name} does not measure --baseline`);
     const rows = [...own, ...compared].map((each) => ({ ...each, rounds: each.rounds ?? pairs ?? rounds }));
     for (const { what, figure, measured, against } of rows)
       say(`${what}: ${figure}; ${measured}; ${against}`);

@@ -14,10 +14,14 @@ export async function play(
   options = {},
 ) {
   const args = [playbook, '-i', INVENTORY, '-e', `lab_name=${lab.name}`, '--output', 'json'];
-  const { ms, stdout, stderr } = await tsPlay([...args, ...more], {
-    ...options,
-    env: { TS_PLAY_CACHE: cache },
-  });
+  return parsePlayed(
+    playbook,
+    await tsPlay([...args, ...more], { ...options, env: { TS_PLAY_CACHE: cache } }),
+  );
+}
+
+/** Reads the output of a run with `--output json`. @param {string} playbook @param {{ ms: number, stdout: string, stderr: string }} result */
+export function parsePlayed(playbook, { ms, stdout, stderr }) {
   if (!/\n\{"type":"recap".*\}\n$/.test(stdout)) {
     throw new Error(`${playbook} ended without a recap:\n${stdout.slice(-4000)}\n${stderr}`);
   }

@@ -2,6 +2,7 @@
 import { baselineName, baselineRow } from '../baseline.mjs';
 import { ansibleCluster, baselineCluster, timesWithPhases, tsPlayCluster } from '../clusters.mjs';
 import { prepareFloor } from '../floor.mjs';
+import { initClusters } from '../init-cluster.mjs';
 import { alternate, median, ratio } from '../measure.mjs';
 import { MITOGEN } from '../peers.mjs';
 import { row, times } from '../table.mjs';
@@ -16,12 +17,11 @@ export const rounds = 3;
 /** @param {Rerun[]} runs @param {'ms' | 'cpuMs' | 'roundTrips'} key */
 const valuesOf = (runs, key) => runs.map((run) => run[key]);
 
-/** The job on converged hosts, against its probes in one script and against the baseline. @param {Bench} bench */
+/** The job on the cluster of `init`, against its probes in one script and against the baseline. @param {Bench} bench */
 export async function againstFloor(bench, delay = 0) {
-  const current = await tsPlayCluster(bench);
-  const baseline = await baselineCluster(bench);
-  const labs = baseline ? [bench.lab, bench.baselineLab] : [bench.lab];
-  const floor = await prepareFloor(bench.lab, bench.temp, delay > 0);
+  const { current, baseline } = await initClusters(bench);
+  const labs = baseline ? [current.lab, baseline.lab] : [current.lab];
+  const floor = await prepareFloor(current.lab, bench.temp, delay > 0);
   await floor();
   /** @type {{ own: Rerun[], earlier: Rerun[] }} */
   const { own, earlier } = { own: [], earlier: [] };
@@ -37,23 +37,12 @@ export async function againstFloor(bench, delay = 0) {
     bench.rounds,
   );
   for (const lab of labs) await lab.delay(0);
-  const what = `Converged rerun against the floor, ${delay} ms latency`;
+  const what = `Rerun on the cluster of \`init\`, ${delay} ms latency`;
   const first = floorRow(what, own, floorMs, 1.8);
   if (baseline === undefined) return [first];
   const name = baselineName();
   const rows = [first, floorRow(`${what}, with ${name}`, earlier, floorMs, Number.POSITIVE_INFINITY)];
-  if (delay > 0) return rows;
-  const tripsOf = (/** @type {Rerun[]} */ runs) => median(valuesOf(runs, 'roundTrips'));
-  rows.push(
-    cpuRow(own, earlier, name),
-    tripsRow('Converged rerun', tripsOf(own), `${name}: ${tripsOf(earlier)}`, 2),
-  );
-  if (current.firstRun.hasCompiled || baseline.firstRun.hasCompiled) return rows;
-  const against = `${name}: ${baseline.firstRun.roundTrips}`;
-  return [
-    ...rows,
-    { ...tripsRow('First run with cached builds', current.firstRun.roundTrips, against, 60), rounds: 1 },
-  ];
+  return delay > 0 ? rows : [...rows, cpuRow(own, earlier, name), tripsRow(own, earlier, name)];
 }
 
 /** @param {string} what @param {Rerun[]} runs @param {number[]} floorMs @param {number} target */
@@ -61,7 +50,7 @@ function floorRow(what, runs, floorMs, target) {
   return row({
     what,
     measured: timesWithPhases(runs),
-    against: `three parallel \`ssh HOST sh -s\`: ${times(floorMs)}`,
+    against: `the floor, three parallel \`ssh HOST sh -s\`: ${times(floorMs)}`,
     figure: ratio(valuesOf(runs, 'ms'), floorMs),
     bound: 'most',
     target,
@@ -72,7 +61,7 @@ function floorRow(what, runs, floorMs, target) {
 /** @param {Rerun[]} own @param {Rerun[]} earlier @param {string} name */
 function cpuRow(own, earlier, name) {
   return row({
-    what: 'Converged rerun: CPU time of the controller',
+    what: 'Rerun on the cluster of `init`: CPU time of the controller',
     measured: times(valuesOf(own, 'cpuMs')),
     against: `${name}: ${times(valuesOf(earlier, 'cpuMs'))}`,
     figure: ratio(valuesOf(own, 'cpuMs'), valuesOf(earlier, 'cpuMs')),
@@ -82,16 +71,16 @@ function cpuRow(own, earlier, name) {
   });
 }
 
-/** @param {string} job @param {number} figure @param {string} against @param {number} target */
-function tripsRow(job, figure, against, target) {
-  const what = `${job}: round trips of the busiest host`;
+/** @param {Rerun[]} own @param {Rerun[]} earlier @param {string} name */
+function tripsRow(own, earlier, name) {
+  const figure = median(valuesOf(own, 'roundTrips'));
   return row({
-    what,
+    what: 'Rerun on the cluster of `init`: round trips of the busiest host',
     measured: String(figure),
-    against,
+    against: `${name}: ${median(valuesOf(earlier, 'roundTrips'))}`,
     figure,
     bound: 'most',
-    target,
+    target: 2,
     unit: ' round trips',
   });
 }

@@ -1,31 +1,25 @@
 // @ts-check
-import { mkdir, mkdtemp, symlink } from 'node:fs/promises';
-import { join } from 'node:path';
 import { isBaseline, paired } from '../baseline.mjs';
-import { names, root, tsPlay } from '../lab.mjs';
+import { initProject } from '../init-cluster.mjs';
+import { names } from '../lab.mjs';
 import { row, time, times } from '../table.mjs';
 
 const WHAT = "The README's first run, with packages on empty hosts";
-const INIT = `--template rabbitmq --install package --brokers ${names} --proxies ${names.slice(0, 2)} --vip 192.0.2.200/24 --user ops --no-host-keys`;
 const COUNT_BOOTS = "journalctl -u rabbitmq-server | grep -c ': Starting '";
 
 /**
  * Each version runs the project that its own `init` writes.
- * @param {{ emptyLab: import('../lab.mjs').Lab, temp: string, rounds: number, say: (text: string) => void }} bench
+ * @param {{ emptyLab: import('../lab.mjs').Lab, rounds: number, say: (text: string) => void }} bench
  */
-export async function firstRunPackages({ emptyLab: lab, temp, rounds, say }) {
+export async function firstRunPackages({ emptyLab: lab, rounds, say }) {
   let boots = 0;
   const build = async () => {
-    const cwd = await mkdtemp(join(temp, 'project-'));
-    await tsPlay(['init', cwd, ...INIT.split(' ')]);
-    await mkdir(join(cwd, 'node_modules'));
-    await symlink(root, join(cwd, 'node_modules/ts-play'));
     await lab.fresh();
-    const inLab = ['-e', 'ansible_connection=lab', '-e', `lab_name=${lab.name}`];
-    await tsPlay(['site.ts', ...inLab, '--check'], { cwd });
-    const { ms } = await tsPlay(['site.ts', ...inLab], { cwd });
+    const play = await initProject(lab);
+    await play('site.ts', '--check');
+    const { ms } = await play('site.ts');
     // It fails unless the cluster is complete and healthy.
-    await tsPlay(['status.ts', ...inLab], { cwd });
+    await play('status.ts');
     for (const host of isBaseline() ? [] : names)
       boots = Math.max(boots, Number((await lab.exec(host, COUNT_BOOTS)).stdout));
     say(`first run with packages: ${time(ms)}${isBaseline() ? ' (baseline)' : ''}`);

@@ -1,24 +1,23 @@
 // @ts-check
-import { join } from 'node:path';
-import { cacheOr, paired } from '../baseline.mjs';
-import { tsPlayCluster } from '../clusters.mjs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { baselineRow } from '../baseline.mjs';
+import { initClusters } from '../init-cluster.mjs';
 import { names } from '../lab.mjs';
 import { alternate, ratio } from '../measure.mjs';
-import { play } from '../site.mjs';
-import { assertComplete } from '../standing.mjs';
 import { row, times } from '../table.mjs';
 
-/** Compares restart-rolling.ts with restarts of the units alone. @param {import('../clusters.mjs').Bench} bench */
+/** How long the proxies may need to see a restarted broker again, which the next playbook would otherwise wait for. */
+const SETTLE_MS = 3000;
+
+/** Compares restart-rolling.ts with restarts of the units alone, on the cluster of `init`. @param {import('../clusters.mjs').Bench} bench */
 export async function rollingRestart(bench) {
-  const { lab, temp, rounds } = bench;
   const what = 'Rolling restart of three brokers';
-  await tsPlayCluster(bench);
-  const run = (/** @type {string[]} */ ...args) =>
-    play(lab, cacheOr(join(temp, 'cache')), 'playbooks/restart-rolling.ts', args);
-  const playbook = async () => {
+  const { current, baseline } = await initClusters(bench);
+  const { lab } = current;
+  const playbook = async (/** @type {typeof current} */ { play }) => {
     // Fills the caches of the type check and the compiled code.
-    await run('--check');
-    const { ms, events } = await run();
+    await play('restart-rolling.ts', '--check');
+    const { ms, events } = await play('restart-rolling.ts');
     const restarts = events.filter(
       ({ task, status }) => task === 'restart the broker' && status === 'changed',
     );
@@ -29,13 +28,13 @@ export async function rollingRestart(bench) {
   const units = async () => {
     const each = names.map((host) => `ssh -F ${lab.sshConfig} ${host} systemctl restart rabbitmq-server`);
     const { ms } = await lab.enter(['sh', '-c', each.join(' && ')], { seconds: 900 });
-    // This also gives the proxies time to see the last broker again, which the next playbook would otherwise wait for.
-    await assertComplete(lab);
+    await sleep(SETTLE_MS);
+    await current.play('status.ts');
     return ms;
   };
-  const { own, floor } = await alternate(
-    { own: paired(what, playbook, { needsWarmUp: false }), floor: units },
-    rounds,
+  const { own, floor, earlier } = await alternate(
+    { own: () => playbook(current), floor: units, ...(baseline && { earlier: () => playbook(baseline) }) },
+    bench.rounds,
   );
   return [
     row({
@@ -44,8 +43,9 @@ export async function rollingRestart(bench) {
       against: `\`systemctl restart\` on each host in turn: ${times(floor)}`,
       figure: ratio(own, floor),
       bound: 'most',
-      target: 1.5,
+      target: 1.2,
       unit: '× the time',
     }),
+    ...(earlier ? [baselineRow(what, own ?? [], earlier)] : []),
   ];
 }
