@@ -129,6 +129,22 @@ describe('the host of a task with once', () => {
       { tasks: ({ name }) => [...(name === 'h1' ? [replicas] : []), once('m')] },
     ]);
     assert.match(errors[0]?.why ?? '', /h2, h3 waited for a later task with once on h1/);
+    assert.match(errors[0]?.next ?? '', /^[^;].*move these tasks before/);
+  });
+
+  it('names no waiting hosts after another failure, on another host, or if none waits', async () => {
+    const late = until({ that: 'it runs', probe: sh`:`, holds: () => 'no', within: 0.05, every: 0.01 });
+    for (const [failed, task, rest] of [
+      ['h1', action({ name: 'migrate' }), [once('m')]],
+      ['h2', late, [once('m')]],
+      ['h1', late, []],
+    ] as const) {
+      const { errors } = await failing().run([
+        { tasks: ({ name }) => [...(name === failed ? [task] : []), ...rest] },
+      ]);
+      assert.equal(errors[0]?.host, failed);
+      assert.doesNotMatch(JSON.stringify(errors), /waited for a later task/);
+    }
   });
 });
 

@@ -590,6 +590,49 @@ describe('prefetchSteps', () => {
     assert.equal(before.has(name), false, 'it stays in the trial run');
   });
 
+  it('takes the fallback of a value only if no step has handed it on', async () => {
+    const { looks: probeSets, ask } = answering();
+    const [given, missing] = ['a', 'b'].map((name) =>
+      defineHandoff<string>({ name, from: 'x', scope: 'play' }),
+    );
+    assert.ok(given && missing);
+    const reader = step(async ({ received, handOff, query }) => {
+      handOff(given, 'given');
+      const values = [await received(given, () => 'fallback'), await received(missing, () => 'fallback')];
+      await query([{ name: 'h1' }], held(values.join('-')));
+      return laid();
+    });
+    await ahead([reader], ask);
+    assert.deepEqual(probeSets, ['h1: get given-fallback']);
+  });
+
+  it('reads a fact again for another user, and reads no fresh fact', async () => {
+    const { looks: probeSets, ask } = answering();
+    const fact = held('a');
+    const reader = step(async ({ query }) => {
+      for (const each of [fact, { ...fact, as: 'ann' }, { ...held('b'), fresh: true }])
+        await query([{ name: 'h1' }], each);
+      return laid();
+    });
+    await ahead([reader], ask);
+    assert.deepEqual(probeSets, ['h1: get a', 'h1: get a']);
+  });
+
+  it('builds no tasks for a step that ends after the last round', async () => {
+    const [late, built] = [new Latch(), [] as string[]];
+    const slow = step(async () => {
+      await late.opened;
+      return ({ name }) => {
+        built.push(name);
+        return [];
+      };
+    });
+    await ahead([slow], answering().ask);
+    late.open();
+    await othersFirst();
+    assert.deepEqual(built, []);
+  });
+
   it('ignores a failed round trip', async () => {
     const ask = () => Promise.reject(new Error('gone'));
     await ahead(

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import {
   block,
+  confirmed,
   definePlay,
   defineRole,
   defineTask,
@@ -13,11 +14,12 @@ import {
   action as script,
   sh,
   type TaskList,
+  withResult,
 } from '../../../lib/index.ts';
 import { simulateSleep } from '../../support/simulated-clock.ts';
 import { eachWorld } from '../../undo/world.ts';
 import { Site } from '../site.ts';
-import { action } from '../things.ts';
+import { action, ThingHost, thingType } from '../things.ts';
 
 describe('the removals of a step @ci', () => {
   const world = eachWorld();
@@ -77,6 +79,26 @@ describe('the removals of a step @ci', () => {
     const { said, outcome } = await run(list('a', {}, tags), { ...tags, strict: 3 });
     assert.equal(outcome, '0,a b,task');
     assert.match(said, /keeps \S+b until/);
+  });
+
+  it('are named at the end of a run whose tags exclude the whole block', async () => {
+    await run(list('ab'));
+    const { said } = await run([list('a'), write('x', { tags: ['x'] })], { tags: ['x'] });
+    assert.match(said, /keeps \S+\/b until/);
+  });
+
+  it('spare a file that an earlier follow-up task has written', async () => {
+    await run(list('ab'));
+    const preTasks = withResult(write('x'), () => [write('b')]);
+    assert.equal((await run(list('a'), {}, { preTasks })).outcome, '0,a b x');
+  });
+
+  it('are predicted only once for a block that two plays have', async () => {
+    await run(list('ab'));
+    const play = definePlay({ name: 'p', hosts: 'all', tasks: list('a') });
+    const { events } = await world().run({ plays: [play, { ...play, name: 'q' }] }, DRY);
+    const removals = events.filter((event) => event.type === 'task' && event.task.endsWith('b absent'));
+    assert.equal(removals.length, 1);
   });
 
   it('name a block without an origin only at level 4, and not as drift', async () => {
@@ -180,6 +202,44 @@ describe('the login after a step that may have closed it @quick', () => {
     assert.equal((await run({ allow, tasks: [firewall({ on: 'h9' })] }, 3)).outcome, '0,later,lock-out h9');
     const roles = [defineRole({ name: 'r', allow, tasks: [firewall()] })()];
     assert.equal((await run({ roles, tasks: [] }, 3)).outcome, '0,later,lock-out h1');
+  });
+
+  it('becomes root if only a task has done so', async () => {
+    for (const [options, expected] of [
+      [{}, false],
+      [{ as: 'root' }, true],
+    ] as const) {
+      const logins: ThingHost[] = [];
+      const connect = async () => {
+        const host = new ThingHost();
+        logins.push(host);
+        return host;
+      };
+      await new Site().run([{ hosts: 'h1', tasks: [firewall(options)] }], {
+        connect,
+        strict: 3,
+        user: 'ops',
+      });
+      assert.deepEqual([logins.length, logins[1]?.commands.join().includes('sudo')], [2, expected]);
+    }
+  });
+
+  it('is the one that confirmed declares', async () => {
+    const site = new Site((_, { code }) =>
+      code.includes('ln -s confirmed') ? 'confirmed\nlog\n' : undefined,
+    );
+    const ports: unknown[] = [];
+    const connect: RunOptions['connect'] = async ({ name, vars }) => {
+      ports.push(vars['ansible_port']);
+      return site.host(name);
+    };
+    const reversible = defineTask({ ...thingType, undo: () => ({}) })({ name: 'port', value: '2222' });
+    const tasks = confirmed({ tasks: [reversible], login: { port: 2222 } });
+    const { exitCode } = await site.run([{ hosts: 'h1', tasks }], { connect, user: 'ops' });
+    assert.deepEqual(
+      [exitCode, ports, site.of('warning').map(({ code, host }) => `${code} ${host}`)],
+      [0, [undefined, 2222], ['undo-record h1']],
+    );
   });
 
   it('is not tested after the unknown scripts of a self-contained role', async () => {

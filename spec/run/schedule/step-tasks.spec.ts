@@ -141,6 +141,23 @@ describe('the approval of a change', () => {
     );
   });
 
+  it('is awaited unless it is certain, although the changes could share a round trip', async () => {
+    const joinable = defineTask({
+      ...thingType,
+      resources: ({ name }) => [{ kind: 'thing', id: name, state: 'new' }],
+      expects: () => () => sh`new`,
+    });
+    const tasks = ['a', 'b'].map((name) => joinable({ name, value: 'new' }));
+    const asked: string[] = [];
+    const isCertain = ({ task }: Proposal) => {
+      asked.push(task);
+      return task === 'a';
+    };
+    const confirm = Object.assign(async ({ task }: Proposal) => task === 'a', { isCertain });
+    const { site } = await run({ tasks }, { confirm });
+    assert.deepEqual([asked.includes('b'), [...site.host('h1').values.keys()]], [true, ['a']]);
+  });
+
   it('is refused for a whole host before its login', async () => {
     const refusal = new PlayError({ kind: 'failed', what: 'not in the plan' });
     const refuse = (host: string) => (host === 'h2' ? refusal : undefined);
@@ -197,6 +214,25 @@ describe('the event of a task of a custom type', () => {
     );
   });
 
+  it('names the earlier tasks that make it an estimate, and then has a preview unless it has resources', async () => {
+    const estimated = { ...thingType, dependsOn: () => true };
+    const { claims: _, ...unclaimed } = estimated;
+    const resources = () => [{ kind: 'thing', id: 'b', state: 'old' }];
+    const tasks = [
+      set('a'),
+      defineTask({ ...unclaimed, resources })({ name: 'b', value: 'old' }),
+      defineTask(unclaimed)({ name: 'c', value: 'old' }),
+    ];
+    const { events } = await run({ tasks }, { check: true, diff: true, strict: 3 });
+    assert.deepEqual(
+      events.slice(1).map(({ status, dependsOn, preview }) => [status, dependsOn, preview !== undefined]),
+      [
+        ['ok', ['a'], false],
+        ['ok', ['a', 'b'], true],
+      ],
+    );
+  });
+
   it('tells drift which tasks only follow a change', async () => {
     const notify = [{ name: 'restart', script: sh`do restart` }];
     const tasks = [set('a', { notify })];
@@ -210,8 +246,8 @@ describe('the event of a task of a custom type', () => {
     const notify = { name: 'restart', script: sh`do bad` };
     const places = [];
     for (const task of [act('bad'), set('a', { notify })])
-      places.push((await run({ tasks: [task] })).events.at(-1)?.error?.where);
-    assert.ok(places.every((place) => /step-tasks\.spec/.test(place ?? '')));
+      places.push((await run({ tasks: [task] })).events.at(-1)?.error?.builtAt);
+    for (const place of places) assert.match(place ?? '', /step-tasks\.spec/);
     assert.equal(new Set(places.map((place) => /spec\.\w+:(\d+)/.exec(place ?? '')?.[1])).size, 2);
   });
 

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { defineRole } from '../../../lib/index.ts';
 import { parseInventory } from '../../../lib/inventory/load.ts';
 import { PlayError } from '../../../lib/util/errors.ts';
 import { names, Site } from '../site.ts';
@@ -35,6 +36,21 @@ describe('ignoreUnreachable', () => {
     );
     await site.run([play]);
     assert.deepEqual(warnings(site), ['play "p1" stops: h2 failed; hosts not changed: h3']);
+  });
+
+  it('runs undo after a failure only on the hosts that it has reached', async () => {
+    const site = new Site(
+      (host, { code }) => (host === 'h2' && code.includes('put t') ? { code: 1 } : undefined),
+      ['h1'],
+    );
+    await site.run([{ ...play, serial: 3, undo: [action({ name: 'undo' })] }]);
+    assert.deepEqual(site.of('play').at(-1)?.hosts, ['h2', 'h3']);
+  });
+
+  it('does not count its unreachable hosts against maxFailed between steps', async () => {
+    const site = new Site(undefined, ['h1', 'h2']);
+    await site.run([{ ...play, serial: 3, maxFailed: 0, preTasks: [action({ name: 'first' })] }]);
+    assert.deepEqual(changed(site), ['h3']);
   });
 
   it('stops at a host that is lost during its batch', async () => {
@@ -82,6 +98,26 @@ describe('anyErrorsFatal with an unreachable host', () => {
     await site.run([{ anyErrorsFatal: true, tasks }]);
     assert.match(warnings(site).join(), /set maxFailed: 0 to stop/);
     assert.equal(site.events.find(({ type }) => type === 'warning' || type === 'applying')?.type, 'warning');
+  });
+
+  it('does not warn if a limit, a gate or a self-contained role decides which hosts are needed', async () => {
+    const gates = [{ name: 'g', check: () => [] }];
+    const roles = (more: object) => [defineRole({ name: 'plain' })(), defineRole({ name: 'r', ...more })()];
+    for (const [play, expected] of [
+      [{ gates: [], roles: roles({}) }, ['unreachable-not-fatal h1']],
+      [{ anyErrorsFatal: false }, []],
+      [{ maxFailed: 1 }, []],
+      [{ gates }, []],
+      [{ roles: roles({ gates }) }, []],
+      [{ roles: roles({ selfContained: true }) }, []],
+    ] as const) {
+      const site = new Site(undefined, ['h1']);
+      await site.run([{ anyErrorsFatal: true, tasks, ...play }]);
+      assert.deepEqual(
+        site.of('warning').map(({ code, host }) => `${code} ${host}`),
+        expected,
+      );
+    }
   });
 
   it('changes nothing with maxFailed: 0', async () => {

@@ -78,6 +78,12 @@ describe('the end of another program', () => {
     );
   });
 
+  it('accepts any tag to skip, because it does not report skipped tasks', async () => {
+    const play = playOf((job) => begin(job).end({ status: 'ok', changes: [] }), names, { hasIncludes: true });
+    const { site, exitCode } = await run([play], { skipTags: ['hidden'] });
+    assert.deepEqual([exitCode, site.of('warning')], [0, []]);
+  });
+
   it('accepts the tags of its plays and of the tasks that it has reported', async () => {
     const play = playOf((job) => begin(job, 'h1', 0, ['found']).end({ status: 'ok', changes: [] }), names, {
       hasIncludes: true,

@@ -76,6 +76,7 @@ describe('the login to a host that a delegated task creates', () => {
     'its own task is in an earlier step': { preTasks: [own], tasks: [create()] },
     'the task is delegated to the host itself': { tasks: [create({ on: 'h1' }), create()] },
     'the play ignores unreachable hosts': { ignoreUnreachable: true, tasks: [create(), own] },
+    'the task is in a self-contained role': { roles: [role([create()], { selfContained: true })], tasks: [] },
     'the play has a failure limit': { maxFailed: 1, tasks: [create(), own] },
     'one of several steps has a task with once': { preTasks: [create()], tasks: [once] },
   };
