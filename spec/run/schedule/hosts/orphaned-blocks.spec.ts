@@ -124,10 +124,11 @@ describe('a pruned block that a host has, but the playbook has not', () => {
       assert.equal(await naming(origin), 'one/site.ts,one/web/site.ts,one/apps.ts');
     });
 
-    it('each file of its name outside a package, if the record has no location', async () => {
+    it('each file of its name, if the record has no location', async () => {
       assert.equal(await naming({}), 'one/site.ts,one/web/site.ts,two/site.ts');
       packages('{}', '{}');
-      assert.equal(await naming({ project: '', file: 'site.ts' }), '');
+      assert.equal(await naming({ project: '', file: 'site.ts' }), 'one/site.ts,two/site.ts');
+      assert.equal(await naming({ project: '', playbook: 'gone', file: 'gone.ts' }), '');
     });
   });
 });
