@@ -77,7 +77,7 @@ function takeOverProject() {
     rabbit_entities_queues: [{ name: 'orders', vhost: 'shop', type: 'quorum' }],
   };
   writeFileSync(join(cwd, 'p/group_vars/all/vault.yml'), JSON.stringify(planned));
-  cli(release, 'plan p/site.ts -i p/inventory.yml -o plan.json');
+  cli(release, `plan ${commit}/playbooks/site.ts -i p/inventory.yml -o plan.json`);
   cli(root, 'apply plan.json');
   assert.match(on('hadoop001', 'rabbitmqctl list_policies'), /777/);
   assert.match(on('hadoop001', 'rabbitmqctl list_queues -p shop name'), /orders/);
