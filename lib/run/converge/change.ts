@@ -65,7 +65,7 @@ export async function applyChange(entry: Entry, step: HostStep, finish?: Finish)
 /** Probes the task again. @throws PlayError `failed` if the host still differs */
 export async function verify(entry: Entry, step: HostStep): Promise<void> {
   const { changes } = await reassess(entry, step);
-  if (changes.length === 0) return void checkAnswers(entry, step);
+  if (changes.length === 0) return void (await checkAnswers(entry, step));
   const why = [...changes.map(describeChange), ...guardErrors(entry, step), ...printedBy(entry)].join('\n');
   throw failed('the change ran without error, but the host still differs', { why });
 }

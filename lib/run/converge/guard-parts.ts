@@ -13,26 +13,17 @@ export interface Part {
   readonly isTakenForEmpty?: boolean;
 }
 
-/** `trace` is the exit code of the guard in bash, with its parts. */
-export type TracedReply = Reply & {
-  readonly trace?: { readonly code: number; readonly parts: readonly Part[] };
-};
+/** The reply of a probe that bash has traced has the parts of its guard. */
+export type TracedReply = Reply & { readonly parts?: readonly Part[] };
 
-const TRACE = /\n?ts-play-trace (\d+) +(\d+)\n(.*?)\n?ts-play-parts\n?(.*)$/s;
 const SIGPIPE = 141;
 
-/** Separates the trace from the reply of sh. What precedes the guard, such as a warning of sudo, is dropped. */
+/** Separates the log from the guard's messages. What precedes the guard, such as a warning of sudo, is dropped. */
 export function withTrace(reply: Reply): TracedReply {
   const [, output] = reply.stderr.split(/^ts-play-guard$/m);
   if (output === undefined) return reply;
-  const [, code, messages, stdout = '', log] = TRACE.exec(output) ?? [];
-  const stderr = output.replace(TRACE, '').trim();
-  if (log === undefined) return { ...reply, stderr };
-  const trace = { code: Number(code), parts: partsIn(log) };
-  // Level 4 was released with guards that only bash can run, such as `[[ -e x ]]`.
-  const isClean = messages === '0' && !trace.parts.some((part) => part.kind === 'missing');
-  const needsBash = !reply.stdout || (stderr && isClean);
-  return needsBash ? { code: trace.code, stdout, stderr: '', trace } : { ...reply, stderr, trace };
+  const [messages = '', log] = output.split(/^ts-play-parts$/m);
+  return { ...reply, stderr: messages.trim(), ...(log !== undefined && { parts: partsIn(log) }) };
 }
 
 /** A line has a kind, `$?`, and the codes of a pipeline. `!` marks a message, which stays with its code while that is passed on. */

@@ -1,7 +1,7 @@
 // A guard fails if a part of it could not run, or ends with a code above 1 and prints an error. Everything else is an answer,
 // unless the task declares its answers.
 import { argumentsOf } from '../../model/arguments/arguments-of.ts';
-import type { Reply } from '../../model/fact.ts';
+import type { Probe, Reply } from '../../model/fact.ts';
 import { cannotRun, failureText } from '../../model/fact-failure.ts';
 import { declaredCodes } from '../../model/guard.ts';
 import { strictFailure } from '../../model/results/strict.ts';
@@ -10,7 +10,7 @@ import { hasTrait } from '../../model/type-traits.ts';
 import { hasLevelOf } from '../../model/vars/read-rules.ts';
 import { failed } from './failures.ts';
 import { type Part, type TracedReply, withTrace } from './guard-parts.ts';
-import { guardOf, isCompound, traced } from './guard-tracer.ts';
+import { traced } from './guard-tracer.ts';
 import type { HostStep } from './step.ts';
 import type { Entry } from './task-list.ts';
 
@@ -19,58 +19,68 @@ type Warning = [text: string, code: WarningCode];
 /** By the guard's exit code, the syntax in which level 3 was released to look for failed parts. */
 const SEARCHED_AT_LEVEL_3 = [/! [^-]|(?:-z|!=) /, /[|;`\n]|\$\(|sudo /];
 
+/** Without this syntax, a guard is one command, whose exit code is known without bash. */
+const COMPOUND = /[|&;$`!(<>\n]|^(?:\.|source|eval) /;
+
+const guardOf = ({ task }: Entry) => String(argumentsOf(task)['unless']).trim();
+
 /** The warning about the task's `unless` guard, if there is one. @throws PlayError `failed` if strict mode turns it into an error */
 export async function checkGuard(entry: Entry, step: HostStep): Promise<Warning | undefined> {
-  const warning = checkAnswers(entry, step) ? undefined : await judge(entry, step);
+  const warning = (await checkAnswers(entry, step)) ? undefined : await judge(entry, step);
   if (warning && isStrictCode(warning[1]) && step.isFatal?.(warning[1]))
     throw strictFailure(warning[0], warning[1]);
   return warning;
 }
 
 /** Whether the guard has given one of its `unlessAnswers`. @throws PlayError `failed` if it has them, and has not */
-export function checkAnswers(entry: Entry, { answers }: HostStep): boolean {
+export async function checkAnswers(entry: Entry, step: HostStep): Promise<boolean> {
   const { task } = entry;
-  const reply = answers.known(entry);
+  const reply = step.answers.known(entry);
   const declared = typeof reply === 'object' && hasTrait(task, 'hasGuard') && declaredCodes(reply);
   if (!declared || !argumentsOf(task)['unlessAnswers']) return false;
-  const { code, trace }: TracedReply = reply;
+  const { code, stderr, parts }: TracedReply = reply;
   const error = (how: string, next: string) =>
     failed(failureText(`the guard of ${task.title} ${how}`, reply, task.probe), { next });
+  const isOther = (each: { readonly code: number }) => ![0, ...declared].includes(each.code);
   // Within the guard, 1 is a false condition, unless the shell discards it.
-  const parts = trace?.parts.filter((part) => part.code > 1) ?? [];
-  const other = [{ code }, ...parts].find((part) => ![0, ...declared].includes(part.code));
+  const failedParts = parts?.filter((part) => part.code > 1) ?? [];
+  // Bash ends with 1 after a failed `cd` or redirection, which dash distinguishes from a false condition.
+  const inSh = parts && code === 1 && stderr ? await repeat(entry, task.probe, step) : undefined;
+  const other = [reply, ...failedParts, inSh ?? reply].find(isOther);
   if (other)
     throw error(
-      `${other.code === code ? '' : 'has a part that '}failed with exit code ${other.code}, which is not in unlessAnswers`,
+      `${other === inSh || other.code === code ? '' : 'has a part that '}failed with exit code ${other.code}, which is not in unlessAnswers`,
       'correct the cause; list the code only if it always means that the command must run',
     );
-  const lost = trace?.parts.find(({ kind }) => kind === 'piped' || kind === 'untested');
+  const lost = parts?.find(({ kind }) => kind === 'piped' || kind === 'untested');
   if (lost)
     throw error(
       `has a part that failed with exit code ${lost.code}, which the shell discards`,
       'correct the cause; if grep -q has closed its pipe, write grep … >/dev/null; if the part may fail, write { PART || true; }',
     );
-  if (trace?.code === code || !isCompound(task)) return true;
-  throw trace
-    ? error('gave another answer when bash repeated it', 'run it again, and write the guard in POSIX sh')
-    : error(
-        'has parts that unlessAnswers cannot check without bash and a temporary directory',
-        'install bash on the host, or make the guard a single command',
-      );
+  if (parts || !COMPOUND.test(guardOf(entry))) return true;
+  throw error(
+    'has parts that unlessAnswers cannot check without bash and a temporary directory',
+    'install bash on the host, or make the guard a single command',
+  );
+}
+
+async function repeat({ task }: Entry, probe: Probe, step: HostStep): Promise<TracedReply | undefined> {
+  const [reply] = await step.shell(task.options.on).ask([probe], { fresh: true });
+  return typeof reply === 'object' ? withTrace(reply) : undefined;
 }
 
 async function judge(entry: Entry, step: HostStep): Promise<Warning | undefined> {
   const reply = step.answers.known(entry);
   const declared = typeof reply === 'object' && hasTrait(entry.task, 'hasGuard') && declaredCodes(reply);
   if (!declared) return undefined;
-  const { code, stderr, trace: known }: TracedReply = reply;
-  const { title, probe, options } = entry.task;
+  const { code, stderr, parts: known }: TracedReply = reply;
+  const { title, probe } = entry.task;
   const isRepeated =
     !known && stderr && step.isFatal?.('failed-probe') && (!cannotRun(code) || declared.includes(code));
-  const [again] = isRepeated ? await step.shell(options.on).ask([traced(probe, true)], { fresh: true }) : [];
-  const trace = typeof again === 'object' ? withTrace(again).trace : known;
+  const again = isRepeated ? await repeat(entry, traced(probe), step) : undefined;
   // A repeat with another result says nothing about the first.
-  const parts = trace?.code === code ? trace.parts : [];
+  const parts = known ?? (again?.code === code ? again.parts : undefined) ?? [];
   // Bash logs nothing for a guard that is a single program.
   const isExplained = parts.some((part) => part.code === code);
   const faulty = [...parts, { code, hasPrinted: !isExplained && stderr !== '' }].filter(
@@ -84,9 +94,10 @@ async function judge(entry: Entry, step: HostStep): Promise<Warning | undefined>
   if (isUnlisted && !hasLevelOf('failed-guard-part')) return [lacking([code]), 'failed-probe'];
   if (faulty.length > 0) {
     const first = parts.find(({ kind = '' }) => ['piped', 'assigned', 'missing'].includes(kind));
-    const isSearched = SEARCHED_AT_LEVEL_3[code]?.test(guardOf(entry.task)) ?? true;
+    const isSearched = SEARCHED_AT_LEVEL_3[code]?.test(guardOf(entry)) ?? true;
     const cause = code > 1 ? code : first?.code;
-    const isLevel3 = isSearched && cause && !declared.includes(cause);
+    // A program at level 4 may allow either code, so there the code does not depend on the syntax.
+    const isLevel3 = hasLevelOf('failed-guard-part') || (isSearched && cause && !declared.includes(cause));
     const rule = isLevel3 && faulty.some((part) => isOverlooked(part, reply));
     return [
       lacking([...new Set(faulty.map((part) => part.code))]),
@@ -94,7 +105,7 @@ async function judge(entry: Entry, step: HostStep): Promise<Warning | undefined>
     ];
   }
   if (isUnlisted) return [lacking([code]), 'task'];
-  if (trace && (trace.code === 0) !== (code === 0) && (code === 0 || stderr))
+  if (again && (again.code === 0) !== (code === 0))
     return [`${say('gave the other answer when bash repeated it')}; the answer of sh counts`, 'task'];
   if (code === 0 && stderr && !hasLevelOf('failed-probe'))
     return [

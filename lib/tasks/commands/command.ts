@@ -181,17 +181,17 @@ function openAfter(
 
 /**
  * Runs the guard in a subshell: it may call `exit` or `set -e`, and its output does not matter. `markedText` depends on this text. In dash,
- * a search for a program ends with 127 instead of 1, as if the search could not run.
+ * a search for a program ends with 127 instead of 1, as if the search could not run. The tracer sets `ts_play_find`.
  */
 function unlessProbe(unless: Script): Script {
   return sh`unless_code=0
 ts_play_wrap() {
   command() {
-    case $1 in -[vV]) (unset -f command; command "$@") || return 1; return ;; esac
+    case $1 in -[vV]) (unset -f command; \${ts_play_find:+"$ts_play_find"} command "$@") || return 1; return ;; esac
     unset -f command; command "$@"; set -- "$?"; ts_play_wrap; return "$1"
   }
 }; ts_play_wrap
-type() { (unset -f type; type "$@") || return 1; }; (
+type() { (unset -f type; \${ts_play_find:+"$ts_play_find"} type "$@") || return 1; }; (
 ${unless}
 ) </dev/null >/dev/null; unless_code=$?; [ "$unless_code" = 0 ] || echo unless`;
 }

@@ -43,6 +43,8 @@ ${guard}`,
     [sh`${down} | grep -q x || false`, 2, 3],
     [sh`ask() { ${down}; return $?; }; ask | grep -q x`, 2, 3],
     [sh`(exit 2) | grep -q x || ${down} | grep -q x`, 2, 3],
+    [sh`${down} & wait $!`, 2, 3],
+    [sh`${down} & job=$!; true & wait $job`, 2, 3],
     [sh`[ -z "$(${down})" ]`, 2, 3],
     [sh`[ -n "$(ls /zz-cause)" ]`, 2, 3],
     [sh`[ -z "$(${down} | grep x)" ]`, 2, 3],
@@ -103,6 +105,9 @@ ${guard}`,
     sh`${failing(0)} | sh -c 'exit 3'`,
     sh`PATH=/zz-missing; command -v sudo`,
     sh`PATH=/zz-missing; command -v time`,
+    sh`PATH=/zz-missing; type time`,
+    sh`command -v source`,
+    sh`${failing(0)} & sh -c 'exit 3' & wait $!`,
     sh`set -e; false; true`,
   ])
     it(`takes ${guard} for "no"`, async () => {
@@ -136,6 +141,7 @@ ${guard}`,
       sh`UID=12345; [ "$UID" = 12345 ]`,
       sh`GROUPS=adm; [ "$GROUPS" = adm ]`,
       sh`[ "$(echo {a,b})" = '{a,b}' ]`,
+      sh`[ "$(type test echo | grep -c builtin)" = 2 ] && type test | grep -q builtin`,
     ])
       assert.equal(await outcome(guarded(guard), 4), await outcome(guarded(guard), 2), String(guard));
   });
@@ -158,13 +164,13 @@ ${guard}`,
     assert.equal((await world().change([task], { strict: 4, check: true })).said, '');
   });
 
-  it('is repeated at level 3 after an error, and always at level 4', async () => {
+  it('is repeated only at level 3, and only after an error', async () => {
     const calls = async (guard: Script, strict: 2 | 3 | 4) => {
       await outcome(guarded(sh`echo >>${world().at('calls')}; ${guard}`), strict);
       return world().sh('wc -l <calls; rm calls');
     };
     const noisy = sh`${failing(1)} | grep -q x`;
-    assert.deepEqual([await calls(noisy, 2), await calls(noisy, 3), await calls(noisy, 4)], ['1', '2', '2']);
+    assert.deepEqual([await calls(noisy, 2), await calls(noisy, 3), await calls(noisy, 4)], ['1', '2', '1']);
     for (const guard of [sh`echo y | grep -q x`, sh`! [ -z "$(echo y)" ]`, sh`zz-cause`])
       assert.equal(await calls(guard, 3), '1');
   });
@@ -182,6 +188,17 @@ ${guard}`,
     const run = async (guard: Script) =>
       (await world().play([guarded(guard)], { strict: 4, connect })).exitCode;
     assert.deepEqual([await run(down), await run(sh`${down} | grep -q x`)], [2, 0]);
+  });
+
+  it('runs in bash on a host without a temporary directory', async () => {
+    const connect = async () => rewriting(world(), [['mktemp -d', 'false']]);
+    const task = command({ run: sh`false`, unless: sh`[[ -e /etc/passwd ]]` });
+    assert.equal((await world().play([task], { strict: 4, connect })).exitCode, 0);
+  });
+
+  it('shows its messages in their order', async () => {
+    const unless = sh`echo 1 >&2; echo "$(echo 2 >&2)3" >&2; for n in 4 5 6 7 8 9 10; do echo $n >&2; done; false`;
+    assert.match(await outcome(command({ run: sh`:`, unless }), 4), /\n1\n2\n3\n4\n5\n6\n7\n8\n9\n10$/);
   });
 
   it('shows its message beside the change', async () => {
@@ -211,7 +228,7 @@ ${guard}`,
 
   it('passes no descriptor of the tracer to its programs, and leaves no file', async () => {
     const list = sh`ls /proc/self/fd | wc -l >>${world().at('count')}; echo "\${ts_play_dir-}" >${world().at('dir')}`;
-    await outcome(guarded(list), 4);
+    for (const level of [2, 4] as const) await outcome(guarded(list), level);
     const [inSh = 0, inBash] = world().sh('cat count').split('\n').map(Number);
     assert.ok(inBash !== undefined && inBash <= inSh, `${inBash} descriptors instead of ${inSh}`);
     assert.match(world().sh('[ ! -e "$(cat dir)" ] && cat dir'), /^\//);
@@ -293,10 +310,17 @@ ${guard}`,
       assert.match(await outcome(task, 2), /^2 ran .* which the shell discards/);
     });
 
-    it('fails if the repeat gives another answer', async () => {
+    it('runs a guard once', async () => {
       world().sh('touch down');
-      const task = exact(sh`! rm ${world().at('down')} 2>/dev/null`);
-      assert.match(await outcome(task, 2), /^2 - .* another answer/);
+      assert.equal(await outcome(exact(sh`! rm ${world().at('down')} 2>/dev/null`), 2), '0 ran');
+    });
+
+    it('fails at the code that sh has for a failed cd or redirection', async () => {
+      for (const guard of [sh`cd /zz-cause && false`, sh`grep -q x </zz-cause`]) {
+        assert.match(await outcome(exact(guard), 2), /^2 - .* exit code 2, which is not in.*zz-cause/);
+        assert.equal(await outcome(exact(guard, { unlessAnswers: [1, 2] }), 2), '0 ran');
+      }
+      assert.equal(await outcome(exact(failing(1)), 2), '0 ran');
     });
 
     it('accepts only a single command on a host without bash', async () => {
