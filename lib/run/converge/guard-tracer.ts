@@ -23,7 +23,7 @@ ts_play_sudo() {
   return "$tp_code"
 }
 ts_play_wait() {
-  builtin wait "$@" && return; local tp_code=$? tp_job=\${*: -1}; [[ $tp_job != *[!0-9]* ]] || tp_job=\${!:-0}
+  builtin wait "$@" && return; local tp_code=$? tp_job="\${*: -1}"; [[ $tp_job != *[!0-9]* ]] || tp_job=\${!:-0}
   [[ ! -s \${ts_play_jobs[tp_job]-} ]] || ts_play_log job "$tp_code" "$tp_code!"; return "$tp_code"
 }; alias wait=ts_play_wait
 ts_play_list() { printf '%s\n' "\${ts_play_file##*/}" >>"$ts_play_dir/order"; }
@@ -43,7 +43,7 @@ ts_play_printed() {
   done
 }
 ts_play_report() {
-  local tp_kind=next tp_codes=("\${@:2}"); (($# > 2 || $1 == 0)) || tp_codes=("$1")
+  local tp_kind=next tp_codes=("\${@:2}"); (($# > 2 || $1 == 0 || $1 == 1 && $2 > 1)) || tp_codes=("$1")
   case $* in *[2-9]* | *1[0-9]*) ts_play_printed ;; esac
   case $ts_play_untested:$BASH_COMMAND in :* | *'$?'* | *:exit | *:return | "1:$ts_play_command") ;; *) tp_kind=untested ;; esac
   ts_play_log "$tp_kind" "$1" "\${tp_codes[@]}"
@@ -54,6 +54,7 @@ ts_play_exit() {
 }
 ts_play_return() { case \${FUNCNAME[1]-} in ts_play_* | test | sudo | command_not_found_handle) ;; *) ts_play_count=$ts_play_previous ;; esac; }
 ts_play_next() {
+  trap - RETURN # If a trap runs within this one, bash forgets the earlier members of a pipeline.
   case $* in *[1-9]*) ts_play_report "$@" ;; esac
   if [[ $BASHPID != "$ts_play_pid" ]]; then
     { IFS=' ' read -r _ _ _ ts_play_parent _ <"/proc/$BASHPID/stat"; } 2>/dev/null || :
@@ -66,7 +67,6 @@ ts_play_next() {
     ts_play_pid=$BASHPID ts_play_count=0; trap 'ts_play_exit $?' EXIT
   else ts_play_list; : "\${ts_play_jobs[\${!:-0}]=$ts_play_file}"
   fi
-  [[ -z \${FUNCNAME[1]-} ]] || trap ts_play_return RETURN
   ts_play_previous=$ts_play_count ts_play_untested= ts_play_depth=\${#FUNCNAME[@]} ts_play_command=$BASH_COMMAND
   [[ -z $ts_play_has_sudo ]] || { unset -f sudo; ts_play_has_sudo=; }
   case $1:$BASH_COMMAND in
@@ -74,14 +74,14 @@ ts_play_next() {
     *:sudo\ * | *=*\ sudo\ *) declare -F sudo >/dev/null || { sudo() { ts_play_sudo "$@"; }; ts_play_has_sudo=1; } ;;
   esac
   ts_play_count=$((ts_play_count + 1))
-  local tp_file=$ts_play_dir/$BASHPID-$ts_play_count.err
+  local tp_file="$ts_play_dir/$BASHPID-$ts_play_count.err"
   if [[ /dev/fd/2 -ef $ts_play_file ]] && true >>"$tp_file"; then ts_play_file=$tp_file; exec 2>>"$tp_file"; fi
 }
 ts_play_file=$ts_play_dir/0.err ts_play_pid= ts_play_parent= ts_play_count=0 ts_play_depth= ts_play_untested= ts_play_command=
 ts_play_has_sudo= ts_play_previous=0
 # Bash also calls ts_play_next before the command of a trap, which must not count.
 set -ET; trap 'ts_play_untested=1 ts_play_count=$ts_play_previous' ERR
-trap 'case $BASH_SUBSHELL:\${FUNCNAME-} in 0:* | *:ts_play_* | *:test | *:sudo | *:command_not_found_handle) ;; *) ts_play_next $? "\${PIPESTATUS[@]}" ;; esac' DEBUG`;
+trap 'case $BASH_SUBSHELL:\${FUNCNAME-} in 0:* | *:ts_play_* | *:test | *:sudo | *:command_not_found_handle) ;; *) ts_play_next $? "\${PIPESTATUS[@]}"; [[ -z \${FUNCNAME-} ]] || trap ts_play_return RETURN ;; esac' DEBUG`;
 
 /** Where sh is dash, a guard must give the same answer in bash. UID and EUID are writable only if bash has inherited them. */
 const LIKE_DASH = sh`# shellcheck disable=SC3000-SC3999

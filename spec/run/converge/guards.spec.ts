@@ -43,6 +43,7 @@ ${guard}`,
     [sh`${down} | grep -q x || false`, 2, 3],
     [sh`ask() { ${down}; return $?; }; ask | grep -q x`, 2, 3],
     [sh`(exit 2) | grep -q x || ${down} | grep -q x`, 2, 3],
+    [sh`ask() { ${down} | grep -q x; }; ask`, 2, 3],
     [sh`${down} & wait $!`, 2, 3],
     [sh`${down} & job=$!; true & wait $job`, 2, 3],
     [sh`[ -z "$(${down})" ]`, 2, 3],
@@ -66,6 +67,7 @@ ${guard}`,
     [sh`${down} || false`, 2, 4],
     [sh`ask() { if ${down}; then :; fi; }; ask`, 2, 4],
     [sh`ask() { echo zz-cause >&2; return 2; }; ask || false`, 2, 4],
+    [sh`! { if ${down}; then :; fi; }`, 2, 4],
     [sh`${down} | head -n 1`, 2, 4],
     [sh`! grep -q x /zz-cause`, 2, 4],
   ];
@@ -224,6 +226,7 @@ ${guard}`,
     assert.equal(await outcome(guarded(sh`[[ -e /etc/passwd ]]`), 4), '0 -');
     assert.equal(await outcome(guarded(sh`grep -q x <<<y`), 4), '0 ran');
     assert.equal(await outcome(guarded(sh`false &>/dev/null`), 4), '0 ran');
+    assert.equal(await outcome(guarded(sh`set -o pipefail; ask() { false | cat; }; ask`), 4), '0 ran');
   });
 
   it('passes no descriptor of the tracer to its programs, and leaves no file', async () => {
