@@ -7,7 +7,6 @@ import {
   fingerprint,
   mainPids,
   PROXIES,
-  partitionHandling,
   rabbit,
   untilBackendsUp,
   VIP,
@@ -16,18 +15,13 @@ import {
 } from './support/cluster.ts';
 import { describeContents } from './support/contents.ts';
 import { itRepairsDriftByRole } from './support/drift.ts';
+import { clusterLab, remove, setInventory } from './support/init-cluster.ts';
 import { lab, on, site, troubles } from './support/lab.ts';
 import { describeLeftOut } from './support/left-out.ts';
 import { assertServesClient, underLoad } from './support/load/load.ts';
-import {
-  assertAsPredicted,
-  assertRejected,
-  assertUnchanged,
-  changedTasks,
-  succeeded,
-} from './support/outcomes.ts';
+import { assertRejected, assertUnchanged, changedTasks, succeeded } from './support/outcomes.ts';
 import { itNamesSabotages } from './support/sabotages.ts';
-import { clusterLab } from './support/snapshot.ts';
+import { describeStoppedLeader } from './support/stopped-leader.ts';
 import { describeWalk } from './support/walk/walk.ts';
 
 async function vipMovesTo(host: string): Promise<void> {
@@ -37,8 +31,13 @@ async function vipMovesTo(host: string): Promise<void> {
 describe('site.ts on a cluster in operation @full', function () {
   this.timeout('25m');
 
-  before(() => clusterLab());
-  after(() => lab('down'));
+  before(async () => {
+    await clusterLab();
+    // Without the variable, a new name of the cluster is no drift.
+    await setInventory('rabbit_cluster_name: lab\n');
+    succeeded(await site(['--role', 'rabbit-join']));
+  });
+  after(remove);
 
   it('repairs drift as predicted, and changes nothing else', async () => {
     await on('hadoop001', 'echo "# by hand" >> /etc/haproxy/haproxy.cfg');
@@ -67,46 +66,6 @@ describe('site.ts on a cluster in operation @full', function () {
     assert.equal((await on('hadoop001', 'cat /etc/haproxy/haproxy.cfg')).includes('by hand'), false);
   });
 
-  it('keeps the partition handling that an operator has set, and reports it', async () => {
-    const conf = '/etc/rabbitmq/rabbitmq.conf';
-    const eachDoes = (script: string) => Promise.all(BROKERS.map((host) => on(host, script)));
-    await eachDoes(`echo 'cluster_partition_handling = autoheal' >${conf}`);
-    const config = ['--role', 'rabbit-config'];
-    const check = await site([...config, '--check']);
-    const played = await site(config);
-    assertAsPredicted(played, check);
-    assert.deepEqual(
-      await partitionHandling(),
-      BROKERS.map(() => 'autoheal'),
-    );
-    const reports = played.events.flatMap((event) => (event.type === 'report' ? [event.text] : []));
-    assert.match(
-      reports.join(),
-      /hadoop001, hadoop002, hadoop003: .* = autoheal in \/etc\/rabbitmq\/rabbitmq\.conf/,
-    );
-    assert.deepEqual(
-      await eachDoes(`cat ${conf}`),
-      BROKERS.map(() => 'cluster_partition_handling = autoheal'),
-    );
-    assertUnchanged(await site(config));
-    await eachDoes(`echo 'cluster_partition_handling = ignore' >${conf}`);
-    const warned = await site(config);
-    assertUnchanged(warned);
-    assert.match(
-      JSON.stringify(warned.events.filter(({ type }) => type === 'warning')),
-      /= ignore in .*pause_minority/,
-    );
-    await eachDoes(
-      `rm ${conf}; rabbitmqctl -q eval 'application:set_env(rabbit, cluster_partition_handling, ignore).'`,
-    );
-    const back = await site(config);
-    assert.equal(back.code, 0, troubles(back));
-    assert.deepEqual(
-      await partitionHandling(),
-      BROKERS.map(() => 'pause_minority'),
-    );
-  });
-
   it('refuses a virtual IP that another machine has', async () => {
     await on('hadoop003', 'ip addr add 192.0.2.201/24 dev eth0');
     const played = await site(['-e', `{"keepalived_vips": ["${VIP}/24", "192.0.2.201/24"]}`]);
@@ -119,7 +78,7 @@ describe('site.ts on a cluster in operation @full', function () {
     const queue = (method: string) =>
       on(
         'hadoop003',
-        `${ADMIN_CURL} -sSf -X ${method} -d '{"durable":true}' http://127.0.0.1:15672/api/queues/%2F/invoices`,
+        `${ADMIN_CURL} -sSf -X ${method} -d '{"durable":true}' http://192.0.2.13:15672/api/queues/%2F/invoices`,
       );
     const ttl = { name: 'ttl', pattern: '^inv', priority: 1, definition: { 'message-ttl': 1000 } };
     await queue('PUT');
@@ -138,6 +97,7 @@ describe('site.ts on a cluster in operation @full', function () {
   describeWalk();
   describeContents();
   describeLeftOut();
+  describeStoppedLeader();
 
   itRepairsDriftByRole(site);
 

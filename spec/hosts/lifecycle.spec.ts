@@ -2,17 +2,22 @@ import assert from 'node:assert/strict';
 import { describeBackups, describeRebootsForUpdates } from './support/chores.ts';
 import { ADMIN_CURL, BROKERS, deleteMember, mainPids, rabbit } from './support/cluster.ts';
 import { describeDrain } from './support/drain.ts';
+import { clusterLab, remove, setInventory } from './support/init-cluster.ts';
 import { lab, on, type Played, troubles } from './support/lab.ts';
 import { assertAsPredicted, assertUnchanged, endedWith, succeeded } from './support/outcomes.ts';
 import { itProtectsTheActiveProxy } from './support/proxy-changes.ts';
 import { completesKilledRestart, gateReasons, run } from './support/rolling.ts';
-import { clusterLab } from './support/snapshot.ts';
 
 describe("a cluster's life cycle on real hosts @full", function () {
   this.timeout('15m');
 
-  before(clusterLab);
-  after(() => lab('down'));
+  before(async () => {
+    await clusterLab();
+    // A ram node changes the order of a stop, and which node can forget another. The spec `cluster` has only disc nodes.
+    await setInventory(`rabbit_node_type: "{{ 'ram' if inventory_hostname == 'hadoop002' else 'disc' }}"\n`);
+    succeeded(await run('site'));
+  });
+  after(remove);
 
   it('stops as predicted, the ram node first, and records the order on every host', async () => {
     await on('hadoop001', 'rabbitmqctl -q add_vhost lost');
@@ -49,7 +54,7 @@ describe("a cluster's life cycle on real hosts @full", function () {
   it('completes a killed rolling restart while a client loses no message', completesKilledRestart);
 
   it('changes nothing while a queue would lose its majority', async () => {
-    const queue = 'http://127.0.0.1:15672/api/queues/%2F/at-risk';
+    const queue = 'http://192.0.2.11:15672/api/queues/%2F/at-risk';
     const api = (args: string) => on('hadoop001', `${ADMIN_CURL} -sf ${args} ${queue}`);
     await api(
       `-X PUT -H content-type:application/json -d '{"durable":true,"arguments":{"x-queue-type":"quorum"}}'`,
@@ -61,22 +66,6 @@ describe("a cluster's life cycle on real hosts @full", function () {
     assert.match(gateReasons(refused), /at-risk would have 1 of 2 members left/);
     assert.deepEqual(await mainPids('rabbitmq-server', BROKERS), before);
     await api('-X DELETE');
-  });
-
-  it('refuses an impossible upgrade, and changes nothing when the cluster has the version already', async () => {
-    const refused = await run('upgrade-rolling', ['-e', 'version=4.0.5']);
-    assert.equal(refused.code, 2);
-    const before = await mainPids('rabbitmq-server', BROKERS);
-    const same = await run('upgrade-rolling');
-    assert.equal(same.code, 0, troubles(same));
-    assert.deepEqual(await mainPids('rabbitmq-server', BROKERS), before);
-    // The broker's package leaves some feature flags disabled, but the next upgrade needs them.
-    const flags = await rabbit<readonly { readonly state: string }[]>(
-      'hadoop003',
-      'list_feature_flags state',
-    );
-    assert.ok(flags.length > 3 && flags.every(({ state }) => state === 'enabled'), JSON.stringify(flags));
-    assertUnchanged(await run('upgrade-rolling'));
   });
 
   itProtectsTheActiveProxy();

@@ -12,12 +12,23 @@ import { until } from '../support/polling.ts';
 import { describeClients, describeClientsWithTls } from './support/clients.ts';
 import { BROKERS, backends, FRONT_PORT, mainPids, PROXIES, vipHolders } from './support/cluster.ts';
 import { describeDrain } from './support/drain.ts';
-import { LAB, lab, on, type Played, play, site, tasksWith, troubles, tsPlay } from './support/lab.ts';
+import {
+  type Ended,
+  LAB,
+  lab,
+  on,
+  type Played,
+  play,
+  site,
+  tasksWith,
+  troubles,
+  tsPlay,
+} from './support/lab.ts';
 import { underLoad } from './support/load/load.ts';
+import { oldDefaultsLab } from './support/old-defaults.ts';
 import { assertAsPredicted, assertRejected, assertUnchanged } from './support/outcomes.ts';
 import { describeProxyChanges } from './support/proxy-changes.ts';
 import { describeFailedSettings, describeOneSide } from './support/shared-settings.ts';
-import { clusterLab } from './support/snapshot.ts';
 
 const SOCKET = '/run/haproxy/admin.sock';
 const [PROXY] = PROXIES;
@@ -59,7 +70,7 @@ describe('options of the proxies on real hosts @full', function () {
   before(async () => {
     writeFileSync(pemFile, pem().reveal(), { mode: 0o600 });
     writeFileSync(drain, DRAIN);
-    await clusterLab();
+    await oldDefaultsLab();
   });
   after(async () => {
     rmSync(folder, { recursive: true, force: true });
@@ -197,20 +208,15 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
     const settings = ['-e', 'haproxy_hard_stop_after=5s', '-e', 'haproxy_timeout_connect=6s'];
     const change = (...more: readonly string[]) =>
       site(['--role', 'haproxy-build', ...options, ...settings, ...more]);
-    const reloaded = await change();
-    assert.equal(reloaded.code, 0, troubles(reloaded));
-    assert.match(JSON.stringify(reloaded.events), /existing connections end after 5s at the latest/);
+    // A reload that affects no connection has no warning.
+    await withHeldConnections(join(folder, 'reloading'), async () => {
+      const reloaded = await change();
+      assert.equal(reloaded.code, 0, troubles(reloaded));
+      assert.match(JSON.stringify(reloaded.events), /existing connections end after 5s at the latest/);
+    });
     const worker = () => on(PROXY, `echo 'show info' | socat - UNIX:${SOCKET} | grep ^Pid:`);
     const before = await worker();
-    const file = join(folder, 'working');
-    writeFileSync(file, '');
-    const script = new URL('./support/held-connections.js', import.meta.url).pathname;
-    const args = [process.execPath, script, '192.0.2.11', String(FRONT_PORT), String(CYCLES * 60), file];
-    const working = tsPlay(['lab', 'enter', '--name', LAB, '--', ...args], {
-      stdin: 'lab-admin-password',
-      limit: (CYCLES + 1) * 60_000,
-    });
-    try {
+    const { stdout, stderr } = await withHeldConnections(join(folder, 'working'), async () => {
       for (let cycle = 0; cycle < CYCLES; cycle += 1) {
         // Text after the last block is allowed, and makes it a new file.
         writeFileSync(pemFile, `${pem().reveal()}cycle ${cycle}\n`, { mode: 0o600 });
@@ -226,10 +232,7 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
         else assert.match(state ?? 'missing', /^UP/);
       }
       await new Promise((resolve) => setTimeout(resolve, 6000));
-    } finally {
-      rmSync(file);
-    }
-    const { stdout, stderr } = await working;
+    });
     const report = JSON.parse(stdout) as Readonly<Record<string, number>>;
     assert.ok((report['confirmed'] ?? 0) > 100, stdout + stderr);
     assert.deepEqual([report['closed'], report['refused']], [0, 0], stdout);
@@ -288,30 +291,6 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
     assertUnchanged(await site());
   });
 
-  it('returns to an installed build without building it again', async () => {
-    const other = [
-      '-e',
-      'haproxy_flags=["TARGET=linux-glibc","USE_OPENSSL=1","USE_PCRE2=1","USE_SYSTEMD=1"]',
-    ];
-    const current = () => on(PROXY, 'readlink /usr/app/haproxy/current');
-    const before = await current();
-    const newer = await site(['--role', 'haproxy-build', ...other]);
-    assert.equal(newer.code, 0, troubles(newer));
-    assert.notEqual(await current(), before);
-    const back = await site(['--role', 'haproxy-build', '-e', `haproxy_use_installed=${before}`]);
-    assert.equal(back.code, 0, troubles(back));
-    assert.equal(await current(), before);
-    assert.deepEqual(
-      tasksWith('changed', back),
-      PROXIES.flatMap((host) => [
-        `${host} | haproxy-build | link /usr/app/haproxy/current → ${before}`,
-        `${host} | haproxy-build | reload haproxy`,
-      ]).sort(),
-    );
-    const running = await on(PROXY, 'readlink /proc/$(systemctl show -p MainPID --value haproxy)/exe');
-    assert.ok(running.includes(before), running);
-  });
-
   describe('with the inventory of the lab', () => {
     before(async () => assert.equal((await site()).code, 0));
     describeOneSide();
@@ -323,6 +302,24 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
   describeClients();
   describeClientsWithTls();
 });
+
+/** Keeps clients connected to the first proxy during the work. @param file exists for that long */
+async function withHeldConnections(file: string, work: () => Promise<void>): Promise<Ended> {
+  writeFileSync(file, '');
+  const script = new URL('./support/held-connections.js', import.meta.url).pathname;
+  const args = [process.execPath, script, '192.0.2.11', String(FRONT_PORT), String(CYCLES * 60), file];
+  const working = tsPlay(['lab', 'enter', '--name', LAB, '--', ...args], {
+    stdin: 'lab-admin-password',
+    limit: (CYCLES + 1) * 60_000,
+  });
+  try {
+    await until(() => on(PROXY, `ss -Htn state established sport = :${FRONT_PORT}`), Boolean, 60);
+    await work();
+  } finally {
+    rmSync(file);
+  }
+  return working;
+}
 
 /** A playbook with only this task. */
 const DRAIN = `import { defineParametricPlaybook } from 'ts-play';

@@ -3,9 +3,9 @@ import { until } from '../support/polling.ts';
 import { BROKERS, mainPids, rabbit, untilBackendsUp } from './support/cluster.ts';
 import { api, CLASSIC, declarePair, deletePairs, QUORUM, withDeadLetters } from './support/dead-letters.ts';
 import { lab, on, site, tasksWith, troubles } from './support/lab.ts';
+import { oldDefaultsLab } from './support/old-defaults.ts';
 import { assertRejected, changedTasks } from './support/outcomes.ts';
 import { assertAllInService, gateReasons, restartsUnderLoad, run } from './support/rolling.ts';
-import { clusterLab } from './support/snapshot.ts';
 
 /** When the broker was last down, according to systemd. */
 async function timeDown(host: string): Promise<{ readonly from: number; readonly until: number }> {
@@ -17,7 +17,7 @@ async function timeDown(host: string): Promise<{ readonly from: number; readonly
 describe('rolling restarts with dead letters, settings and faults on real hosts @full', function () {
   this.timeout('15m');
 
-  before(clusterLab);
+  before(oldDefaultsLab);
   after(() => lab('down'));
 
   it('shows that maintenance mode alone drops the dead letters for a quorum queue', async () => {

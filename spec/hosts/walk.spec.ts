@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { BROKERS } from './support/cluster.ts';
 import { reportFigure } from './support/figures.ts';
 import { lab, on } from './support/lab.ts';
-import { clusterLab } from './support/snapshot.ts';
+import { oldDefaultsLab } from './support/old-defaults.ts';
 import {
   assertBecomes,
   type Configuration,
@@ -23,7 +23,7 @@ const RETURNS = process.env['TS_PLAY_WALK_RETURN'] === '1';
 const MOST_WAIT = 6;
 
 async function build(variables: Variables): Promise<void> {
-  if (IMAGE === 'bookworm' && Object.keys(variables).length === 0) return clusterLab();
+  if (IMAGE === 'bookworm' && Object.keys(variables).length === 0) return oldDefaultsLab();
   await lab('down');
   await lab('up', '--hosts', '3', '--image', IMAGE);
   await Promise.all(BROKERS.map((host) => on(host, 'timeout 120 systemctl is-system-running --wait')));

@@ -1,12 +1,13 @@
 // A cluster from the inventory that `init` writes, with known passwords.
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { BROKERS, PROXIES, VIP, waitForBoot } from './cluster.ts';
-import { LAB, lab, type Options, play as playOn, tsPlay } from './lab.ts';
+import { LAB, lab, type Options, play as playOn, tsPlay, useInventory } from './lab.ts';
 import { succeeded } from './outcomes.ts';
+import { fromSnapshot } from './snapshot.ts';
 
 const PROFILE = join(packageRoot, 'spec/hosts/redundancy/profile.yml');
 const VARS = `ansible_connection: lab
@@ -15,7 +16,7 @@ haproxy_stats_password: lab-stats-password
 keepalived_auth_pass: lab-vrrp
 `;
 
-let folder: string;
+const folder = join(tmpdir(), `ts-play-init-${process.pid}`);
 export const inventoryPath = () => join(folder, 'p/inventory.yml');
 export const play = (playbook: string, args?: readonly string[], options?: Options) =>
   playOn(join(packageRoot, 'playbooks', playbook), args, {
@@ -24,6 +25,12 @@ export const play = (playbook: string, args?: readonly string[], options?: Optio
   });
 export const succeeds = async (playbook: string, ...args: readonly string[]) =>
   succeeded(await play(playbook, args));
+
+/** Starts a lab with three built brokers, and makes their inventory the default of all runs. End it with {@link remove}. */
+export function clusterLab(image = 'bookworm'): Promise<void> {
+  useInventory(inventoryPath());
+  return fromSnapshot({ name: image, project: folder, build: () => build(image) });
+}
 
 export async function build(image: string): Promise<void> {
   await describeHosts(image, BROKERS);
@@ -36,7 +43,8 @@ export async function describeHosts(
   brokers: readonly string[],
   spares: readonly string[] = [],
 ): Promise<void> {
-  folder = await mkdtemp(join(tmpdir(), 'ts-play-states-'));
+  await rm(folder, { recursive: true, force: true });
+  await mkdir(folder, { mode: 0o700 });
   await lab('down');
   const hosts = [...brokers, ...spares];
   const listed = (names: readonly string[]) =>

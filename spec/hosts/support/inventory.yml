@@ -1,4 +1,4 @@
-# The cluster of the specs: inventory/lab.yml without its optional settings, so that the specs start from the roles' defaults.
+# inventory/lab.yml without `rabbit_defaults` and its optional settings, for the specs that start from the roles' oldest defaults.
 # Use these passwords only in the lab.
 all:
   vars:

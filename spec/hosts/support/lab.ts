@@ -1,7 +1,8 @@
 import { spawn } from 'node:child_process';
-import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
+import { labPaths } from '../../../lib/connection/lab/paths.ts';
 import { hostCommand } from '../../../lib/extras/lab/inside.ts';
 import type { RunEvent } from '../../../lib/model/results/events.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
@@ -90,12 +91,12 @@ export function tsPlay(args: readonly string[], options?: Options): Promise<Ende
   return command([process.execPath, BIN, ...args], { ...options, env });
 }
 
-/** Runs `ts-play lab …` for the lab of the tests, with the profile of the playbooks. @throws Error when it fails */
+/** Runs `ts-play lab …` for the lab of the tests. A new lab gets the profile of the playbooks. @throws Error when it fails */
 export async function lab(verb: string, ...args: readonly string[]): Promise<string> {
   // The runner deletes this directory if the spec passes.
   const logs = process.env.TS_PLAY_TEST_HOST_LOGS;
   if (verb === 'down' && logs) keepLogs(LAB, logs);
-  const profile = verb === 'up' ? ['--profile', PROFILE] : [];
+  const profile = verb === 'up' && !existsSync(labPaths(LAB).description) ? ['--profile', PROFILE] : [];
   const { code, stdout, stderr } = await tsPlay(['lab', verb, '--name', LAB, ...profile, ...args]);
   if (code !== 0) throw new Error(`lab ${verb} ${args.join(' ')}: exit ${code}\n${stdout}${stderr}`);
   if (verb === 'up' && IS_CACHE_SHARED)
@@ -124,13 +125,23 @@ export interface Played extends Ended {
   readonly recap: Extract<RunEvent, { type: 'recap' }>;
 }
 
+let inventoryInUse = INVENTORY;
+
+/** Sets the default inventory of {@link play}. The runner starts a process for each spec. */
+export function useInventory(path: string): void {
+  inventoryInUse = path;
+}
+
 /** Runs a playbook on the lab of the tests. */
 export function play(
   playbook: string,
   args: readonly string[] = [],
   options: Options & { readonly inventory?: string } = {},
 ): Promise<Played> {
-  return run([playbook, '-i', options.inventory ?? INVENTORY, '-e', `lab_name=${LAB}`, ...args], options);
+  return run(
+    [playbook, '-i', options.inventory ?? inventoryInUse, '-e', `lab_name=${LAB}`, ...args],
+    options,
+  );
 }
 
 /** Runs a command of ts-play that prints events. */

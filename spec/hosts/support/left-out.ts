@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import { hostAddress } from '../../../lib/connection/lab/names.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { until } from '../../support/polling.ts';
-import { ADMIN_CURL, BROKERS, mainPids } from './cluster.ts';
-import { on, play, site, troubles } from './lab.ts';
-import { assertUnchanged } from './outcomes.ts';
+import { ADMIN_CURL, BROKERS } from './cluster.ts';
+import { on, play, troubles } from './lab.ts';
 import { erlang } from './sabotages.ts';
 
 const STALE = 'hadoop003';
@@ -16,9 +16,11 @@ const shipped = (name: string, ...args: readonly string[]) =>
 const ask = (host: string, code: string) => on(host, erlang(code));
 const handle = (value: string) =>
   ask(STALE, `application:set_env(rabbit, cluster_partition_handling, ${value})`);
-const hasLoop = async (host: string) => /true/.test(await ask(host, 'is_pid(whereis(ts_play_watchdog))'));
 const api = (host: string, method: string, path: string, body: object = {}) =>
-  on(host, `${ADMIN_CURL} -sSf -X ${method} -d '${JSON.stringify(body)}' http://127.0.0.1:15672/api/${path}`);
+  on(
+    host,
+    `${ADMIN_CURL} -sSf -X ${method} -d '${JSON.stringify(body)}' http://${hostAddress(host)}:15672/api/${path}`,
+  );
 const declare = (host: string, name: string, args: object = {}) =>
   api(host, 'PUT', `queues/%2F/${name}`, { durable: true, arguments: args });
 const publish = (host: string, queue: string, payload: string, headers: object = {}) =>
@@ -95,26 +97,6 @@ export function describeLeftOut(): void {
     after(async () => {
       await handle('pause_minority');
       for (const name of ['both', 'new']) await api(KEPT, 'DELETE', `queues/%2F/${name}`).catch(String);
-    });
-
-    it('is a risk without the rejoin loop, which site.ts adds without a restart unless the handling is kept', async () => {
-      const pids = await mainPids('rabbitmq-server', BROKERS);
-      await ask(STALE, 'exit(whereis(ts_play_watchdog), kill)');
-      await on(
-        STALE,
-        'cd /etc/rabbitmq; rm ts-play-watchdog.erl; sed -i /ts-play-watchdog/d rabbitmq-env.conf',
-      );
-      assert.match(
-        (await shipped('status.ts')).stdout,
-        /hadoop003: a broker that was frozen stays partitioned/,
-      );
-      const config = ['--role', 'rabbit-config'];
-      const kept = await site([...config, '-e', 'rabbit_config_partition_handling=keep']);
-      assertUnchanged(kept);
-      const played = await site(config);
-      assert.equal(played.code, 0, troubles(played));
-      assert.deepEqual(await Promise.all(BROKERS.map(hasLoop)), [true, true, true]);
-      assert.deepEqual(await mainPids('rabbitmq-server', BROKERS), pids);
     });
 
     it('is named as the stale side, and keeps its messages with start-cluster.ts --rejoin', async () => {

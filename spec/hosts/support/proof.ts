@@ -7,8 +7,8 @@ import type { Ledger } from '../../../roles/proof/ledger/ledger.ts';
 import { leftOut } from '../../support/left-out.ts';
 import { BROKERS, PROXIES, rabbit, vipHolder } from './cluster.ts';
 import { INVENTORY, LAB, lab, on, type Played, play, SITE, troubles } from './lab.ts';
+import { oldDefaultsLab } from './old-defaults.ts';
 import { succeeded } from './outcomes.ts';
-import { clusterLab } from './snapshot.ts';
 
 const PROVE = join(packageRoot, 'playbooks', 'prove.ts');
 
@@ -23,7 +23,7 @@ export function describeProof(...scenarios: readonly string[]): void {
 
     before(async () => {
       folder = await mkdtemp(join(tmpdir(), 'ts-play-proof-'));
-      await clusterLab();
+      await oldDefaultsLab();
       const settings = {
         rabbit_client_failover: true,
         haproxy_pause_failover: true,

@@ -140,6 +140,9 @@ const ROUNDS: readonly (readonly Sabotage[])[] = [
       ),
       named: /hadoop003 has suspended port 5672/,
     },
+  ],
+  // Maintenance mode closes the ports too, so status.ts does not advise resuming them.
+  [
     {
       what: 'maintenance mode',
       on: 'broker',

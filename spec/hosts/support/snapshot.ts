@@ -1,3 +1,4 @@
+// Copies of a lab's disks, so that a run of several specs builds each cluster only once.
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
@@ -5,47 +6,55 @@ import { join } from 'node:path';
 import { labPaths, labsFolder } from '../../../lib/connection/lab/paths.ts';
 import { sshConfig } from '../../../lib/extras/lab/keys.ts';
 import { withLock } from '../../../lib/extras/lab/machine/lock.ts';
-import { BROKERS, freshLab, untilBackendsUp, vipHolder, waitForBoot } from './cluster.ts';
-import { CACHE, command, IS_CACHE_SHARED, LAB, lab, on, site, troubles } from './lab.ts';
+import { BROKERS, untilBackendsUp, vipHolder, waitForBoot } from './cluster.ts';
+import { CACHE, command, IS_CACHE_SHARED, LAB, lab, on } from './lab.ts';
 
-/** A copy of a lab's directory, with the disks of hosts on which site.ts has built the cluster of the lab's inventory. */
-const SNAPSHOT = join(CACHE, 'cluster-snapshot');
-const [FIRST, RAM_NODE, LAST] = BROKERS;
+interface Cluster {
+  /** The name of the snapshot. */
+  readonly name: string;
+  /** Starts new hosts, and runs site.ts. */
+  build(): Promise<void>;
+  /** The directory of the inventory, if `build` writes it. */
+  readonly project?: string;
+}
 
-/** Starts a lab with the cluster of the lab's inventory. A run of several specs builds that cluster only once. */
-export async function clusterLab(): Promise<void> {
-  if (!existsSync(SNAPSHOT)) {
-    await freshLab();
-    const built = await site();
-    assert.equal(built.code, 0, troubles(built));
+/** Starts a lab with a built cluster. The first spec builds it, and later specs boot a copy of its disks. */
+export async function fromSnapshot(cluster: Cluster): Promise<void> {
+  const snapshot = join(CACHE, 'snapshots', cluster.name);
+  if (!existsSync(snapshot)) {
+    await cluster.build();
     if (!IS_CACHE_SHARED) return;
-    await saveCluster();
+    await mkdir(join(CACHE, 'snapshots'), { recursive: true });
+    await withLock(`${snapshot}.lock`, 600, () => save(cluster, snapshot));
   }
-  await restoreCluster();
+  await restore(cluster, snapshot);
 }
 
-/** Shuts down the cluster that site.ts has just built, and copies its disks for {@link clusterLab}. */
-export async function saveCluster(): Promise<void> {
-  await withLock(`${SNAPSHOT}.lock`, 600, async () => {
-    if (existsSync(SNAPSHOT)) return;
-    // A ram node fails if it boots before a disc node, so restoreCluster starts it.
-    await on(RAM_NODE, 'systemctl disable --now rabbitmq-server');
-    for (const host of [LAST, FIRST]) await on(host, 'systemctl stop rabbitmq-server');
-    for (const host of BROKERS) await lab('kill', host);
-    await copy(labPaths(LAB).state, `${SNAPSHOT}.partial`);
-    await rename(`${SNAPSHOT}.partial`, SNAPSHOT);
-  });
+async function save({ project }: Cluster, snapshot: string): Promise<void> {
+  if (existsSync(snapshot)) return;
+  for (const host of BROKERS.toReversed()) await on(host, 'systemctl disable --now rabbitmq-server');
+  for (const host of BROKERS) await lab('kill', host);
+  const partial = `${snapshot}.partial`;
+  await mkdir(partial, { recursive: true });
+  await copy(labPaths(LAB).state, join(partial, 'lab'));
+  if (project) await copy(project, join(partial, 'project'));
+  await rename(partial, snapshot);
 }
 
-async function restoreCluster(): Promise<void> {
+async function restore({ project }: Cluster, snapshot: string): Promise<void> {
   const paths = labPaths(LAB);
   await lab('down');
   await mkdir(labsFolder, { recursive: true });
-  await copy(SNAPSHOT, paths.state);
+  await copy(join(snapshot, 'lab'), paths.state);
+  if (project) await copy(join(snapshot, 'project'), project);
   await writeFile(paths.sshConfig, sshConfig(paths));
   await lab('up');
   await waitForBoot(BROKERS);
-  await on(RAM_NODE, 'systemctl enable --now rabbitmq-server');
+  // The broker that stopped last starts alone. If all boot at once, RabbitMQ 3.10 can crash over its feature flags.
+  const [first, ...others] = BROKERS;
+  const start = (host: string) => on(host, 'systemctl enable --now rabbitmq-server');
+  await start(first);
+  await Promise.all(others.map(start));
   await untilBackendsUp();
   await vipHolder();
 }

@@ -1,0 +1,16 @@
+import { freshLab } from './cluster.ts';
+import { INVENTORY, site, useInventory } from './lab.ts';
+import { succeeded } from './outcomes.ts';
+import { fromSnapshot } from './snapshot.ts';
+
+/** Starts a lab with the cluster of inventory.yml, which has no `rabbit_defaults`, a ram node and compiled proxies. */
+export function oldDefaultsLab(): Promise<void> {
+  useInventory(INVENTORY);
+  return fromSnapshot({
+    name: 'old-defaults',
+    async build() {
+      await freshLab();
+      succeeded(await site());
+    },
+  });
+}
