@@ -94,6 +94,7 @@ printf '127.0.0.1 localhost\\n127.0.1.1 ${HOST}\\n' >/etc/hosts`,
       HOST,
       `set -e
 systemctl stop rabbitmq-server epmd.socket epmd.service
+mkdir -p /etc/rabbitmq/conf.d
 mv ${dropIn} /root/saved; echo 'management.tcp.ip = 0.0.0.0' >${open}
 systemctl daemon-reload; systemctl start epmd.socket rabbitmq-server
 mv /root/saved ${dropIn}; rm ${open}`,
