@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { until } from '../support/polling.ts';
 import { BROKERS, mainPids, rabbit, untilBackendsUp } from './support/cluster.ts';
 import { api, CLASSIC, declarePair, deletePairs, QUORUM, withDeadLetters } from './support/dead-letters.ts';
-import { lab, on, site, tasksWith, troubles } from './support/lab.ts';
-import { oldDefaultsLab } from './support/old-defaults.ts';
+import { clusterLab, remove } from './support/init-cluster.ts';
+import { on, site, tasksWith, troubles } from './support/lab.ts';
 import { assertRejected, changedTasks } from './support/outcomes.ts';
 import { assertAllInService, gateReasons, restartsUnderLoad, run } from './support/rolling.ts';
 
@@ -17,8 +17,17 @@ async function timeDown(host: string): Promise<{ readonly from: number; readonly
 describe('rolling restarts with dead letters, settings and faults on real hosts @full', function () {
   this.timeout('15m');
 
-  before(oldDefaultsLab);
-  after(() => lab('down'));
+  before(async () => {
+    await clusterLab();
+    // An application's policy, with which these queues lack the inventory's at-least-once dead-lettering.
+    const own = {
+      pattern: '^(plain[0-9]+|alone|rejected)$',
+      priority: 5,
+      definition: { 'max-length': 1_000_000 },
+    };
+    await api('hadoop001', 'PUT', 'policies', 'unprotected', own);
+  });
+  after(remove);
 
   it('shows that maintenance mode alone drops the dead letters for a quorum queue', async () => {
     const drained = () => on('hadoop003', 'rabbitmq-upgrade -q drain && rabbitmq-upgrade -q revive');
