@@ -124,6 +124,8 @@ describe('the pool of connections', () => {
     open([], { connect, run: { signal: interrupt.signal } });
     const logins = [5, 6].map((seconds) => pool.anew(h1, undefined, seconds).catch(({ what }) => what));
     mock.timers.tick(5000);
+    // Otherwise `mock.reset` would put the simulated sleep back after it has removed it.
+    mock.timers.reset();
     interrupt.abort(DOWN);
     assert.deepEqual(await Promise.all(logins), ['the login timed out after 5 s', 'no route']);
   });
