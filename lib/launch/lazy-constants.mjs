@@ -28,8 +28,10 @@ export function withLazyConstants(code, isLazy) {
   /** By their start. @type {Map<number, Edit>} */
   const edits = new Map();
   const print = (/** @type {{ start: number, end: number }} */ node) => edited(code, node, edits);
-  /** @type {[string, Node][]} */
+  /** @type {(() => string)[]} */
   const functions = [];
+  /** The variables that hold the constants. @type {string[]} */
+  const shortNames = [];
   /** esbuild has a variable for each import of a Node.js module. All use one variable, by its call of `require`. @type {Map<string, string>} */
   const builtins = new Map();
   /** @type {Set<string>} */
@@ -44,10 +46,14 @@ export function withLazyConstants(code, isLazy) {
     const isRecursive = all.some(({ start }) => start >= right.start && start < right.end);
     const source = code.slice(right.start, right.end);
     const isInline = !isRecursive && source.length < INLINE_LENGTH && !/=>|\{/.test(source);
-    if (!isInline) functions.push([left.name, statement]);
-    const name = builtins.get(source) ?? left.name;
-    if (isInline && /^require\("node:[\w/]+"\)$/.test(source)) builtins.set(source, name);
     const isPrimitive = isInline && right.type === 'Literal' && !('regex' in right);
+    // A function or class gets its name from its variable, and an ordinary word may also follow `var` in a text.
+    const isNameUsed = /Function|Class/.test(right.type) || !/_|^[A-Z\d]+$/.test(left.name);
+    const shortName = () => `$$${shortNames.length.toString(36)}`;
+    const name = builtins.get(source) ?? (isPrimitive || isNameUsed ? left.name : shortName());
+    if (name === shortName()) shortNames.push(name);
+    if (!isInline) functions.push(() => `function ${left.name}$init(){return ${name}=${print(right)}}`);
+    if (isInline && /^require\("node:[\w/]+"\)$/.test(source)) builtins.set(source, name);
     if (isPrimitive || name !== left.name) unused.add(left.name);
     const value = () =>
       isPrimitive ? `(${source})` : `(${name}??${isInline ? `=${print(right)}` : `${left.name}$init()`})`;
@@ -58,7 +64,21 @@ export function withLazyConstants(code, isLazy) {
   };
   for (const module of modules.values()) module.statements = module.statements.filter((each) => !defer(each));
   for (const edit of wrapperEdits(modules, references, print)) edits.set(edit.start, edit);
-  const definitions = functions.map(([name, node]) => `function ${name}$init(){return ${print(node)}}`);
+  const tables = exportTablesIn(program);
+  for (const { name, statement } of tables) {
+    for (const { start, end } of references.get(name) ?? [])
+      edits.set(start, { start, end, text: () => `${name}$init()` });
+    edits.set(statement.start, { start: statement.start, end: statement.end, text: () => '' });
+  }
+  const definitions = [
+    ...functions.map((define) => define()),
+    shortNames.length > 0 ? `var ${shortNames};` : '',
+    // Each table is filled once, because its getters can't be defined again.
+    ...tables.map(
+      ({ name, getters }) =>
+        `function ${name}$init(){return Object.keys(${name}).length||__export(${name},${print(getters)}),${name}}`,
+    ),
+  ];
   const rewritten = print({ start: 0, end: code.length }).replace(/\bvar init_\w+=0;/g, '');
   return `${withoutVariables(rewritten, unused)}\n${definitions.join('')}\n`;
 }
@@ -133,6 +153,21 @@ function modulesIn({ body }) {
       throw new Error(`esbuild's wrapper ${id.name} has an unknown form`);
     const statements = method.value.body?.body.flatMap(splitStatement) ?? [];
     return [[id.name, { node: init, path: String(method.key.value), statements, previous }]];
+  });
+}
+
+/** The statements with which esbuild fills the namespace object of a module. @param {import('oxc-parser').Program} program */
+function exportTablesIn({ body }) {
+  return body.flatMap((statement) => {
+    const call = statement.type === 'ExpressionStatement' ? statement.expression : undefined;
+    if (
+      call?.type !== 'CallExpression' ||
+      call.callee.type !== 'Identifier' ||
+      call.callee.name !== '__export'
+    )
+      return [];
+    const [namespace, getters] = call.arguments;
+    return namespace?.type === 'Identifier' && getters ? [{ name: namespace.name, statement, getters }] : [];
   });
 }
 

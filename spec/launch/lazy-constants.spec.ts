@@ -67,6 +67,24 @@ log([join(root(), name), word.exec(name)[0], word.exec(name)[0]]);`,
     assert.deepEqual(logged, ['node:path', ['/two words', 'two', 'words']]);
   });
 
+  it('keeps the names of functions, and the state of constants with short names', async () => {
+    const logged = await logOf({
+      values: 'export const SHORT = [], LONG_ONE = { count: log(1) }, A_FUNCTION = () => {};',
+      main: `import { SHORT, LONG_ONE, A_FUNCTION } from 'values';
+SHORT.push(++LONG_ONE.count); log([SHORT, { LONG_ONE }, A_FUNCTION.name]);`,
+    });
+    assert.deepEqual(logged, [1, [[2], { LONG_ONE: { count: 2 } }, 'A_FUNCTION']]);
+  });
+
+  it('fills the namespace of a module on first use, with its current values', async () => {
+    const logged = await logOf({
+      values: 'export let count = 0; export const LIST = [1]; export function add() { count++; }',
+      main: `import * as first from 'values'; const second = require('values');
+second.add(); log([{ ...first }.count, second.LIST]);`,
+    });
+    assert.deepEqual(logged, [[1, [1]]]);
+  });
+
   it('distinguishes a constant from properties and parameters with its name', async () => {
     const logged = await logOf({
       values: "export const key = String('k'); export class Base { key = 1; }",
