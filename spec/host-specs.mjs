@@ -102,7 +102,6 @@ export const HOST_SPECS = {
   'spec/hosts/trixie.spec.ts': { subject: BROKERS },
   'spec/hosts/new-hosts.spec.ts': { subject: MEMBERS },
   'spec/hosts/chores.spec.ts': { subject: [...BROKERS, 'roles/rabbit-leftovers'] },
-  'spec/hosts/prove-brokers.spec.ts': { subject: PROOF },
   'spec/hosts/old-defaults.spec.ts': { subject: [...BROKERS, ...PROXIES, ...ROLLING] },
   'spec/hosts/broker-life.spec.ts': { subject: BROKERS },
   'spec/hosts/broker-sources.spec.ts': { subject: INSTALL },
