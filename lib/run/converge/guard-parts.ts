@@ -5,7 +5,10 @@ import type { Reply } from '../../model/fact.ts';
 export interface Part {
   readonly code: number;
   readonly hasPrinted: boolean;
-  /** `piped` is `a | b` or `$(a)`, `assigned` is `x=$(a)`, `untested` is `a; b`, and `missing` is a program that was not found. */
+  /**
+   * `piped` is `a | b` or `$(a)`, `assigned` is `x=$(a)`, `untested` is `a; b`, and `missing` is a program that was not found.
+   * `unknown` is `$( (a) )`, whose code bash does not reveal.
+   */
   readonly kind?: string;
   /** Whether the command around it has succeeded, so that the guard could not notice the failure. */
   readonly isMasked?: boolean;

@@ -10,6 +10,7 @@ import type { ConvergeOptions } from './options.ts';
  * Bash calls `ts_play_next` before each simple command, which then gets its own file for standard error. A compound member of a
  * pipeline causes no call in its parent, so it adds itself to `.members`; it logs its own codes, unless bash has replaced it with
  * its only command. Between the members of a pipeline, bash has an odd number of pipes open, and repeats the previous codes.
+ * A process that only starts a subshell causes no call either, so the subshell acts for it, until that process runs a command.
  * sudo ends with 1 for a missing program, so it is asked for the program. `wait` has the message of its job.
  * The answer of this run counts, so the tracer must not touch the guard's variables, not even `BASH_REMATCH`.
  */
@@ -34,7 +35,9 @@ ts_play_printed() {
   for tp_fd in 3 4 5 6 7 8 9; do [[ ! -p /dev/fd/$tp_fd ]] || tp_pipes=$((tp_pipes + 1)); done
   while ((tp_pipes % 2 == 0 && \${#tp_files[@]} < \${#tp_codes[@]})); do
     tp_pids=() tp_members=(); { mapfile -t tp_pids <"$ts_play_dir/$ts_play_pid-$tp_count.members"; } 2>/dev/null || :
-    for tp_pid in \${tp_pids[@]+"\${tp_pids[@]}"}; do tp_members[tp_pid]=$tp_pid-1; [[ ! -e $ts_play_dir/$tp_pid-2.err ]] || tp_members[tp_pid]=none; done
+    for tp_pid in \${tp_pids[@]+"\${tp_pids[@]}"}; do
+      tp_members[\${tp_pid%:*}]=\${tp_pid#*:}-1; [[ ! -e $ts_play_dir/\${tp_pid#*:}-2.err ]] || tp_members[\${tp_pid%:*}]=none
+    done
     if [[ \${#tp_codes[@]}:\${tp_members[*]-} = 1:*none ]]; then tp_members=(); fi
     tp_files=("$ts_play_pid-$tp_count" \${tp_members[@]+"\${tp_members[@]}"} \${tp_files[@]+"\${tp_files[@]}"}) tp_count=$((tp_count - 1))
   done
@@ -51,6 +54,7 @@ ts_play_report() {
 ts_play_exit() {
   local tp_kind=exit; [[ ! -p /dev/fd/1 || /dev/fd/1 -ef /proc/$ts_play_parent/fd/1 ]] || tp_kind=$ts_play_capture
   ts_play_log "$tp_kind" "$1" "$1"; ts_play_list
+  [[ $tp_kind != exit || -z $ts_play_proxied ]] || printf '%s\n' "$ts_play_capture $1 $1" >|"$ts_play_dir/$ts_play_proxied.code"
 }
 ts_play_return() { case \${FUNCNAME[1]-} in ts_play_* | test | sudo | command_not_found_handle) ;; *) ts_play_count=$ts_play_previous ;; esac; }
 ts_play_next() {
@@ -58,8 +62,15 @@ ts_play_next() {
   case $* in *[1-9]*) ts_play_report "$@" ;; esac
   if [[ $BASHPID != "$ts_play_pid" ]]; then
     { IFS=' ' read -r _ _ _ ts_play_parent _ <"/proc/$BASHPID/stat"; } 2>/dev/null || :
-    [[ $ts_play_parent:\${#FUNCNAME[@]} != "$ts_play_pid:$ts_play_depth" ]] || printf '%s\n' "$BASHPID" >>"$ts_play_dir/$ts_play_pid-$ts_play_count.members"
-    ts_play_capture=piped
+    local tp_top=$BASHPID tp_above=$ts_play_parent
+    while [[ $ts_play_pid && $tp_above != "$ts_play_pid" ]] && ((tp_above > 1)); do
+      tp_top=$tp_above; { IFS=' ' read -r _ _ _ tp_above _ <"/proc/$tp_top/stat"; } 2>/dev/null || tp_above=0
+    done
+    [[ $tp_above:\${#FUNCNAME[@]} != "$ts_play_pid:$ts_play_depth" ]] || printf '%s\n' "$tp_top:$BASHPID" >>"$ts_play_dir/$ts_play_pid-$ts_play_count.members"
+    [[ ! -e $ts_play_dir/$BASHPID.code ]] || : >|"$ts_play_dir/$BASHPID.code"
+    ts_play_capture=piped ts_play_proxied=
+    [[ $tp_top = "$BASHPID" || $ts_play_command != *'$('* || ! -p /dev/fd/1 || /dev/fd/1 -ef /proc/$ts_play_pid/fd/1 ]] || ts_play_proxied=$tp_top
+    [[ -z $ts_play_proxied ]] || printf 'unknown 1 1\n' >|"$ts_play_dir/$tp_top.code"
     case \${ts_play_command#*=} in
       *')'*'$('*) ;;
       '$('*')' | '"$('*')"') [[ \${ts_play_command%%=*} = *[![:alnum:]_]* ]] || ts_play_capture=assigned ;;
@@ -78,7 +89,7 @@ ts_play_next() {
   if [[ /dev/fd/2 -ef $ts_play_file ]] && true >>"$tp_file"; then ts_play_file=$tp_file; exec 2>>"$tp_file"; fi
 }
 ts_play_file=$ts_play_dir/0.err ts_play_pid= ts_play_parent= ts_play_count=0 ts_play_depth= ts_play_untested= ts_play_command=
-ts_play_has_sudo= ts_play_previous=0
+ts_play_has_sudo= ts_play_previous=0 ts_play_proxied=
 # Bash also calls ts_play_next before the command of a trap, which must not count.
 set -ET; trap 'ts_play_untested=1 ts_play_count=$ts_play_previous' ERR
 trap 'case $BASH_SUBSHELL:\${FUNCNAME-} in 0:* | *:ts_play_* | *:test | *:sudo | *:command_not_found_handle) ;; *) ts_play_next $? "\${PIPESTATUS[@]}"; [[ -z \${FUNCNAME-} ]] || trap ts_play_return RETURN ;; esac' DEBUG`;
@@ -113,7 +124,7 @@ trap 'rm -rf "$ts_play_dir"' EXIT; trap exit HUP INT TERM
 ts_play_run ${TRACER.quoted()} 2>"$ts_play_dir/0.err"; code=$?
 cd "$ts_play_dir" || exit
 for file in $(cat order) *.err; do [ ! -s "$file" ] || { cat "$file" >&2; rm -f "$file"; }; done
-{ printf '\nts-play-parts\n'; uniq log; } >&2; exit "$code"`;
+{ printf '\nts-play-parts\n'; uniq log; cat ./*.code 2>/dev/null; } >&2; exit "$code"`;
 
 /** Runs a probe once, in bash if the host has it. With a temporary directory, the log follows the messages on standard error. */
 export function traced(probe: Probe): Probe {

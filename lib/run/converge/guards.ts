@@ -58,6 +58,11 @@ export async function checkAnswers(entry: Entry, step: HostStep): Promise<boolea
       `has a part that failed with exit code ${lost.code}, which the shell discards`,
       'correct the cause; if grep -q has closed its pipe, write grep … >/dev/null; if the part may fail, write { PART || true; }',
     );
+  if (parts?.some(({ kind }) => kind === 'unknown'))
+    throw error(
+      'has a subshell in $(…) whose exit code unlessAnswers cannot check',
+      'write $(COMMAND) instead of $( (COMMAND) )',
+    );
   if (parts || !COMPOUND.test(guardOf(entry))) return true;
   throw error(
     'has parts that unlessAnswers cannot check without bash and a temporary directory',

@@ -78,9 +78,31 @@ describe('generated guards @ci', () => {
         if (event.type === 'warning') return event.text;
         return event.type === 'task' ? event.status : [];
       });
+      // Bash hides the code of `$( (a) )`, so such a guard is rejected.
+      if (isExact && JSON.stringify(events).includes('unlessAnswers cannot check')) {
+        assert.match(
+          guard.text,
+          /\$\((\{ |\( |for i in 1; do |case a in \(a\) |if |! )*\( \.\/part \d \w+ \)/,
+        );
+        continue;
+      }
       assert.deepEqual(seen, [failure.test(log) ? 'failed' : answer], guard.text);
     }
   }
+
+  for (const [guard, isExact, reason] of [
+    ['{ ( ./part 2 loud ); } | ./part 0 loud | cat && true', false, /exit code 2/],
+    ['[ -z "$( (cd . && ./part 1 quiet) )" ] && true', true, /which the shell discards/],
+    ['[ -z "$( (./part 1 quiet) )" ] && true', true, /unlessAnswers cannot check/],
+    ['[ -z "$( (./part 1 quiet) || true)" ] && true', true, /"status":"ok"/],
+  ] as const)
+    it(`follow the subshell in ${guard}`, async () => {
+      writeFileSync(world().at('part'), PART, { mode: 0o755 });
+      const unless = sh(Object.assign([guard], { raw: [guard] }));
+      const task = command({ run: sh`:`, unless, cwd: world().root, ...(isExact && { unlessAnswers: [1] }) });
+      const { events } = await world().play([task], { strict: 4, check: true });
+      assert.match(JSON.stringify(events.find(({ type }) => type === 'task')), reason);
+    });
 
   for (const [count, tier] of [
     [20, '@ci'],
