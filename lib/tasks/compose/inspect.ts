@@ -42,7 +42,9 @@ export function inspectDefinitions(): Script {
     defineVariables,
     defineTargets,
     defineIsReplaced,
-    sh`! { section configs; section secrets; } | grep -qE '^      "(content|environment)":' || ${requireProgram('tar')}
+    // A secret of a build is indented further, and is not copied into a container.
+    sh`! { section configs; section secrets; } | grep -qE '^      "(content|environment)":' ||
+  ! section services | grep -qE '^      "(configs|secrets)": \[' || ${requireProgram('tar')}
 for kind in network volume; do
   names=$(docker "$kind" ls --quiet 2>/dev/null | grep -vxE '[0-9a-f]{64}')
   # shellcheck disable=SC2086

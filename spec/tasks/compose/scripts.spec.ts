@@ -171,22 +171,27 @@ describe('the scripts of compose @ci', function () {
     assert.doesNotMatch(read('calls'), /--volumes/);
   });
 
-  it('name tar before the first release of a project whose configs are copied', async () => {
-    const configs = '  "configs": {\\n    "a": {\\n      "content": "x"\\n    }\\n  },\\n';
-    install('docker', DOCKER.replace('  "services": {', `${configs}$&`));
-    const { said } = await world().play(
-      [file({ path: world().at('compose.yaml'), content: 'v1' }), compose({ path: world().root })],
-      {
-        connect: async () =>
-          rewriting(world(), [
-            [PATH, `PATH=${world().top}/bin:/usr/bin:/bin`],
-            ['command -v tar', 'false'],
-          ]),
-      },
-    );
-    assert.match(said, /the host has no tar: add packages/);
-    assert.doesNotMatch(read('calls'), / up /);
-  });
+  for (const [user, indent, isNeeded] of [
+    ['container', '      ', true],
+    ['build', '        ', false],
+  ] as const)
+    it(`${isNeeded ? 'name' : 'need no'} tar before the first release if a ${user} gets an inline file`, async () => {
+      const top = '  "secrets": {\\n    "a": {\\n      "content": "x"\\n    }\\n  },\\n';
+      const services = `  "services": {\\n    "web": {\\n${indent}"secrets": [\\n${indent}],\\n "image": "%s" }\\n  }`;
+      install('docker', DOCKER.replace('  "services": { "web": { "image": "%s" } }', top + services));
+      const { said } = await world().play(
+        [file({ path: world().at('compose.yaml'), content: 'v1' }), compose({ path: world().root })],
+        {
+          connect: async () =>
+            rewriting(world(), [
+              [PATH, `PATH=${world().top}/bin:/usr/bin:/bin`],
+              ['command -v tar', 'false'],
+            ]),
+        },
+      );
+      assert.equal(said.includes('the host has no tar: add packages'), isNeeded, said);
+      assert.equal(read('calls').includes(' up '), !isNeeded);
+    });
 
   it('reject a host with only Compose v1', async () => {
     install('docker', '#!/bin/sh\nexit 1');
