@@ -42,12 +42,12 @@ export function runOfPlan(
     const options = withPlannedOnce(other?.withoutAddedTasks(limited) ?? limited, planned, applied);
     const now: RunEvent[] = [];
     const check = { check: true, write: false, basis: true, diff: true, scripts: false, diffScripts: false };
-    const predict = (events: RunEvent[]) =>
+    const predict = (events: RunEvent[], orPlanned = other?.orPlanned()) =>
       execute(playbook, {
         ...withInputs(options),
         ...check,
         basisOf: withGoal(other?.basisOf(), options.hashKey?.()),
-        onEvent: (event) => events.push(event),
+        onEvent: (event) => events.push(orPlanned?.(event) ?? event),
       });
     const checked = await predict(now);
     const hosts = hostsOf(now);

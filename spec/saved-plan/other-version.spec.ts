@@ -240,3 +240,45 @@ describe('the plan of a ts-play for which the strings of encrypted files were Se
     assert.equal(readFileSync(place.path('out'), 'utf8'), 'tok-123456');
   });
 });
+
+describe('the plan of a ts-play that did not know that a task needs a program @ci', () => {
+  const place = new Workplace();
+  const playbook = `import { command, defineFact, definePlaybook, defineTask, sh } from 'ts-play';
+const at = (name) => process.cwd() + '/' + name;
+const copy = defineTask({
+  name: 'copy', title: () => 'copy', diff: (state) => (state.is === state.wanted ? [] : [{ what: 'text', to: state.wanted }]),
+  programs: () => [{ name: 'tool', test: sh\`test -e \${at('tool')} || test -e \${at('unchecked')}\` }],
+  fact: () => defineFact({ name: 'copy', script: sh\`cat \${at('wanted')}; echo; cat \${at('copy')} || :\`, parse: ({ stdout }) => ({ wanted: stdout.split('\\n')[0], is: stdout.split('\\n')[1] }) }),
+  apply: () => sh\`cp \${at('wanted')} \${at('copy')}\`,
+});
+export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: [
+  command({ run: sh\`touch \${at('tool')}\`, creates: at('tool') }), copy({}),
+] }] });`;
+
+  beforeEach(async () => {
+    for (const name of ['tool', 'copy', 'plan.json']) rmSync(place.path(name), { force: true });
+    place.write({ 'site.mjs': playbook, 'hosts.yml': hosts('one'), wanted: 'planned', unchecked: '' });
+    await place.run('plan', 'site.mjs', '-i', 'hosts.yml', '-o', 'plan.json');
+    const plan = readFileSync(place.path('plan.json'), 'utf8');
+    // Earlier versions trusted the host after a script.
+    place.write({
+      'plan.json': plan.replace(/"build":"\w+"/, '"build":"other"').replace(/,"dependsOn":\[.*?\]/, ''),
+    });
+    rmSync(place.path('unchecked'));
+  });
+  after(() => place.dispose());
+
+  it('is applied if an earlier task installs the program', async () => {
+    const { code, stdout, stderr } = await place.run('apply', 'plan.json');
+    assert.equal(code, 0, stdout + stderr);
+    assert.match(stdout + stderr, /are not compared.*"copy"/);
+    assert.equal(readFileSync(place.path('copy'), 'utf8'), 'planned');
+  });
+
+  it('still allows only the planned change', async () => {
+    place.write({ wanted: 'other' });
+    const { stdout, stderr } = await place.run('apply', 'plan.json');
+    assert.match(stdout + stderr, /the change is not in the plan/);
+    assert.ok(!existsSync(place.path('copy')));
+  });
+});

@@ -101,6 +101,23 @@ export class OtherVersion {
     };
   }
 
+  /**
+   * For one run in check mode: gives a task the change of the plan if today's prediction is unknown, as for a program that an
+   * earlier task installs. The apply still allows it only that change.
+   */
+  orPlanned(): (event: RunEvent) => RunEvent {
+    const take = taker(this.#planned);
+    return (event) => {
+      if (event.type !== 'task' || event.status === 'skipped' || (event.status === 'ok' && !event.dependsOn))
+        return event;
+      const was = take(event);
+      if (event.status !== 'unknown' || was?.status !== 'would change' || this.#hasOtherVariables)
+        return event;
+      this.#uncompared.add(event.task);
+      return { ...was, id: event.id, task: event.task };
+    };
+  }
+
   /** The events of the plan, in the words of today's prediction wherever they mean the same. */
   events(now: readonly RunEvent[]): readonly RunEvent[] {
     const take = taker(now);
