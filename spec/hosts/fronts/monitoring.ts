@@ -5,13 +5,14 @@ import { join } from 'node:path';
 import { until } from '../../support/polling.ts';
 import { alertRules, inDocs, prometheusProgram } from '../../support/prometheus.ts';
 import { ADMIN_CURL, BROKERS } from '../support/cluster.ts';
-import { type Ended, lab, on, play, SITE, site, troubles } from '../support/lab.ts';
-import { inLab, inventoryWith } from './support.ts';
+import { setInventory } from '../support/init-cluster.ts';
+import { type Ended, lab, on, site, troubles } from '../support/lab.ts';
+import { inLab, setWithTls } from './support.ts';
 
 const [HOST, , KILLED] = BROKERS;
 /** The controller in the lab's network. */
 const PROMETHEUS = '192.0.2.1:9090';
-const QUEUE = 'http://127.0.0.1:15672/api/queues/%2F/watched';
+const QUEUE = 'http://192.0.2.11:15672/api/queues/%2F/watched';
 /** RabbitMQ has it since 3.13. */
 const NEWER = 'rabbitmq_unreachable_cluster_peers_count';
 
@@ -43,11 +44,8 @@ export function describeMonitoring(): void {
 
     before(async () => {
       folder = mkdtempSync(join(tmpdir(), 'ts-play-prometheus-'));
-      const vars = {
-        haproxy_metrics_port: 8405,
-        rabbit_plugins: ['rabbitmq_management', 'rabbitmq_prometheus'],
-      };
-      const played = await play(SITE, [], await inventoryWith(folder, vars));
+      await setWithTls(folder, { haproxy_metrics_port: 8405 });
+      const played = await site();
       assert.equal(played.code, 0, troubles(played));
       await on(HOST, `${ADMIN_CURL} -sSf -X PUT -d '{"durable": true}' ${QUEUE}`);
       const blackbox = [prometheusProgram('prometheus-blackbox-exporter'), inDocs('blackbox.yml')];
@@ -61,6 +59,7 @@ export function describeMonitoring(): void {
       rmSync(folder, { recursive: true, force: true });
       await lab('up');
       await on(KILLED, 'timeout 300 systemctl is-system-running --wait || :');
+      await setInventory('{}');
       const played = await site();
       assert.equal(played.code, 0, troubles(played));
     });

@@ -9,10 +9,11 @@ import { install } from '../migration/applications/application.ts';
 import { mqtt } from '../migration/applications/mqtt.ts';
 import { stomp } from '../migration/applications/stomp.ts';
 import { BROKERS, mainPids, STATS_CURL, STATS_PORT, VIP } from '../support/cluster.ts';
-import { command, lab, on, type Played, play, site, troubles } from '../support/lab.ts';
+import { addSpare, setInventory } from '../support/init-cluster.ts';
+import { command, on, type Played, play, site, troubles } from '../support/lab.ts';
 import { assertUnchanged } from '../support/outcomes.ts';
 import { erlang } from '../support/sabotages.ts';
-import { inLab, inventoryWith } from './support.ts';
+import { inLab, setWithTls } from './support.ts';
 
 const PROXY = 'hadoop001';
 const SPARE = 'hadoop004';
@@ -44,7 +45,7 @@ const config = () => on(PROXY, 'cat /etc/haproxy/haproxy.cfg');
 /** Adds tests of MQTT, STOMP, streams and the management page behind the virtual IP, for a lab on which site.ts has built the cluster. */
 export function describeProtocols(): void {
   describe('other protocols behind the virtual IP', () => {
-    let [folder, inventory, ca, original] = ['', '', '', ''];
+    let [folder, ca, original] = ['', '', ''];
 
     before(async () => {
       folder = mkdtempSync(join(tmpdir(), 'ts-play-fronts-'));
@@ -52,7 +53,7 @@ export function describeProtocols(): void {
         [`haproxy_${service}_port`, PORTS[service][0]],
         [`haproxy_${service}_tls_port`, PORTS[service][1]],
       ]);
-      ({ inventory, ca } = await inventoryWith(folder, Object.fromEntries(vars)));
+      ca = await setWithTls(folder, Object.fromEntries(vars));
       await install([mqtt, stomp]);
       const { code, stderr } = await command([
         'npm',
@@ -69,7 +70,7 @@ export function describeProtocols(): void {
     after(() => rmSync(folder, { recursive: true, force: true }));
 
     async function succeeds(playbook: string, ...args: readonly string[]): Promise<Played> {
-      const played = await play(join(packageRoot, 'playbooks', playbook), args, { inventory });
+      const played = await play(join(packageRoot, 'playbooks', playbook), args);
       assert.equal(played.code, 0, troubles(played));
       return played;
     }
@@ -119,7 +120,7 @@ export function describeProtocols(): void {
       });
 
     it('follow scale-out.ts and scale-in.ts without a reload', async () => {
-      await lab('up', '--hosts', '4');
+      await addSpare(SPARE);
       const before = await workers();
       await succeeds('scale-out.ts', '--node', SPARE);
       await allAreUp([...BROKERS, SPARE]);
@@ -147,6 +148,7 @@ export function describeProtocols(): void {
     });
 
     it('go with their variables', async () => {
+      await setInventory('{}');
       const played = await site();
       assert.equal(played.code, 0, troubles(played));
       assert.equal(await config(), original);

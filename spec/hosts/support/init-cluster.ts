@@ -1,8 +1,10 @@
 // A cluster from the inventory that `init` writes, with known passwords.
 import assert from 'node:assert/strict';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { parseDocument } from 'yaml';
+import { hostAddress } from '../../../lib/connection/lab/names.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { BROKERS, PROXIES, VIP, waitForBoot } from './cluster.ts';
 import { LAB, lab, type Options, play as playOn, tsPlay, useInventory } from './lab.ts';
@@ -61,6 +63,15 @@ export async function describeHosts(
 }
 
 export const setInventory = (yaml: string) => writeFile(join(folder, 'p/group_vars/all/more.yml'), yaml);
+
+/** Starts the fourth host, and adds it to the group `spares`. */
+export async function addSpare(host: string): Promise<void> {
+  const inventory = parseDocument(await readFile(inventoryPath(), 'utf8'));
+  inventory.setIn(['spares', 'hosts'], { [host]: { ansible_host: hostAddress(host) } });
+  await writeFile(inventoryPath(), String(inventory));
+  await lab('up', '--hosts', '4');
+  await waitForBoot([host]);
+}
 
 export async function remove(): Promise<void> {
   await lab('down');
