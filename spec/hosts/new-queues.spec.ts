@@ -20,7 +20,9 @@ const entries = (...numbers: readonly number[]) =>
   numbers.map((n) => `\n    hadoop00${n}: { ansible_host: 192.0.2.1${n} }`).join('');
 const api = (path: string, options = '') =>
   on(FIRST, `curl -sf -u admin:${PASSWORD} ${options} http://192.0.2.11:15672/api/${path}`);
-const notes = async () => reports(await run('status')).replaceAll(/\s+/g, ' ');
+const WITHOUT_WORKAROUND = ['-e', '{"ha_policy_unlimited_workaround": false}'];
+const notes = async (...args: readonly string[]) =>
+  reports(await run('status', ...args)).replaceAll(/\s+/g, ' ');
 
 async function boot(): Promise<void> {
   const options = ['--name', LAB, '--hosts', '5', '--image', 'trixie', '--profile', PROFILE];
@@ -94,7 +96,7 @@ spares:
     );
     await lab('down');
     await boot();
-    await succeeds('site', '-e', '{"ha_policy_unlimited_workaround": false}');
+    await succeeds('site', ...WITHOUT_WORKAROUND);
   });
   after(async () => {
     rmSync(INVENTORY);
@@ -110,7 +112,12 @@ spares:
     await api('queues/%2F/expiring', `-X PUT -H content-type:application/json -d '${body}'`);
     await sleep(30_000);
     assert.ok(await exists());
-    assert.match(await notes(), /never expire.*expiring.*ha_policy_unlimited_workaround: true/);
+    assert.match(
+      await notes(...WITHOUT_WORKAROUND),
+      /never expire.*expiring.*ha_policy_unlimited_workaround: true/,
+    );
+    // The inventory has the workaround, so the advice names no variable.
+    assert.match(await notes(), /never expire[^;]*expiring; set \d+ instead [^.]*run site\.ts/);
     await succeeds('site', '--role', 'ha-policy');
     await until(exists, (is) => !is, 60);
     await publish(1, 'old');
