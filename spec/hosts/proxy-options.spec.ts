@@ -12,20 +12,9 @@ import { until } from '../support/polling.ts';
 import { describeClients, describeClientsWithTls } from './support/clients.ts';
 import { BROKERS, backends, FRONT_PORT, mainPids, PROXIES, vipHolders } from './support/cluster.ts';
 import { describeDrain } from './support/drain.ts';
-import {
-  type Ended,
-  LAB,
-  lab,
-  on,
-  type Played,
-  play,
-  site,
-  tasksWith,
-  troubles,
-  tsPlay,
-} from './support/lab.ts';
+import { clusterLab, remove } from './support/init-cluster.ts';
+import { type Ended, LAB, on, type Played, play, site, tasksWith, troubles, tsPlay } from './support/lab.ts';
 import { underLoad } from './support/load/load.ts';
-import { oldDefaultsLab } from './support/old-defaults.ts';
 import { assertAsPredicted, assertRejected, assertUnchanged } from './support/outcomes.ts';
 import { describeProxyChanges } from './support/proxy-changes.ts';
 import { describeFailedSettings, describeOneSide } from './support/shared-settings.ts';
@@ -66,15 +55,17 @@ describe('options of the proxies on real hosts @full', function () {
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-options-'));
   const pemFile = join(folder, 'front.pem');
   const drain = join(folder, 'drain.ts');
+  let files: string;
 
   before(async () => {
     writeFileSync(pemFile, pem().reveal(), { mode: 0o600 });
     writeFileSync(drain, DRAIN);
-    await oldDefaultsLab();
+    await clusterLab();
+    files = await on(PROXY, 'ls /etc/haproxy');
   });
   after(async () => {
     rmSync(folder, { recursive: true, force: true });
-    await lab('down');
+    await remove();
   });
 
   const options = [
@@ -84,7 +75,7 @@ describe('options of the proxies on real hosts @full', function () {
     'haproxy_check=management',
     'haproxy_check_user=admin',
     'haproxy_check_password=lab-admin-password',
-    'keepalived_unicast=true',
+    'keepalived_unicast=false',
   ].flatMap((text) => ['-e', text]);
   const further = JSON.stringify({
     keepalived_instances: [{ name: 'second', virtual_router_id: 52, vips: ['192.0.2.201/24'] }],
@@ -98,7 +89,7 @@ cat >$d/front.pem <<'END'
 ${pem().reveal()}END
 echo 'login Basic eDp4' >$d/check-login.map
 sed -i "s|/etc/haproxy/front.pem|$d/front.pem|; s|/etc/haproxy/check-login.map|$d/check-login.map|" $d/haproxy.cfg
-/usr/app/haproxy/current/sbin/haproxy -c -f $d/haproxy.cfg -f /etc/haproxy/users.cfg; code=$?; rm -rf $d; exit $code`;
+/usr/sbin/haproxy -c -f $d/haproxy.cfg -f /etc/haproxy/users.cfg; code=$?; rm -rf $d; exit $code`;
       const ended = await tsPlay(['lab', 'exec', '--name', LAB, PROXY, '--', 'sh', '-c', script], {
         stdin: text,
       });
@@ -251,7 +242,8 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
   it('returns to the configuration without the options, and removes the key', async () => {
     const back = await site();
     assert.equal(back.code, 0, troubles(back));
-    assert.equal(await on(PROXY, 'ls /etc/haproxy'), 'haproxy.cfg\nusers.cfg');
+    assert.equal(await on(PROXY, 'ls /etc/haproxy'), files);
+    assert.doesNotMatch(files, /front\.pem|check-login/);
   });
 
   it('restarts no broker that is the last one for a proxy', async () => {
@@ -291,7 +283,7 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
     assertUnchanged(await site());
   });
 
-  describe('with the inventory of the lab', () => {
+  describe('with the first inventory', () => {
     before(async () => assert.equal((await site()).code, 0));
     describeOneSide();
     describeFailedSettings();
