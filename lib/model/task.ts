@@ -242,6 +242,11 @@ export interface TaskType<Want, State> {
     readonly result?: string | undefined;
     /** Removes the resource even if the task has never changed it, as `adopt` does for a block. */
     readonly adopt?: boolean | undefined;
+    /**
+     * For a resource whose id has a server's address: its id within that server, and a script that prints the server's identity.
+     * The resource stays if a task of the same `kind` manages it through another address.
+     */
+    readonly server?: { readonly localId: string; readonly identify: Script } | undefined;
     /** Gets the state before a change, and so tells whether the task creates the resource. */
     exists(state: State): boolean;
   };

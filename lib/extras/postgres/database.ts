@@ -2,18 +2,23 @@ import {
   type Change,
   defineTask,
   type FactTaskType,
+  lines,
   type Pending,
   predicted,
+  sh,
   type Task,
   unpruned,
   type WithUndefined,
   type WrittenTaskOptions,
 } from '../../index.ts';
+import { printGrants } from './acl.ts';
 import { type DatabaseRow, requireExisting, requirePrimary, resourceOf, serverFact } from './catalog.ts';
 import {
+  definePg,
   locationOf,
   type PostgresServer,
   PROGRAMS,
+  printSql,
   psql,
   SERVER,
   STATE,
@@ -200,13 +205,17 @@ const databaseType: FactTaskType<PostgresDatabaseWant, State> = {
   undo(want, { database, newMember }) {
     const { name, owner, server } = want;
     if (!database || want.state === 'absent') return { isPartial: true };
+    const isNewOwner = owner !== undefined && owner !== database.owner;
     const value = {
       name: `the owner and connection limit of the PostgreSQL database ${name}${locationOf(server)}`,
-      read: psql(server, [`SELECT datdba, datconnlimit FROM pg_database WHERE datname = ${literal(name)};`]),
-      restore: psql(server, alter(name, {}, database)),
+      read: psql(server, [
+        `SELECT '--', datdba, datconnlimit FROM pg_database WHERE datname = ${literal(name)};`,
+        // The new owner's earlier grants would pass to the former owner.
+        ...(isNewOwner ? printGrants({ kind: 'database', place: name, role: owner }) : []),
+      ]),
+      restore: lines(definePg(server), sh`{ ${printSql(alter(name, {}, database))}; cat; } | pg`),
     };
-    const joins = newMember !== undefined && owner !== undefined && owner !== database.owner;
-    return storedUndo(server, { values: [value], isPartial: joins });
+    return storedUndo(server, { values: [value], isPartial: isNewOwner && newMember !== undefined });
   },
 };
 

@@ -20,6 +20,7 @@ import {
 } from './catalog.ts';
 import {
   definePg,
+  identityOf,
   locationOf,
   type PostgresServer,
   PROGRAMS,
@@ -311,6 +312,7 @@ const privilegesType: FactTaskType<Want, State> = {
     return {
       kind: `PostgreSQL privileges on ${want.objects}`,
       result: 'revoked',
+      server: identityOf(server, idOf({ ...want, server: undefined })),
       script: storedRemoval(server, script),
       // Later objects get their privileges without a change of this task.
       adopt: isAboutMany(want),

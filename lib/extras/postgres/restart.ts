@@ -8,6 +8,9 @@ const WAITING = printSql([
   READ_FILES,
   "SELECT string_agg(name, ', ') FROM pg_settings WHERE pending_restart;",
 ]);
+const REJECTED = printSql([
+  "SELECT string_agg(name, ', ') FROM pg_file_settings WHERE error IS NOT NULL AND sourcefile LIKE '%/postgresql.auto.conf';",
+]);
 const START_SECONDS = 45;
 export const NO_ANSWER = sh`{ echo 'PostgreSQL does not answer: start it with systemctl start or pg_ctl start, and see its log if that fails' >&2; exit 1; }`;
 
@@ -19,7 +22,8 @@ until waiting=$(${WAITING} | pg 2>/dev/null); do
   [ $? = ${NO_CONNECTION} ] && [ $((seconds += 1)) -lt ${START_SECONDS} ] || { waiting=$(${WAITING} | pg) || ${NO_ANSWER}; break; }
   sleep 1
 done
-[ -z "$waiting" ] || { echo "PostgreSQL still needs a restart for $waiting" >&2; exit 1; }`;
+[ -z "$waiting" ] || { echo "PostgreSQL still needs a restart for $waiting" >&2; exit 1; }
+rejected=$(${REJECTED} | pg) && [ -z "$rejected" ] || { echo "PostgreSQL rejects the value of $rejected: see its log, and correct the value" >&2; exit 1; }`;
 }
 
 /**

@@ -26,6 +26,7 @@ import {
 } from './role-sql.ts';
 import {
   definePg,
+  identityOf,
   isPeer,
   locationOf,
   type PostgresServer,
@@ -290,6 +291,7 @@ const roleType: FactTaskType<PostgresRoleWant, State> = {
   removal: ({ name, server }) => ({
     kind: 'PostgreSQL role',
     result: 'no login, and dropped if it owns nothing',
+    server: identityOf(server, name),
     lock: storedRemoval(server, lockRole(server, name)),
     script: storedRemoval(server, removeRole(server, name)),
     exists: ({ role }) => role !== undefined,

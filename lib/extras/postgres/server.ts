@@ -149,7 +149,12 @@ export function storedUndo(server: PostgresServer | undefined, undo: Undo): Undo
   return server?.password === undefined ? undo : { isPartial: true };
 }
 
-/** The same for the script of a removal. @throws Error if it would contain the password */
+/** Lets `pruned` recognize a resource at another address of its server, or on a promoted standby. */
+export function identityOf(server: PostgresServer | undefined, localId: string) {
+  return { localId, identify: psql(server, ['SELECT system_identifier FROM pg_control_system();']) };
+}
+
+/** As {@link storedUndo}, for the script of a removal. @throws Error if it would contain the password */
 export function storedRemoval(server: PostgresServer | undefined, script: Script): Script {
   if (server?.password === undefined) return script;
   throw new Error(

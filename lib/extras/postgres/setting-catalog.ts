@@ -15,10 +15,19 @@ interface Setting extends Definition {
   readonly isPending?: boolean;
 }
 
+/** A line of a configuration file. */
+interface Entry {
+  readonly name: string;
+  readonly text: string;
+  readonly isAuto: boolean;
+  readonly hasError: boolean;
+}
+
 interface Catalog {
   readonly settings: readonly Setting[];
   /** These are missing without the privileges of a superuser. */
-  readonly entries?: readonly { readonly name: string; readonly text: string; readonly isAuto: boolean }[];
+  readonly entries?: readonly Entry[];
+  readonly isReloadDue?: boolean;
   readonly libraries?: readonly string[];
   readonly autoFile?: string | null;
   readonly unusable?: readonly UnusableFile[];
@@ -31,6 +40,10 @@ export interface SettingState {
   /** The value in `postgresql.auto.conf`, and the last one in the other files. */
   readonly auto: string | undefined;
   readonly other: string | undefined;
+  /** Whether the server can't apply that value, even with a restart. */
+  readonly isRejected: boolean;
+  /** Whether `postgresql.auto.conf` has changed since the server last applied its files. */
+  readonly isReloadDue: boolean;
   /** For a list of libraries: the files that the server has, unless it searches several directories. */
   readonly libraries: readonly string[] | undefined;
   /** The path of `postgresql.auto.conf`, if the task's host has the file. */
@@ -52,8 +65,9 @@ const QUERY = [
   '\\set found `sed -n 3p "$DIRECTORY/postmaster.pid" 2>/dev/null || true`',
   `SELECT jsonb_build_object(
   'autoFile', CASE WHEN :'found' = :'started' THEN :'directory' || '/postgresql.auto.conf' END,
-  'entries', ${rowsOf(`SELECT lower(name) AS name, setting AS text, sourcefile LIKE '%/postgresql.auto.conf' AS "isAuto"
-    FROM pg_file_settings ORDER BY seqno`)});`,
+  'isReloadDue', (pg_stat_file('postgresql.auto.conf', true)).modification > pg_conf_load_time(),
+  'entries', ${rowsOf(`SELECT lower(name) AS name, setting AS text, sourcefile LIKE '%/postgresql.auto.conf' AS "isAuto",
+    error IS NOT NULL AS "hasError" FROM pg_file_settings ORDER BY seqno`)});`,
   `SELECT jsonb_build_object('libraries', ARRAY(SELECT pg_ls_dir(setting) FROM pg_config WHERE name = 'PKGLIBDIR' ORDER BY 1))
     WHERE current_setting('dynamic_library_path') = '$libdir';`,
   '\\endif',
@@ -80,7 +94,15 @@ export function settingFact(
       server,
       check.length === 0 ? QUERY : [...QUERY, '\\if :superuser', ...check, ...PRINT_UNUSABLE, '\\endif'],
     ),
-    ({ settings, entries, libraries, autoFile, unusable = [], isAfterChange = false }: Catalog) => {
+    ({
+      settings,
+      entries,
+      libraries,
+      autoFile,
+      isReloadDue,
+      unusable = [],
+      isAfterChange = false,
+    }: Catalog) => {
       const setting = settings.find((each) => each.name === name);
       if (!setting && entries && !name.includes('.'))
         throw new Error(
@@ -98,6 +120,8 @@ export function settingFact(
         canChange: entries !== undefined,
         auto: last(true),
         other: last(false),
+        isRejected: !setting?.isPending && !!entries?.findLast((each) => each.name === name)?.hasError,
+        isReloadDue: !!isReloadDue && !isAfterChange,
         libraries: /^(?:shared|session)_preload_libraries$/.test(name) ? libraries : undefined,
         autoFile: autoFile ?? undefined,
         unusable,

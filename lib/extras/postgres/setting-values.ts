@@ -84,10 +84,12 @@ export function normalize(definition: Definition, text: string): string {
   if (type === 'integer') return String(numberOf(definition, text));
   // The catalog shows six digits.
   if (type === 'real') return numberOf(definition, text).toPrecision(6);
-  return text
+  const choice = text
     .toLowerCase()
     .replace(/^(?:true|yes|1)$/, 'on')
     .replace(/^(?:false|no|0)$/, 'off');
+  // The catalog lists these synonyms as two choices.
+  return name === 'wal_compression' && type === 'enum' && choice === 'on' ? 'pglz' : choice;
 }
 
 /** Whether the server runs with a value. It respells some texts: a time zone, a path, or a `DateStyle`, which it also completes. */

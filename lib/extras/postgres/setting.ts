@@ -16,6 +16,7 @@ import {
 } from '../../index.ts';
 import { NO_ANSWER, untilInEffect } from './restart.ts';
 import {
+  identityOf,
   locationOf,
   NO_CONNECTION,
   type PostgresServer,
@@ -62,7 +63,7 @@ const idOf = (want: Want) => `${nameOf(want)}${locationOf(want.server)}`;
 
 /** What the server needs for the wanted value. */
 function needsOf(
-  { setting, auto, other }: SettingState,
+  { setting, auto, other, isReloadDue }: SettingState,
   want: Want,
 ): Record<'write' | 'reload' | 'restart', boolean> {
   const { running, source = '', context, isPending = false, isFromAutoFile } = setting;
@@ -80,7 +81,11 @@ function needsOf(
   const isOutdated = value === undefined ? isFromAutoFile === true : !runs(value);
   if (context === 'postmaster')
     return { write, reload: false, restart: write ? isOutdated && !runs(value ?? other) : isPending };
-  return { write, reload: !write && !isHidden && isOutdated, restart: false };
+  return {
+    write,
+    reload: !write && (isHidden ? auto !== undefined && isReloadDue : isOutdated),
+    restart: false,
+  };
 }
 
 /** @throws Error for a change that the server would reject, or that would keep it from starting */
@@ -150,6 +155,11 @@ function changesOf(state: SettingState, want: Want, hasHandler: boolean): readon
   const { write, reload, restart } = needsOf(state, want);
   const [value, isAbsent] = [wantedText(want), want.state === 'absent'];
   if (write || (isAbsent && !state.canChange)) requirePossible(state, value);
+  // A value is not checked while its library is not loaded.
+  if (!write && value !== undefined && state.isRejected) {
+    validateValue(setting, value);
+    throw new Error(`PostgreSQL rejects the value of ${setting.name}: see its log, and correct the value`);
+  }
   const running = setting.unit ? `${setting.running} (in ${setting.unit})` : setting.running;
   return [
     ...(write ? [{ what: 'value', from: auto ?? other ?? running, to: value ?? 'absent' }] : []),
@@ -266,6 +276,7 @@ function settingType(hasHandler: boolean): FactTaskType<Want, SettingState> {
     undo: (want, state) => storedUndo(want.server, undoOf(want, state)),
     removal: (want) => ({
       kind: KIND,
+      server: identityOf(want.server, nameOf(want)),
       script: storedRemoval(want.server, psql(want.server, reset(nameOf(want)))),
       exists: ({ auto }) => auto !== undefined,
     }),

@@ -9,6 +9,7 @@ import { isReadOnly } from '../../model/resources/reversible.ts';
 import type { Task, TaskType } from '../../model/task.ts';
 import { currentStack } from '../../util/caller.ts';
 import { inputError } from '../../util/errors.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
 import { sha256Of } from '../../util/sha256.ts';
 import { ownPlace } from '../../util/stack.ts';
@@ -43,6 +44,11 @@ export function itemsOf(task: Task): readonly Item[] | undefined {
   }));
 }
 
+/** For any task of the host. Outside a block, it does not matter that a type rejects its removal. */
+export function knownItemsOf(task: Task): readonly Item[] | undefined {
+  return orUndefined(() => itemsOf(task));
+}
+
 function removablesOf(task: Task): readonly Removable[] | undefined {
   const { resources = [], options } = task;
   const resource = resources.find(({ kind }) => kind === 'line') ?? resources[0];
@@ -59,6 +65,7 @@ function removablesOf(task: Task): readonly Removable[] | undefined {
     result: custom.result,
     adopt: custom.adopt,
     ...(custom.lock && { lock: custom.lock }),
+    ...(custom.server && { localId: custom.server.localId, identify: custom.server.identify }),
   };
   return [{ type: 'script', names: [name], want, isCreated: (_, state) => !custom.exists(state) }];
 }

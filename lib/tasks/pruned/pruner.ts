@@ -6,6 +6,7 @@ import { isHandlerTask } from '../../model/handler.ts';
 import type { Assessment, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import type { Script } from '../../util/sh.ts';
+import { withAliases } from './aliases.ts';
 import { checkConsent, type Proposal } from './consent.ts';
 import { type BlockRecords, type Departures, type Recorded, settle } from './departures.ts';
 import { hashName, type Item, itemsOf, requireRemovable } from './items.ts';
@@ -75,8 +76,10 @@ export class StepPruner implements Pruner {
     const isWhole = this.#tasksOf(end).every((task) => isSelected(task) || isOnRequest(task));
     const others = isWhole && (await this.#context.otherTasks());
     // The end of the block shows the warnings.
-    const silent = { ...this.#context, warn: () => {} };
-    if (others) checkConsent(end, this.#proposal(end, view, this.#settle(view, [...all, ...others])), silent);
+    const silent = { ...this.#context, warn: () => {}, keeps: () => {} };
+    if (!others) return;
+    const departures = await this.#settle(block, view, [...all, ...others], silent);
+    checkConsent(end, this.#proposal(end, view, departures), silent);
   }
 
   done(task: Task, status: string): void {
@@ -114,7 +117,7 @@ export class StepPruner implements Pruner {
       return [];
     }
     const known = [...all, ...others];
-    const departures = this.#settle(view, known);
+    const departures = await this.#settle(block, view, known, this.#context);
     checkConsent(end, this.#proposal(end, view, departures), this.#context);
     await this.#notes.reportGroups(noted, all, [...departures.removed, ...departures.unowned]);
     for (const [file] of await reportUnowned(block.name, departures.unowned, known, this.#context))
@@ -240,9 +243,9 @@ export class StepPruner implements Pruner {
     }
   }
 
-  #settle(view: BlockRecords, tasks: readonly Task[]): Departures {
-    const { host, managed } = this.#context;
-    return settle(view, host, tasks, new Set([...managed()].map(hashName)));
+  async #settle(block: PrunedBlock, view: BlockRecords, tasks: readonly Task[], context: PruneContext) {
+    const left = await withAliases(block.name, view.left, tasks, context);
+    return settle({ ...view, left }, context.host, tasks, new Set([...context.managed()].map(hashName)));
   }
 
   #proposal(end: Task, { own, left }: BlockRecords, { removed, taken }: Departures): Proposal {

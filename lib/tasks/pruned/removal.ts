@@ -14,7 +14,7 @@ import { service } from '../services/service.ts';
 import { NO_STATE } from '../support/no-state.ts';
 import { ruleRemovalType } from '../system/firewall.ts';
 import type { Recorded } from './departures.ts';
-import { itemsOf } from './items.ts';
+import { knownItemsOf } from './items.ts';
 import type { PrunedRecord } from './records.ts';
 import { removeGroup, removeUser } from './remove-account.ts';
 import { isOnlyUnitFile, removePath, unitOf } from './remove-path.ts';
@@ -108,7 +108,7 @@ export function removalTask(
   const { type, label, as, want: stored } = record;
   const options = { ...(notify.length > 0 && { notify }), ...(as !== undefined && { as }) };
   if (type === 'firewall') {
-    const listed = tasks.filter((task) => !task.options.on && itemsOf(task)?.[0]?.type === type);
+    const listed = tasks.filter((task) => !task.options.on && knownItemsOf(task)?.[0]?.type === type);
     return defineTask(ruleRemovalType)({ label, rule: stored, listed: listed.map(argumentsOf) }, options);
   }
   if (type === 'script') return scriptTask(record, 'absent', isCheck, options);

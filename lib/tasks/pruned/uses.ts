@@ -2,7 +2,7 @@ import { desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { parentsOf } from '../../model/resources/resource.ts';
 import type { Task } from '../../model/task.ts';
 import { groupBy } from '../../util/group-by.ts';
-import { hashName, itemsOf } from './items.ts';
+import { hashName, knownItemsOf } from './items.ts';
 
 interface Use {
   readonly task: Task;
@@ -17,7 +17,7 @@ export function usesOf(tasks: readonly Task[]): ReadonlyMap<string, readonly Use
   const uses = tasks
     .filter(({ options }) => options.on === undefined)
     .flatMap((task) => {
-      const items = itemsOf(task);
+      const items = knownItemsOf(task);
       const desiredStates = desiredStatesOf(task);
       const paths = [
         ...desiredStates.flatMap(({ kind, id, state }) =>

@@ -118,10 +118,12 @@ function tests(cluster: () => Cluster): void {
     await refuses(world(), postgresDatabase({ name: 'old', locale: 'C.UTF-8', server }), /has the locale C,/);
     const facts = () =>
       cluster().sql("SELECT datdba::regrole, datconnlimit FROM pg_database WHERE datname = 'old'");
+    cluster().sql('GRANT CREATE ON DATABASE old TO shop');
     await world().change([postgresDatabase({ name: 'old', owner: 'shop', connectionLimit: 3, server })]);
     assert.equal(facts(), 'shop|3');
     await world().undo();
     assert.equal(facts(), 'postgres|-1');
+    assert.equal(cluster().sql("SELECT has_database_privilege('shop', 'old', 'CREATE')"), 't');
     await world().change([postgresDatabase({ name: 'old', state: 'absent', server })]);
     assert.equal(facts(), '');
     assert.match((await world().undo()).said, /database old .*absent/);

@@ -2,17 +2,19 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import {
   type PostgresRoleWant,
+  type PostgresServer,
   postgresDatabase,
   postgresPrivileges,
   postgresRole,
+  postgresSetting,
 } from '../../../lib/extras/postgres/api.ts';
 import { pruned, secret } from '../../../lib/index.ts';
 import { Workplace } from '../../cli/command.ts';
 import { eachWorld } from '../../undo/world.ts';
-import { type Cluster, withEachRelease } from './cluster.ts';
+import { Cluster, withEachRelease } from './cluster.ts';
 import { changesIn, converge, refuses } from './runs.ts';
 
-function tests(cluster: () => Cluster): void {
+function tests(cluster: () => Cluster, programs: () => string): void {
   const world = eachWorld();
   const role = (want: PostgresRoleWant) => postgresRole({ server: cluster().server, ...want });
   const stored = () => world().sh(`find ${world().top} -type f -exec cat {} +`);
@@ -124,6 +126,63 @@ function tests(cluster: () => Cluster): void {
     const facts =
       "SELECT *, to_regrole('guest'), has_schema_privilege('owner', 'public', 'CREATE') FROM notes";
     assert.equal(cluster().sql(facts, database), '7||f');
+  });
+
+  it('stays in pruned if the address of its server changes, and goes with a move to another server', async () => {
+    const list = (server: PostgresServer, names = ['web']) =>
+      pruned({
+        name: 'moving',
+        maxRemoved: 1,
+        tasks: names.map((name) => [
+          postgresRole({ name, password: 'open sesame', server }),
+          postgresPrivileges({
+            role: name,
+            database: 'postgres',
+            objects: 'database',
+            privileges: ['CREATE'],
+            server,
+          }),
+          postgresSetting({ name: 'work_mem', value: '7MB', server }),
+        ]),
+      });
+    const seen = (where = cluster()) =>
+      where.client(
+        'web',
+        'open sesame',
+        "SELECT has_database_privilege('postgres', 'CREATE'), current_setting('work_mem')",
+      );
+    const respelled = { host: `${cluster().directory}/` };
+    await world().change(list(cluster().server), { undo: false });
+    assert.deepEqual(await converge(world(), list(respelled)), []);
+    assert.equal(seen(), 't|7MB');
+    const other = new Cluster(programs());
+    try {
+      cluster().control('stop');
+      const { said } = await world().change(list(other.server), { undo: false });
+      assert.match(said, /keeps PostgreSQL role web at [^\n]*, because it may be the same as/);
+      cluster().control('start');
+      assert.equal(seen(), 't|7MB');
+      await world().change(list(other.server), { undo: false });
+      assert.equal(seen(other), 't|7MB');
+      assert.equal(cluster().sql("SELECT to_regrole('web'), current_setting('work_mem')"), '|4MB');
+    } finally {
+      other.remove();
+    }
+  });
+
+  it("leaves pruned beside a task that has the administrator's password", async () => {
+    const outside = role({
+      name: 'outside',
+      server: { ...cluster().server, user: 'chief', password: 'secret word' },
+    });
+    const list = (names: readonly string[]) => [
+      outside,
+      ...pruned({ name: 'few', maxRemoved: 1, tasks: names.map((name) => role({ name })) }),
+    ];
+    cluster().sql("CREATE ROLE chief LOGIN SUPERUSER PASSWORD 'secret word'");
+    await world().change(list(['stays', 'leaves']), { undo: false });
+    await world().change(list(['stays']), { undo: false });
+    assert.equal(cluster().sql("SELECT to_regrole('stays'), to_regrole('leaves')"), 'stays|');
   });
 
   it('applies a saved plan despite the random salt, but not with another password', async () => {

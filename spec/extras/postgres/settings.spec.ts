@@ -26,6 +26,7 @@ function tests(cluster: () => Cluster): void {
       DateStyle: ['german', 'German, DMY'],
       log_file_mode: ['0640', '0640'],
       synchronous_commit: [false, 'off'],
+      wal_compression: [true, 'pglz'],
       search_path: [['$user', 'My, App', 'public'], '"$user", "My, App", public'],
       log_line_prefix: ["it's \\ %m ", "it's \\ %m "],
       'shop.region': ['north', 'north'],
@@ -107,6 +108,25 @@ function tests(cluster: () => Cluster): void {
     await world().change(pruned({ name: 'settings', tasks: [setting('temp_buffers', '9MB', restart())] }));
     await world().change(pruned({ name: 'settings', maxRemoved: 1, tasks: [] }));
     assert.deepEqual([cluster().sql('SHOW temp_buffers'), restarts()], ['8MB', 0]);
+  });
+
+  it('reloads a written value that the session of the administrator hides', async () => {
+    cluster().sql("ALTER ROLE postgres SET lock_timeout = '1h'; CREATE ROLE waiter LOGIN PASSWORD 'word'");
+    // The time of the file is in whole seconds.
+    cluster().sql("SELECT pg_sleep(1.1); ALTER SYSTEM SET lock_timeout = '6s'");
+    assert.equal((await converge(world(), [setting('lock_timeout', '6s')])).length, 1);
+    assert.equal(cluster().client('waiter', 'word', 'SHOW lock_timeout'), '6s');
+  });
+
+  it('fails for a value that a library rejects when the restart loads it', async () => {
+    const library = setting('shared_preload_libraries', 'pg_prewarm', restart());
+    const interval = (value: number) => setting('pg_prewarm.autoprewarm_interval', value, restart());
+    const { exitCode, said } = await world().play([library, interval(-5)]);
+    assert.match(said, /rejects the value of pg_prewarm.autoprewarm_interval/);
+    assert.equal(exitCode, 2);
+    assert.match((await world().play([interval(-5)])).said, /write a number from 0/);
+    await world().change([library, interval(5)]);
+    assert.equal(cluster().sql('SHOW pg_prewarm.autoprewarm_interval'), '5s');
   });
 
   it('refuses a value that the command line overrides', async () => {
