@@ -62,7 +62,7 @@ ts_play_next() {
   case $* in *[1-9]*) ts_play_report "$@" ;; esac
   if [[ $BASHPID != "$ts_play_pid" ]]; then
     { IFS=' ' read -r _ _ _ ts_play_parent _ <"/proc/$BASHPID/stat"; } 2>/dev/null || :
-    local tp_top=$BASHPID tp_above=$ts_play_parent
+    local tp_top=$BASHPID tp_above="$ts_play_parent"
     while [[ $ts_play_pid && $tp_above != "$ts_play_pid" ]] && ((tp_above > 1)); do
       tp_top=$tp_above; { IFS=' ' read -r _ _ _ tp_above _ <"/proc/$tp_top/stat"; } 2>/dev/null || tp_above=0
     done
