@@ -14,6 +14,11 @@ export interface TaskChange {
   readonly apply: Apply;
 }
 
+/** Names the records of `pruned` that come with a change. `undo` removes them if it covers the whole change. */
+export interface RecordSource {
+  newRecords(task: Task, assessment: Assessment): readonly string[];
+}
+
 /** A host with one way to log in. */
 export interface HostLogin {
   readonly name: string;

@@ -145,7 +145,7 @@ export function rewriting({ top }: World, given: Replacements): Connection {
   const replacements: Replacements = [
     ...given,
     ...WITHOUT_TIMER,
-    ['/var/lib/ts-play-pruned', `${top}/pruned`],
+    ['/var/lib/ts-play-pruned', `${top}/ts-play-pruned`],
     ['[ -O /var/lib ]', 'true'],
     ['/var/lib/ts-play/owed', `${top}/owed`],
     // Without root, other specs may have left markers in these directories, which would take precedence.

@@ -22,6 +22,11 @@ export const setRecords = sh`records=${ROOT_RECORDS}
   records=\${HOME-}/.local/state/ts-play/pruned-$machine
 }`;
 
+/** Whether a path is a directory that {@link setRecords} names, or is in it. */
+export function isPruningRecord(path: string): boolean {
+  return /\/(?:ts-play-pruned(?:\/|$)|\.local\/state\/ts-play\/pruned-)/.test(path);
+}
+
 /** The prefix of the files in a block's directory that contain a {@link BlockOrigin}. */
 export const ORIGIN = '.origin_';
 
@@ -94,6 +99,8 @@ export interface Pruner {
   begin?(end: Task, state: unknown, all: readonly Task[], isSelected: (task: Task) => boolean): Promise<void>;
   /** The script that records a change before it is made. */
   before(task: Task, assessment: Assessment): Script | undefined;
+  /** The paths of the files that this script creates. */
+  newRecords?(task: Task, assessment: Assessment): readonly string[];
   done(task: Task, status: Status | 'excluded'): void;
   /** The tasks that follow the last task of a block. @param state the state of that task */
   removals(end: Task, state: unknown, all: readonly Task[]): Promise<readonly Task[]>;

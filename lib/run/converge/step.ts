@@ -40,6 +40,8 @@ export interface StepHook {
   beforeTask(entry: Entry, step: HostStep): Promise<TaskOutcome | undefined> | undefined;
   /** Returns a script that must precede the change. Check mode calls it too. */
   beforeChange(task: Task, assessment: Assessment): Script | undefined;
+  /** The paths of the files that this script creates. */
+  newRecords(task: Task, assessment: Assessment): readonly string[];
   /** Returns the outcome to report. It may insert tasks. */
   afterTask(entry: Entry, outcome: TaskOutcome, step: HostStep): TaskOutcome | Promise<TaskOutcome>;
   /** Runs after the handlers, also of a nested list. @returns false if the host failed */

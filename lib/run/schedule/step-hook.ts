@@ -42,6 +42,7 @@ export function stepHook(context: () => PruneContext): StepHook & TaskObserver {
         : undefined;
     },
     beforeChange: (task, assessment) => pruner?.before(task, assessment),
+    newRecords: (task, assessment) => pruner?.newRecords?.(task, assessment) ?? [],
     afterTask(entry, outcome, step) {
       const own = entry.task.blocks && pruner;
       return own ? afterBlockTask(own, entry, outcome, step) : outcome;

@@ -87,6 +87,19 @@ export class StepPruner implements Pruner {
   }
 
   before(task: Task, assessment: Assessment): Script | undefined {
+    const files = this.#filesBefore(task, assessment);
+    for (const [file, text] of files) this.#context.predicted?.set(file, text);
+    const { name = '' } = prunedBlockOf(task) ?? {};
+    return files.size > 0 ? writeRecords(files, this.#notes.before(name, task)) : undefined;
+  }
+
+  newRecords(task: Task, assessment: Assessment): readonly string[] {
+    const found = this.#found.get(prunedBlockOf(task) as PrunedBlock);
+    const files = found ? [...this.#filesBefore(task, assessment).keys()] : [];
+    return files.flatMap((file) => (found?.has(file) ? [] : `${this.#directory}/${file}`));
+  }
+
+  #filesBefore(task: Task, assessment: Assessment): ReadonlyMap<string, string> {
     const files = new Map<string, string>();
     for (const [file, record, item] of this.#listed(task)) {
       files.set(file, JSON.stringify(record));
@@ -96,9 +109,7 @@ export class StepPruner implements Pruner {
     if (hasTrait(task, 'changesFirewall') && !this.#members.has(task))
       for (const [file, { type }, item] of this.#tasksOf(task).flatMap((each) => this.#listed(each)))
         if (type === 'firewall' && item.isCreated([], assessment.state)) files.set(file + CREATED, 'true');
-    for (const [file, text] of files) this.#context.predicted?.set(file, text);
-    const { name = '' } = prunedBlockOf(task) ?? {};
-    return files.size > 0 ? writeRecords(files, this.#notes.before(name, task)) : undefined;
+    return files;
   }
 
   async removals(end: Task, state: unknown, all: readonly Task[]): Promise<readonly Task[]> {

@@ -16,7 +16,7 @@ import { lines, sh } from '../../util/sh.ts';
 import { LoginGuard, replaceLogin } from '../confirmed/login-guard.ts';
 import { canAffectLogin, isGuarded } from '../confirmed/login-risk.ts';
 import { Transaction } from '../confirmed/transaction.ts';
-import type { HostLogin, RecordedStep, TaskChange } from '../engine.ts';
+import type { HostLogin, RecordedStep, RecordSource, TaskChange } from '../engine.ts';
 import { type Entry, entryOf, isUndo, randomId } from './entry.ts';
 import { type Footprint, footprintOf, secretPathsOf, UNKNOWN } from './footprint.ts';
 import { continuationOf, recordingOf } from './recording.ts';
@@ -60,7 +60,7 @@ export class StepRecords {
   }
 
   /** The options of a payload with these changes, and with their records. */
-  around(changes: readonly TaskChange[], options: ApplyOptions): ApplyOptions {
+  around(changes: readonly TaskChange[], options: ApplyOptions, source?: RecordSource): ApplyOptions {
     const on = changes[0]?.task.options.on;
     const host = this.#step.host(on);
     if (host.isPosixOnly) return options;
@@ -69,7 +69,7 @@ export class StepRecords {
       .filter(({ task }) => isChange(task) || isUnreported(task))
       .map((change) => ({ ...change, ...this.#footprintOf(change, host) }));
     const entry = entryOf(tasks, this.#step.tasks, this.#phase);
-    const recorded = { ...options, recording: this.#recordingOf(entry, host) };
+    const recorded = { ...options, recording: this.#recordingOf(withRecords(entry, source), host) };
     const changing = tasks.filter(({ task }) => isChange(task));
     const transaction = on === undefined ? this.#transaction : undefined;
     if (transaction && (changing.length > 0 || transaction.isBegun))
@@ -153,6 +153,15 @@ export class StepRecords {
       ? recordingOf(entry, this.#step, name)
       : continuationOf(entry, this.#step, name);
   }
+}
+
+function withRecords(entry: Entry, source?: RecordSource): Entry {
+  const tasks = entry.tasks.map((each) => {
+    const records = (each.isComplete && source?.newRecords(each.task, each.assessment)) || [];
+    const paths = records.map((path) => ({ path, scope: 'c', follows: false }) as const);
+    return { ...each, paths: [...each.paths, ...paths] };
+  });
+  return { ...entry, tasks, paths: tasks.flatMap(({ paths }) => paths) };
 }
 
 /** The host can't evaluate `failedWhen`, so the exit code of such a task is ignored. */

@@ -1,4 +1,5 @@
 // Orders the changes of a plan. Each path goes straight to its original state; values go through their states in reverse.
+import { isPruningRecord } from '../../model/flow/pruning.ts';
 import { RECORDS_UPDATE } from '../../model/results/events.ts';
 import type { Change } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
@@ -33,8 +34,10 @@ export function actionsOf(plan: Plan): readonly Action[] {
     const due = [...new Set([...own, ...ownValues].flatMap((each) => handlersAfter(each, history)))].map(
       handlerId,
     );
+    const isOnlyRecords =
+      ownValues.length === 0 && own.length > 0 && own.every(({ path }) => isPruningRecord(path));
     return {
-      title: title === RECORDS_UPDATE ? title : `undo ${title}${count > 1 ? ` and ${count - 1} more` : ''}`,
+      title: isOnlyRecords ? RECORDS_UPDATE : `undo ${title}${count > 1 ? ` and ${count - 1} more` : ''}`,
       paths: [
         ...own.filter(({ original }) => !original).reverse(),
         ...own.filter(({ original }) => original),
@@ -71,8 +74,9 @@ function reversedEdits(
   });
 }
 
-export function changesOf({ paths, values, handlers }: Action): readonly Change[] {
-  if (paths.length + values.length > 0) return [...paths.map(pathChange), ...values.map(valueChange)];
+export function changesOf({ title, paths, values, handlers }: Action): readonly Change[] {
+  const shown = title === RECORDS_UPDATE ? paths : paths.filter(({ path }) => !isPruningRecord(path));
+  if (shown.length + values.length > 0) return [...shown.map(pathChange), ...values.map(valueChange)];
   if (handlers.length > 0) return handlers.map(({ name }) => ({ what: name, from: 'failed', to: 'pending' }));
   return [{ what: 'temporary files', to: 'absent' }];
 }

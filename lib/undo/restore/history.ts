@@ -1,6 +1,7 @@
 // Derives from the records what a run did to each path and each value. It does not look at the current state.
+
+import { isPruningRecord } from '../../model/flow/pruning.ts';
 import { parentsOf } from '../../model/resources/resource.ts';
-import { RECORDS_UPDATE } from '../../model/results/events.ts';
 import { groupBy } from '../../util/group-by.ts';
 import type { StoredHandler, StoredValue } from '../store/format.ts';
 import { handlerId, inRunOrder } from '../store/handler-order.ts';
@@ -114,15 +115,10 @@ export function isValueChanged({ before, after }: ValueEdit): boolean {
   return before === undefined || before !== after;
 }
 
-/** Whether a task has only kept the records of `pruned`. Undo restores them too, but they are no change of the user's. */
-export function keepsRecords({ entry }: TaskRecord): boolean {
-  return entry.about.title === RECORDS_UPDATE;
-}
-
-/** Whether the run changed anything of the kinds that undo covers. */
+/** Whether the run changed anything of the kinds that undo covers. The records of `pruned` are no change of the user's. */
 export function hasChanges({ paths, values, isComplete }: History): boolean {
   return (
-    paths.some(({ edits }) => !edits.every(({ task }) => keepsRecords(task))) ||
+    paths.some(({ path }) => !isPruningRecord(path)) ||
     [...values.values()].flat().some(isValueChanged) ||
     !isComplete
   );

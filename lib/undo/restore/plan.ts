@@ -1,4 +1,5 @@
 // Decides before the first change what is restored on a host, and what stays.
+import { isPruningRecord } from '../../model/flow/pruning.ts';
 import { buildOutputOf } from './build-output.ts';
 import type { Current } from './current.ts';
 import { type Difference, differencesOf } from './differences.ts';
@@ -69,12 +70,14 @@ export function planOf(
     }),
   );
   const open = () => all.filter((each) => !kept.has(each));
+  // A record of `pruned` stays with its resource, but keeps nothing else.
+  const binding = () => new Map([...kept].filter(([{ name }]) => !isPruningRecord(name)));
   // Keeping one difference can require keeping others. Each pass but the last one keeps at least one more.
   for (let size = -1; size !== kept.size; ) {
     size = kept.size;
     for (const rule of force ? SAFETY : [...SAFETY, ...CONSISTENCY]) {
       const restored = new Map(pathsIn(open()).map((each) => [each.path, each]));
-      const check = rule({ history, current, restored, kept: [...kept.keys()], removedElsewhere });
+      const check = rule({ history, current, restored, kept: [...binding().keys()], removedElsewhere });
       for (const difference of open()) {
         const reason = check(difference);
         if (reason)
@@ -82,5 +85,5 @@ export function planOf(
       }
     }
   }
-  return { history, current, restored: open(), kept, buildOutput };
+  return { history, current, restored: open(), kept: binding(), buildOutput };
 }

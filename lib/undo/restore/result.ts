@@ -1,11 +1,12 @@
 // Tells what a rollback has restored and what remains, from the state of the host after it.
+import { isPruningRecord } from '../../model/flow/pruning.ts';
 import { failedError, PlayError } from '../../util/errors.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { isApart } from './actions.ts';
 import { failedCommands } from './commands.ts';
 import type { Current } from './current.ts';
 import { type Difference, differencesOf } from './differences.ts';
-import { hasChanges, keepsRecords } from './history.ts';
+import { hasChanges } from './history.ts';
 import type { Plan } from './plan.ts';
 import { handlersAfter } from './rules/consistent.ts';
 import { pathsIn } from './rules/rule.ts';
@@ -33,7 +34,7 @@ export interface UndoResult {
 export function resultOf(host: string, plan: Plan, after?: Current): UndoResult {
   const { history, kept, buildOutput } = plan;
   const reasons = new Map([...kept].map(([{ name }, reason]) => [name, reason]));
-  const isCounted = ({ tasks }: Difference) => !tasks.every(keepsRecords);
+  const isCounted = ({ name }: Difference) => !isPruningRecord(name);
   const differing = after ? differencesOf(history, after) : [...kept.keys()];
   const left = new Set(differing.filter(isCounted).map(({ name }) => name));
   const restored = plan.restored.filter((each) => isCounted(each) && !left.has(each.name));

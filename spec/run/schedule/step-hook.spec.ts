@@ -103,7 +103,7 @@ describe('the removals of a step @ci', () => {
 
   it('name a block without an origin only at level 4, and not as drift', async () => {
     await run(list('a'));
-    world().sh('rm ../pruned/list/.origin*');
+    world().sh('rm ../ts-play-pruned/list/.origin*');
     const other = pruned({ name: 'other', tasks: [] });
     const outcomes = [
       await run(other, { drift: true }),

@@ -219,7 +219,7 @@ describe('pruned', () => {
     ])
       assert.throws(() => list([task]), /pruned "list" can't remove/);
     await world().change(list([write('a')]));
-    world().sh(`sed -i 's/"version":1/"version":2/' ../pruned/list/*`);
+    world().sh(`sed -i 's/"version":1/"version":2/' ../ts-play-pruned/list/*`);
     assert.match((await world().play(list([]))).said, /from a newer ts-play/);
     assert.equal(ls(), 'a');
   });
@@ -231,7 +231,8 @@ describe('pruned', () => {
         state = (state * 48271) % 0x7fffffff;
         return state % count;
       };
-      const reset = () => world().sh('rm -rf ./* ../pruned; echo own >shared; echo own >other; : >loaded');
+      const reset = () =>
+        world().sh('rm -rf ./* ../ts-play-pruned; echo own >shared; echo own >other; : >loaded');
       const load = sh`cd ${world().root}; ls | grep '^f' >loaded || :`;
       const kill = sh`! rm ${world().top}/fault 2>/dev/null || sh -c 'kill -KILL $PPID'`;
       const notify = {

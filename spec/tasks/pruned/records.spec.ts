@@ -44,6 +44,27 @@ describe('the records of a pruned block @ci', () => {
     assert.equal(world().sh('ls'), 'a');
   });
 
+  for (const adopt of [false, true])
+    it(`end when undo removes their resources, with adopt: ${adopt}`, async () => {
+      const block = (...names: string[]) =>
+        pruned({ name: 'list', adopt, maxRemoved: 1, tasks: names.map(write) });
+      await world().change(block('a'));
+      await world().change(block('b', 'c', 'a'));
+      const undone = await world().undo();
+      assert.deepEqual([result(undone), undone.said], ['here: 2 restored, 0 remaining', '']);
+      world().sh('echo by hand >b');
+      assert.deepEqual([(await world().change(block('a'))).said, world().sh('cat b')], ['', 'by hand']);
+    });
+
+  it('stay with a resource that undo keeps, and keep no other resource', async () => {
+    await world().change(list(write('a')));
+    await world().change(list(write('b'), write('c'), write('a')));
+    world().sh('echo edited >b');
+    assert.equal(result(await world().undo()), 'here: 1 restored, 1 remaining');
+    await world().change(list(write('a')));
+    assert.equal(world().sh('ls'), 'a');
+  });
+
   it('do not hide that undo has covered nothing', async () => {
     await world().change(list(flag({ name: 'a' }), flag({ name: 'b' })));
     await world().change(list(flag({ name: 'a' })));

@@ -140,7 +140,7 @@ describe('a pruned block @ci', () => {
     assert.match(said, /would remove the resources of the inventory host production on this machine: \S+b/);
     assert.equal(ls(), 'a b');
     for (const _ of [1, 2]) await quiet(list('ab'), { inventory: await inventoryOf('renamed') });
-    assert.equal(world().sh('ls -A ../pruned/list | grep -c origin'), '1');
+    assert.equal(world().sh('ls -A ../ts-play-pruned/list | grep -c origin'), '1');
   });
 
   it('has the same plan in each checkout of a package without a name', async () => {
@@ -209,8 +209,10 @@ describe('a pruned block @ci', () => {
     it('is not named by a playbook without a file or a name', async () => {
       await quiet(list('ab'), { playbookName: '' });
       await quiet([write('a')], { playbookName: '', drift: true });
+      await quiet(list('ab'), { playbookName: 'playbook' });
+      await quiet([write('a')], { playbookName: 'playbook', drift: true });
       await quiet(list('c', 'other'));
-      world().sh('rm ../pruned/list/.origin*');
+      world().sh('rm ../ts-play-pruned/list/.origin*');
       await quiet(list('c', 'other'), { playbookName: '' });
     });
 
@@ -224,7 +226,7 @@ describe('a pruned block @ci', () => {
         for (const playbookName of others) await quiet([write('a')], { playbookName, drift: true });
         assert.match((await run([write('a')], { playbookName: own })).said, /pruned "list"/);
         // As after 0.4.0 or a saved plan. Two packages without a name then differ only in the paths of their files.
-        if (manifest) world().sh(`sed -i 's/,"location":"[^"]*"//' ../pruned/list/.origin*`);
+        if (manifest) world().sh(`sed -i 's/,"location":"[^"]*"//' ../ts-play-pruned/list/.origin*`);
         for (const playbookName of others.filter((each) => manifest !== '{}' || each !== at('two/site.ts')))
           await quiet([write('a')], { playbookName, drift: true });
         assert.match((await run([write('a')], { playbookName: own })).said, /pruned "list"/);
@@ -246,7 +248,7 @@ describe('a pruned block @ci', () => {
 
     it('gets no further command below level 4 for records without an origin', async () => {
       await quiet(list('ab'));
-      world().sh('rm ../pruned/list/.origin*');
+      world().sh('rm ../ts-play-pruned/list/.origin*');
       assert.equal((await quiet(list('ab'), { strict: 3 })).roundTrips, 1);
       await quiet(list('ab'), { drift: true });
       assert.match((await run(renamed())).said, /pruned "list"/);
@@ -283,7 +285,7 @@ describe('a pruned block @ci', () => {
   for (const size of [0, 40])
     it(`fails alone, and before any change, for a record of ${size} bytes`, async () => {
       await quiet(list('ab'));
-      world().sh(`truncate -s ${size} $(grep -l '/b"' ../pruned/list/*)`);
+      world().sh(`truncate -s ${size} $(grep -l '/b"' ../ts-play-pruned/list/*)`);
       const { exitCode, said } = await run([list('x', 'other'), list('ac')], { strict: 3 });
       assert.match(said, /is damaged/);
       assert.deepEqual([exitCode, ls()], [2, 'a b x']);
@@ -291,7 +293,7 @@ describe('a pruned block @ci', () => {
 
   it('replaces the empty record of a resource that it still lists', async () => {
     await quiet(list('ab'));
-    world().sh('truncate -s 0 ../pruned/list/*');
+    world().sh('truncate -s 0 ../ts-play-pruned/list/*');
     await quiet(list('ab'));
     await quiet(list('a'));
     assert.equal(ls(), 'a');

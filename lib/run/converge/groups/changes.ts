@@ -97,7 +97,8 @@ function startGroup(entry: Entry, sent: TaskChange, step: HostStep): TaskGroup {
       progress.line(stream, line);
     },
   };
-  const options = step.recorder?.around([sent, ...later.flatMap((each) => each.sent ?? [])], plain) ?? plain;
+  const options =
+    step.recorder?.around([sent, ...later.flatMap((each) => each.sent ?? [])], plain, step.hook) ?? plain;
   const entries = [entry, ...later.map((each) => each.entry)];
   return new TaskGroup(entries, async (group) => {
     const last = later.at(-1)?.entry;

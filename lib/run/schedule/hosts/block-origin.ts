@@ -17,7 +17,9 @@ export function originOf({
   options: { playbookName = '' },
   playbook: { name },
 }: Named): Omit<BlockOrigin, 'version' | 'host'> {
-  const playbook = [playbookName.replace(/^.*\/|\.\w+$/g, ''), name && `"${name}"`].filter(Boolean).join(' ');
+  // `run` gives this name to all playbooks that have none.
+  const base = playbookName === 'playbook' && !name ? '' : playbookName.replace(/^.*\/|\.\w+$/g, '');
+  const playbook = [base, name && `"${name}"`].filter(Boolean).join(' ');
   const { root, project, file } = packageOf(playbookName) ?? {};
   return { playbook, project, file, location: root && !project ? sha256Of(root, 16) : undefined };
 }

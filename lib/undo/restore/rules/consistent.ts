@@ -1,5 +1,6 @@
 // Prevents states that are neither the old nor the new one. `force` skips these rules.
 import { posix } from 'node:path';
+import { isPruningRecord } from '../../../model/flow/pruning.ts';
 import type { StoredHandler } from '../../store/format.ts';
 import { handlerId } from '../../store/handler-order.ts';
 import { type Node, sizeOf, typeOf } from '../../store/parse-snapshot.ts';
@@ -22,6 +23,7 @@ export function repeatsAfter({ kind, tasks }: Difference, { entries }: History):
 
 /** Everything that must run after a difference is restored. */
 export function handlersAfter(difference: Difference, history: History): readonly StoredHandler[] {
+  if (isPruningRecord(difference.name)) return [];
   const due = [...notifiedBy(difference), ...repeatsAfter(difference, history)];
   // A task that completes its values checks its own result.
   return due.every((each) => each.completesValues) ? due : [...due, ...history.checks];
