@@ -81,7 +81,7 @@ if [ -f ${REJOIN} ]; then echo rejoin=yes; fi
 if [ -f ${CLIENT_WATCHDOG} ]; then echo client-watchdog; fi
 ${printWritten(sh`"$c" "$a"`)}
 if grep -qs '^default_queue_type' "$c"; then echo queue-type; fi
-sed -nE 's/.*quorum_cluster_size ([0-9]+).* # ts-play.*/members=\\1/p' ${ENV} 2>/dev/null
+sed -nE 's/.*quorum_cluster_size ([0-9]+).* # ts-play.*/members=\1/p' ${ENV} 2>/dev/null
 if grep -qs ${`^[^#]*${TICK_KEY}`} "$e"; then echo "env-tick=$e"; fi
 # shellcheck disable=SC2086
 if grep -hsE '^[^#%]*(quorum_queue[.]initial|quorum)_cluster_size' "$c" $d "$a" "$e" | grep -qv ' # ts-play'; then echo own-members; fi

@@ -223,6 +223,14 @@ inEveryShell('the fact about partition handling in files', (box) => {
     assert.deepEqual(await read(), nothing);
   });
 
+  it('has the members of new queues from our start arguments', async () => {
+    put(
+      'etc/rabbitmq/rabbitmq-env.conf',
+      'SERVER_START_ARGS="-rabbit quorum_cluster_size 5 -run x" # ts-play\n',
+    );
+    assert.deepEqual(await read(), { ...nothing, members: 5 });
+  });
+
   it('has the tick times, and who sets the failure detector', async () => {
     put('etc/rabbitmq/rabbitmq.conf', `# net_ticktime = 1\nnet_ticktime = 20\n${LINE}`);
     const found = async (advanced: string) => {
