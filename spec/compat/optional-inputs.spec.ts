@@ -60,6 +60,10 @@ defineOperation({ name: 'add', description: '', params: schema, steps: () => [] 
 people({ people: [{ team: 'web' }] });
 // @ts-expect-error
 people({ peple: [] });
+const staff = defineRole({ name: 'staff', defaults: { port: 22 }, vars: schema, tasks: [] });
+staff({ people: [{ name: 'ann', key: 'text' }], port: 23 });
+// @ts-expect-error
+staff({ people: [{ team: 'web' }] });
 
 declare global { interface TsPlayVars { readonly motd_text: string } }
 const motd = defineRole({ name: 'motd', tasks: ({ vars }) => [file({ path: '/etc/motd', content: vars.motd_text })] });

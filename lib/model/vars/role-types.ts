@@ -1,7 +1,7 @@
 // The types of a role's variables, from its schema, its defaults and what `ts-play types` has written.
 import type { Value, Vars } from '../../inventory/inventory.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
-import type { VarsOf, VarsSchema } from './schema.ts';
+import type { GivenVars, VarsOf, VarsSchema } from './schema.ts';
 
 declare global {
   /** By the name of a role, the variables in its files. `ts-play types` adds them. */
@@ -15,14 +15,16 @@ export type HostVars = Vars & TsPlayVars;
 
 /**
  * The schema of a role whose variables have the type `V`. Its tasks see `Seen`. The variables in `Inferred` have no schema of their
- * own. The keys with `~` exist only as types.
+ * own. `Given` has the values that a playbook may set for the others. The keys with `~` exist only as types.
  */
-export interface SchemaOf<V, Seen = V, Inferred = never> {
+export interface SchemaOf<V, Seen = V, Inferred = never, Given = unknown> {
   readonly type: 'object';
   readonly properties: {
     readonly [K in keyof V]-?: { readonly '~type': V[K]; readonly default: unknown } & (K extends Inferred
       ? { readonly '~given'?: Open<V[K]> }
-      : unknown);
+      : K extends keyof Given
+        ? { readonly '~given'?: Given[K] }
+        : unknown);
   };
   readonly '~type': Seen;
 }
@@ -95,12 +97,13 @@ type Declared<S extends VarsSchema, Z> = [Z] extends [never]
     : VarsOf<S>
   : Z;
 
-type WithFiles<Own, Other> = WithDefaults<Own, Other, Omit<TsPlayVars, keyof Both<Own, Other>>>;
+type WithFiles<Own, Other, Given> = WithDefaults<Own, Other, Given, Omit<TsPlayVars, keyof Both<Own, Other>>>;
 
-type WithDefaults<Own, Other, More = unknown> = SchemaOf<
+type WithDefaults<Own, Other, Given, More = unknown> = SchemaOf<
   Both<Own, Other>,
   Both<Own, Other> & More,
-  Exclude<keyof Other, keyof Own>
+  Exclude<keyof Other, keyof Own>,
+  Given
 >;
 
 /**
@@ -117,9 +120,9 @@ type Only<T> = [T][T extends unknown ? 0 : never];
 
 type Resolved<S extends VarsSchema, Z, D, F, N> =
   IsFiles<D, F> extends true
-    ? WithFiles<Declared<S, Z>, OfFiles<N> & Inline<D>>
+    ? WithFiles<Declared<S, Z>, OfFiles<N> & Inline<D>, GivenVars<S, true>>
     : IsInline<D> extends true
-      ? WithDefaults<Declared<S, Z>, Inline<D>>
+      ? WithDefaults<Declared<S, Z>, Inline<D>, GivenVars<S, true>>
       : [Z] extends [never]
         ? S
         : SchemaOf<Flat<Z>>;

@@ -71,6 +71,8 @@ export function checkValues(
     const value = plain(isSet ? written : property.default, property, name);
     if (value === undefined) continue;
     const error = isSet || needsDefaults(value, property) ? firstError(value, property) : undefined;
+    // The default `{}` gets the defaults of its keys, but may lack required ones.
+    if (!isSet && isEmptyWithDefaults(value, property)) firstError(value, property);
     if (error === undefined) values[name] = withNamedSecrets(value, property, name);
     else problems.push(problemOf(name, property, error, written));
     if (list && error === undefined) validLists?.set(list, { property, checked: copyOf(values[name]) });
@@ -99,6 +101,11 @@ export function missingValues(
 function needsDefaults(value: unknown, schema: Schema): boolean {
   const hasParts = typeof value === 'object' && value !== null && Object.keys(value).length > 0;
   return hasParts && partsOf(schema).some(hasDefaults);
+}
+
+function isEmptyWithDefaults(value: unknown, schema: Schema): boolean {
+  const keys = schema.type === 'object' ? Object.values(schema.properties ?? {}) : [];
+  return keys.some((each) => 'default' in each) && isMap(value) && Object.keys(value).length === 0;
 }
 
 function hasDefaults(schema: Schema): boolean {

@@ -32,6 +32,25 @@ describe('checking values', () => {
     assert.deepEqual(schema.properties.ports.default, [{}]);
   });
 
+  it('fills in the default {}, even if it lacks a required key', () => {
+    const tls = {
+      type: 'object',
+      default: {},
+      properties: { on: { type: 'boolean', default: true } },
+    } as const;
+    const pool = {
+      type: 'object',
+      default: {},
+      required: ['url'],
+      properties: { tls, url: { type: 'string' } },
+    } as const;
+    assert.deepEqual(checkValues({ type: 'object', properties: { pool } }, {}), {
+      values: { pool: { tls: { on: true } } },
+      problems: [],
+    });
+    assert.deepEqual([pool.default, tls.default], [{}, {}]);
+  });
+
   it('uses the rules and the description of each variable', () => {
     const {
       problems: [problem],
