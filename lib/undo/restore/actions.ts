@@ -1,5 +1,4 @@
 // Orders the changes of a plan. Each path goes straight to its original state; values go through their states in reverse.
-import { isPruningRecord } from '../../model/flow/pruning.ts';
 import { RECORDS_UPDATE } from '../../model/results/events.ts';
 import type { Change } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
@@ -8,7 +7,7 @@ import { handlerId } from '../store/handler-order.ts';
 import { describeNode, hasSameAttributes, typeOf } from '../store/parse-snapshot.ts';
 import { failedCommands } from './commands.ts';
 import type { PathDifference } from './differences.ts';
-import { isValueChanged, type ValueEdit } from './history.ts';
+import { isRecord, isValueChanged, type ValueEdit } from './history.ts';
 import type { Plan } from './plan.ts';
 import { handlersAfter } from './rules/consistent.ts';
 import { pathsIn } from './rules/rule.ts';
@@ -34,8 +33,7 @@ export function actionsOf(plan: Plan): readonly Action[] {
     const due = [...new Set([...own, ...ownValues].flatMap((each) => handlersAfter(each, history)))].map(
       handlerId,
     );
-    const isOnlyRecords =
-      ownValues.length === 0 && own.length > 0 && own.every(({ path }) => isPruningRecord(path));
+    const isOnlyRecords = ownValues.length === 0 && own.length > 0 && own.every(isRecord);
     return {
       title: isOnlyRecords ? RECORDS_UPDATE : `undo ${title}${count > 1 ? ` and ${count - 1} more` : ''}`,
       paths: [
@@ -75,7 +73,7 @@ function reversedEdits(
 }
 
 export function changesOf({ title, paths, values, handlers }: Action): readonly Change[] {
-  const shown = title === RECORDS_UPDATE ? paths : paths.filter(({ path }) => !isPruningRecord(path));
+  const shown = title === RECORDS_UPDATE ? paths : paths.filter((each) => !isRecord(each));
   if (shown.length + values.length > 0) return [...shown.map(pathChange), ...values.map(valueChange)];
   if (handlers.length > 0) return handlers.map(({ name }) => ({ what: name, from: 'failed', to: 'pending' }));
   return [{ what: 'temporary files', to: 'absent' }];

@@ -2,6 +2,7 @@
 
 import { isPruningRecord } from '../../model/flow/pruning.ts';
 import { parentsOf } from '../../model/resources/resource.ts';
+import { RECORDS_UPDATE } from '../../model/results/events.ts';
 import { groupBy } from '../../util/group-by.ts';
 import type { StoredHandler, StoredValue } from '../store/format.ts';
 import { handlerId, inRunOrder } from '../store/handler-order.ts';
@@ -115,13 +116,14 @@ export function isValueChanged({ before, after }: ValueEdit): boolean {
   return before === undefined || before !== after;
 }
 
-/** Whether the run changed anything of the kinds that undo covers. The records of `pruned` are no change of the user's. */
+/** Whether a path belongs to the records of `pruned`. Undo restores them too, but they are no change of the user's. */
+export function isRecord({ path, edits }: PathHistory): boolean {
+  return isPruningRecord(path) || edits.every(({ task }) => task.entry.about.title === RECORDS_UPDATE);
+}
+
+/** Whether the run changed anything of the kinds that undo covers. */
 export function hasChanges({ paths, values, isComplete }: History): boolean {
-  return (
-    paths.some(({ path }) => !isPruningRecord(path)) ||
-    [...values.values()].flat().some(isValueChanged) ||
-    !isComplete
-  );
+  return !paths.every(isRecord) || [...values.values()].flat().some(isValueChanged) || !isComplete;
 }
 
 /** Whether the run removed a file of which the records have no copy. */

@@ -1,12 +1,11 @@
 // Tells what a rollback has restored and what remains, from the state of the host after it.
-import { isPruningRecord } from '../../model/flow/pruning.ts';
 import { failedError, PlayError } from '../../util/errors.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { isApart } from './actions.ts';
 import { failedCommands } from './commands.ts';
 import type { Current } from './current.ts';
 import { type Difference, differencesOf } from './differences.ts';
-import { hasChanges } from './history.ts';
+import { hasChanges, isRecord } from './history.ts';
 import type { Plan } from './plan.ts';
 import { handlersAfter } from './rules/consistent.ts';
 import { pathsIn } from './rules/rule.ts';
@@ -34,7 +33,7 @@ export interface UndoResult {
 export function resultOf(host: string, plan: Plan, after?: Current): UndoResult {
   const { history, kept, buildOutput } = plan;
   const reasons = new Map([...kept].map(([{ name }, reason]) => [name, reason]));
-  const isCounted = ({ name }: Difference) => !isPruningRecord(name);
+  const isCounted = (each: Difference) => each.kind === 'value' || !isRecord(each);
   const differing = after ? differencesOf(history, after) : [...kept.keys()];
   const left = new Set(differing.filter(isCounted).map(({ name }) => name));
   const restored = plan.restored.filter((each) => isCounted(each) && !left.has(each.name));
