@@ -124,7 +124,9 @@ export const HOST_SPECS = {
   'spec/hosts/new-queues.spec.ts': { subject: POLICIES },
   'spec/hosts/interruptions/open-ports.spec.ts': { subject: FIREWALL },
   'spec/hosts/platform/tarball.spec.ts': { subject: [...INSTALL, ...FIREWALL] },
-  'spec/hosts/platform/inventory-lines.spec.ts': { subject: ['roles/domain/platforms'] },
+  'spec/hosts/platform/inventory-lines.spec.ts': {
+    subject: ['roles/domain/platforms', 'roles/domain/firewall'],
+  },
   'spec/hosts/platform/firewalls.spec.ts': { subject: FIREWALL },
   'spec/hosts/install.spec.ts': { subject: ['lib/launch'] },
   'spec/hosts/lab.spec.ts': { subject: ['lib/extras/lab'] },

@@ -3,6 +3,10 @@ import { addressedContext } from '../cluster-address/resolve.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
 import { askOwnAddresses, askProtection, askResolved } from './facts.ts';
 import type { Context, NeedsOf, Opening, Sender } from './needs.ts';
+import { keepalivedNeeds } from './proxies.ts';
+
+const OLD_UFW =
+  'ufw before 0.36.2 has no rule for VRRP: put the line "-A ufw-before-input -p 112 -j ACCEPT" before COMMIT in /etc/ufw/before.rules, and run ufw reload';
 
 /** What a firewall that the roles leave alone blocks on these hosts. It reads rules, so the program need not run yet. */
 export async function blockedPorts(
@@ -23,7 +27,25 @@ export async function blockedPorts(
   return (await Promise.all(reasons)).flat(2);
 }
 
-async function reasonsOf(
+/** Where ufw blocks VRRP, and is too old for the rule that `rabbit_firewall: manage` would add. */
+export async function blockedVrrp(
+  context: GateContext,
+  all: readonly HostView[],
+): Promise<readonly string[]> {
+  const hosts = all.filter((host) => host.setting(joinSettings, 'rabbit_firewall') !== 'ignore');
+  const found = await context.query(hosts, askProtection);
+  const reasons = hosts
+    .filter(({ name }) => found.get(name)?.lacksVrrp && !context.followsOwnTasks?.())
+    .map(async (host) => {
+      const { openings } = await keepalivedNeeds(host, await addressedContext(context, 'ssh'));
+      const closed = await Promise.all(openings.map((each) => reasonsOf(host, each, context)));
+      return closed.flat().length === 0 ? [] : `${host.name}: ${OLD_UFW}`;
+    });
+  return (await Promise.all(reasons)).flat();
+}
+
+/** Empty unless the host's rules block the opening. */
+export async function reasonsOf(
   host: HostView,
   { port, protocol, senders, networks, neededBy }: Opening,
   { query }: Context,

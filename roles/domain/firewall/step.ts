@@ -10,6 +10,7 @@ import { failedError } from '../errors.ts';
 import { layoutByHost } from '../per-host.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
 import { askProtection, askResolved } from './facts.ts';
+import { reasonsOf } from './gate.ts';
 import type { Context, NeedsOf, Opening } from './needs.ts';
 import { recordedFirewall } from './rules.ts';
 import { selinux } from './selinux.ts';
@@ -26,7 +27,7 @@ export async function protectionTasks<V>(
 ): Promise<(host: HostView) => readonly Task[]> {
   const found = await context.query(hosts, askProtection);
   async function tasksOf(host: HostView): Promise<readonly Task[]> {
-    const { hasFirewall, isEnforcing, lacks = [] } = found.get(host.name) ?? {};
+    const { hasFirewall, lacksVrrp, isEnforcing, lacks = [] } = found.get(host.name) ?? {};
     if (hasFirewall === false && managesFirewall(host))
       context.warn(
         `${host.name}: rabbit_firewall is manage, but neither firewalld nor ufw is on, so no port is protected`,
@@ -35,7 +36,11 @@ export async function protectionTasks<V>(
     const labels = isEnforcing && host.setting(joinSettings, 'rabbit_selinux') === 'manage';
     if (!opens && !labels) return [];
     const needs = await needsOf(host, opens ? await addressedContext(context) : context);
-    const wants = opens ? await firewallWants(host, needs.openings, context) : undefined;
+    // An old ufw rejects the rule for VRRP, which the user may have allowed in before.rules.
+    const vrrp = opens && lacksVrrp && needs.openings.find(({ protocol }) => protocol === 'vrrp');
+    const isAllowed = vrrp && (await reasonsOf(host, vrrp, context)).length === 0;
+    const openings = needs.openings.filter((each) => !isAllowed || each !== vrrp);
+    const wants = opens ? await firewallWants(host, openings, context) : undefined;
     return [
       ...(wants ?? []).map((want) => recordedFirewall(host, want)),
       ...(labels && lacks.length > 0 ? [packages({ names: lacks })] : []),

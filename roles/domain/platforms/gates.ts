@@ -1,7 +1,7 @@
 // Whether the hosts' platforms can run the cluster. The modules with the advice are loaded only for hosts that need it.
 import type { Gate } from '../../../lib/index.ts';
 import { brokerNeeds } from '../firewall/broker.ts';
-import { blockedPorts } from '../firewall/gate.ts';
+import { blockedPorts, blockedVrrp } from '../firewall/gate.ts';
 import { haproxyNeeds, keepalivedNeeds } from '../firewall/proxies.ts';
 import { hasFeature, packagedVersion } from '../haproxy/versions.ts';
 import { unavailableBrokers } from '../rabbitmq/install/gate.ts';
@@ -34,9 +34,10 @@ export const proxyPlatforms: Gate = {
     const { next, roles } = context;
     const haproxies = roles.includes(haproxySettings.name) ? next.filter(managesHaproxy) : [];
     const keepaliveds = roles.includes(keepalivedSettings.name) ? next.filter(managesKeepalived) : [];
-    const [fronts, vrrp, ...doubtful] = await Promise.all([
+    const [fronts, vrrp, oldUfw, ...doubtful] = await Promise.all([
       blockedPorts(context, haproxies, haproxyNeeds),
       blockedPorts(context, keepaliveds, keepalivedNeeds),
+      blockedVrrp(context, keepaliveds),
       ...haproxies.map(async (host) => {
         const vars = lazyVarsOf<HaproxyVars>(host, haproxySettings);
         const version = await packagedVersion(context, host, vars);
@@ -44,7 +45,8 @@ export const proxyPlatforms: Gate = {
         return isUnknown || !hasFeature(vars, 'clitcpka-idle', version) ? [{ host, vars, version }] : [];
       }),
     ]);
-    if ([fronts, vrrp, ...doubtful].every(({ length }) => length === 0)) return [];
-    return (await import('./proxies.ts')).proxyReasons(context, doubtful.flat(), [...fronts, ...vrrp]);
+    if ([fronts, vrrp, ...doubtful].every(({ length }) => length === 0)) return oldUfw;
+    const { proxyReasons } = await import('./proxies.ts');
+    return [...oldUfw, ...(await proxyReasons(context, doubtful.flat(), [...fronts, ...vrrp]))];
   },
 };

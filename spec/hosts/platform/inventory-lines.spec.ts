@@ -5,7 +5,7 @@ import { PROXIES } from '../support/cluster.ts';
 import { copyPackages, INSTALL_COPIED } from '../support/debian-packages.ts';
 import { describeHosts, inventoryPath, play, remove, succeeds } from '../support/init-cluster.ts';
 import { on, type Played } from '../support/lab.ts';
-import { assertRejected } from '../support/outcomes.ts';
+import { assertRejected, assertUnchanged } from '../support/outcomes.ts';
 
 const onAll = (script: string) => Promise.all(PROXIES.map((host) => on(host, script)));
 const imitate = (...fields: readonly string[]) =>
@@ -55,5 +55,29 @@ rm -f /etc/apt/preferences.d/hidden /usr/sbin/haproxy /var/lib/apt/lists/*_*`);
     );
     for (const [file, lines] of files) await writeFile(join(dirname(inventoryPath()), file), lines);
     assert.doesNotMatch((await succeeds('site.ts', '--check')).stdout, /no upgrade path/);
+  });
+});
+
+describe('site.ts with the ufw of Debian 11 @full', function () {
+  this.timeout('10m');
+
+  before(async () => {
+    await describeHosts('bullseye', PROXIES);
+    await copyPackages(PROXIES, ['ufw'], 'bullseye');
+    await onAll(`${INSTALL_COPIED} && ufw allow 22 && ufw --force enable`);
+  });
+  after(remove);
+
+  it('names the line for VRRP before any change, and builds the cluster with it', async () => {
+    const manage = ['-e', 'rabbit_firewall=manage'];
+    const played = await play('site.ts', manage);
+    assertRejected(played);
+    const line = /put the line \\"(.*?)\\" before COMMIT/.exec(played.stdout)?.[1];
+    assert.ok(line, played.stdout);
+    await onAll(`sed -i '/^COMMIT/i ${line}' /etc/ufw/before.rules && ufw reload`);
+    await succeeds('site.ts', ...manage);
+    const addresses = await onAll('ip -o address');
+    assert.equal(addresses.filter((text) => text.includes(' 192.0.2.200/')).length, 1);
+    assertUnchanged(await succeeds('site.ts', ...manage));
   });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { GateContext, StepContext, Vars } from '../../../../lib/index.ts';
 import { brokerNeeds } from '../../../../roles/domain/firewall/broker.ts';
-import { blockedPorts } from '../../../../roles/domain/firewall/gate.ts';
+import { blockedPorts, blockedVrrp } from '../../../../roles/domain/firewall/gate.ts';
 import type { NeedsOf } from '../../../../roles/domain/firewall/needs.ts';
 import { haproxyNeeds, keepalivedNeeds } from '../../../../roles/domain/firewall/proxies.ts';
 import { protectionTasks } from '../../../../roles/domain/firewall/step.ts';
@@ -37,6 +37,7 @@ function world(vars: Vars, answers: Readonly<Record<string, string>> = {}, addre
     titles: async (needs: NeedsOf) =>
       (await protectionTasks(context as StepContext<unknown>, needs))(host).map(({ title }) => title),
     reasons: (needs: NeedsOf) => blockedPorts(context as GateContext, [host], needs),
+    vrrp: () => blockedVrrp(context as GateContext, [host]),
   };
 }
 
@@ -99,6 +100,19 @@ describe('the firewall of a cluster', () => {
     const off = world(manage, { 'whether a firewall or SELinux is on': '' });
     assert.deepEqual(await off.titles(brokerNeeds), []);
     assert.match(off.warnings.join(), /neither firewalld nor ufw is on/);
+  });
+
+  it('asks for a line in before.rules if ufw has no rule for VRRP, and then adds none', async () => {
+    const found = async (version: string, raw = '') => {
+      const { vrrp, titles } = world(manage, {
+        'whether a firewall or SELinux is on': `firewall\nufw ${version}\nCopyright`,
+        'rules of the firewall': `== ufw\nrunning\n== IPv4\n== ufw raw\n${raw}`,
+      });
+      return [(await vrrp()).length, (await titles(keepalivedNeeds)).length];
+    };
+    for (const old of ['0.35', '0.36', '0.36.1']) assert.deepEqual(await found(old), [1, 1]);
+    assert.deepEqual(await found('0.36.2'), [0, 1]);
+    assert.deepEqual(await found('0.36.1', '-A ufw-before-input -p 112 -j ACCEPT'), [0, 0]);
   });
 
   it('refuses a peer without an address', () =>
