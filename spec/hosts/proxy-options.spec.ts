@@ -55,13 +55,15 @@ describe('options of the proxies on real hosts @full', function () {
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-options-'));
   const pemFile = join(folder, 'front.pem');
   const drain = join(folder, 'drain.ts');
+  // The member check has its own check-login.map, so only the content shows that the administrator's login is gone.
+  const filesOfProxy = () => on(PROXY, 'ls /etc/haproxy; sha256sum /etc/haproxy/check-login.map');
   let files: string;
 
   before(async () => {
     writeFileSync(pemFile, pem().reveal(), { mode: 0o600 });
     writeFileSync(drain, DRAIN);
     await clusterLab();
-    files = await on(PROXY, 'ls /etc/haproxy');
+    files = await filesOfProxy();
   });
   after(async () => {
     rmSync(folder, { recursive: true, force: true });
@@ -196,7 +198,12 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
 
   it('changes brokers and certificates without closing a connection, although a reload closes all after 5 s', async () => {
     // A new haproxy_hard_stop_after alone needs no reload, and would count only after the next one.
-    const settings = ['-e', 'haproxy_hard_stop_after=5s', '-e', 'haproxy_timeout_connect=6s'];
+    // Two brokers have no fast failover, so the default timeout of the check would change with the backends.
+    const settings = [
+      'haproxy_hard_stop_after=5s',
+      'haproxy_timeout_connect=6s',
+      'haproxy_check_timeout=2s',
+    ].flatMap((text) => ['-e', text]);
     const change = (...more: readonly string[]) =>
       site(['--role', 'haproxy-build', ...options, ...settings, ...more]);
     // A reload that affects no connection has no warning.
@@ -242,8 +249,8 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
   it('returns to the configuration without the options, and removes the key', async () => {
     const back = await site();
     assert.equal(back.code, 0, troubles(back));
-    assert.equal(await on(PROXY, 'ls /etc/haproxy'), files);
-    assert.doesNotMatch(files, /front\.pem|check-login/);
+    assert.equal(await filesOfProxy(), files);
+    assert.doesNotMatch(files, /front\.pem/);
   });
 
   it('restarts no broker that is the last one for a proxy', async () => {
