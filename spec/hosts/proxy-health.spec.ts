@@ -110,18 +110,23 @@ describe('the health of proxies and their brokers on real hosts @full', function
   it('keeps the virtual IP when systemd-networkd restarts, but only with the variable', async () => {
     /** @returns whether the kernel reported the removal of the virtual IP */
     async function isRemovedByRestart(): Promise<boolean> {
-      // In a container, systemd 252 removes the address only when it reloads a changed file.
-      const script = `timeout 8 ip monitor address & sleep 0.5
-systemctl restart systemd-networkd; sleep 1; touch ${NETWORK}; systemctl reload systemd-networkd; wait`;
-      return new RegExp(`^Deleted .* ${VIP}/`, 'm').test(await on(await vipHolder(), script));
+      // In a container, systemd 252 removes the address only when it reloads a changed file. That reload also renews the
+      // host's own address, for which Keepalived would release the virtual IP itself, so Keepalived is paused.
+      const script = `systemctl kill -s STOP keepalived; timeout 8 ip monitor address & sleep 0.5
+systemctl restart systemd-networkd; sleep 1; touch ${NETWORK}; systemctl reload systemd-networkd; wait
+systemctl kill -s CONT keepalived; systemctl restart keepalived`;
+      const events = await on(await vipHolder(), script);
+      await until(vipHolders, (hosts) => hosts.length === 1, 30);
+      return new RegExp(`^Deleted .* ${VIP}/`, 'm').test(events);
     }
     for (const proxy of PROXIES)
       await on(
         proxy,
         // systemd-networkd would remove the rule for local addresses, which this spec has replaced.
+        // If the file gives the existing address a broadcast address, systemd 252 adds it again without end.
         `ip rule add pref 0 lookup local protocol kernel
 own=$(ip -o -4 addr show dev eth0 primary | awk '{ print $4 }')
-printf '[Match]\\nName=eth0\\n[Network]\\nAddress=%s\\n' "$own" >${NETWORK}
+printf '[Match]\\nName=eth0\\n[Address]\\nAddress=%s\\nBroadcast=no\\n' "$own" >${NETWORK}
 systemctl unmask systemd-networkd; systemctl start systemd-networkd`,
       );
     await converge(KEEP);
