@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { BROKERS } from './support/cluster.ts';
 import { reportFigure } from './support/figures.ts';
-import { lab, on } from './support/lab.ts';
-import { oldDefaultsLab } from './support/old-defaults.ts';
+import { clusterLab, describeHosts, inventoryPath, remove } from './support/init-cluster.ts';
+import { useInventory } from './support/lab.ts';
 import {
   assertBecomes,
   type Configuration,
@@ -23,10 +23,9 @@ const RETURNS = process.env['TS_PLAY_WALK_RETURN'] === '1';
 const MOST_WAIT = 6;
 
 async function build(variables: Variables): Promise<void> {
-  if (IMAGE === 'bookworm' && Object.keys(variables).length === 0) return oldDefaultsLab();
-  await lab('down');
-  await lab('up', '--hosts', '3', '--image', IMAGE);
-  await Promise.all(BROKERS.map((host) => on(host, 'timeout 120 systemctl is-system-running --wait')));
+  if (Object.keys(variables).length === 0) return clusterLab(IMAGE);
+  useInventory(inventoryPath());
+  await describeHosts(IMAGE, BROKERS);
   await siteWith(variables);
 }
 
@@ -43,7 +42,7 @@ describe(`a random walk of ${CHANGES} changes on ${IMAGE}, with the seed ${SEED}
     fresh = await settledConfiguration(BROKERS);
     if (!RETURNS) await build({});
   });
-  after(() => lab('down'));
+  after(remove);
 
   it('loses no message, and ends like a fresh build of its last inventory', async () => {
     longest = await walk(stops);

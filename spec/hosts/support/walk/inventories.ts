@@ -1,6 +1,6 @@
 import { VIP } from '../cluster.ts';
 
-/** Variables in addition to those of spec/hosts/support/inventory.yml. */
+/** Variables in addition to those that `init` writes. */
 export type Variables = Readonly<Record<string, unknown>>;
 
 /** Variables that belong together, and their choices. Each choice fits all choices of the other topics. */
@@ -63,14 +63,14 @@ const haproxy = (files: string): Topics => ({
   ],
   'check of brokers': [
     { haproxy_check: 'connect' },
-    { haproxy_reload_failover: true, haproxy_pause_failover: true },
+    { haproxy_check: 'amqp', haproxy_reload_failover: false, haproxy_pause_failover: false },
     { haproxy_check_inter: 3000, haproxy_check_rise: 1, haproxy_check_fall: 3, haproxy_check_timeout: '8s' },
     MANAGEMENT_CHECK,
     { ...MANAGEMENT_CHECK, haproxy_check_uri: '/api/health/checks/virtual-hosts' },
   ],
-  'transparent ports': each('haproxy_front_transparent', true),
+  'transparent ports': each('haproxy_front_transparent', false),
   'addresses of HAProxy': [{ haproxy_front_addresses: [VIP] }, { haproxy_front_bind: '0.0.0.0' }],
-  'private ports': [{ haproxy_private_ports: true, rabbit_cluster_network: '192.0.2.0/24' }],
+  'private ports': each('haproxy_private_ports', false),
   'port for clients': each('haproxy_front_port', 5683),
   'TLS of proxies': [
     { haproxy_tls_port: 5674, haproxy_tls_pem_file: `${files}/one.pem`, haproxy_tls_min_version: 'TLSv1.3' },
@@ -106,10 +106,10 @@ const haproxy = (files: string): Topics => ({
 });
 
 const KEEPALIVED: Topics = {
-  unicast: each('keepalived_unicast', true),
-  network: each('keepalived_network', 'vip'),
-  'connection resets': each('keepalived_reset_connections', true),
-  'addresses under systemd-networkd': each('keepalived_networkd_keep_addresses', true),
+  unicast: each('keepalived_unicast', false),
+  network: each('keepalived_network', 'cluster'),
+  'connection resets': each('keepalived_reset_connections', false),
+  'addresses under systemd-networkd': each('keepalived_networkd_keep_addresses', false),
   'VRRP group': [
     { keepalived_virtual_router_id: 77 },
     { keepalived_auth_pass: 'walking' },

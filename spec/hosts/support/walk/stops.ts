@@ -32,7 +32,7 @@ const ROLES = [
 ];
 
 /**
- * Random steps that begin next to spec/hosts/support/inventory.yml and end with a full run. Each sets, changes or removes the variables of one
+ * Random steps that begin next to the inventory of `init` and end with a full run. Each sets, changes or removes the variables of one
  * or two topics, or tries a bad value. Every topic has its turn before any topic repeats.
  */
 export function walkOf(seed: number, length: number, files: string): readonly Stop[] {
