@@ -144,7 +144,8 @@ const setting: Generator = (pick, server) => {
   const isReset = pick([true, false, false, false]);
   return {
     task: postgresSetting(isReset ? { name, state: 'absent', server } : { name, value, server }),
-    calls: [['set', isReset ? { name, reset: true } : { name, value }]],
+    // With `reset: true`, Debian 12's module writes a memory setting's default in bytes, which the server reads as kB.
+    calls: [['set', { name, value: isReset ? 'default' : value }]],
   };
 };
 
