@@ -9,6 +9,7 @@ describe('npm run test:platform on Debian 11 @full', function () {
     const row = await testPlatform({ ansible_user: 'root' });
     assert.match(row, /^\| Debian GNU\/Linux 11, \w+ \| passed with /);
     assert.deepEqual(row.match(/\d+ not applicable without [^,]*?(?=\.? \||,|\. )/g), [
+      '1 not applicable without systemd 252',
       '3 not applicable without git 2.34',
       '1 not applicable without an externally managed Python',
       '1 not applicable without pip 22.2',
