@@ -98,7 +98,10 @@ describe('a broker from another source than the distribution @full', function ()
       'mkdir /root/lists; mv /etc/apt/sources.list* /root/lists; mkdir /etc/apt/sources.list.d; apt-get update',
     );
     const refused = await run(SITE, [SINGLE], {});
-    assert.match(gateReasons(refused), /rabbitmq-server.*rabbit_source: \{ upstream: true \}/);
+    assert.match(
+      gateReasons(refused),
+      /'rabbitmq-server' has no installation candidate.*\n# group_vars\/brokers\.yml\nrabbit_source: \{ upstream: true, series: '4\.3' \}$/s,
+    );
     assertRejected(refused);
 
     const { url, fingerprint } = sources;
