@@ -6,7 +6,9 @@ import { addSourceOptions } from '../project/sources.ts';
 /** `ts-play inventory`. */
 export function inventoryCommand(): Command {
   const command = new Command('inventory')
-    .usage('--list | --host <name> | --graph [group] | --explain <variable> <host>  [playbook] [options]')
+    .usage(
+      '--list|--host <name>|--graph [group] [playbook]\n       ts-play inventory --explain <variable> <host> [playbook]',
+    )
     .argument('[words...]', 'a playbook: adds the variables next to it, and the variables of its roles')
     .option('--list', 'all groups, hosts and variables as JSON, in the format of ansible-inventory')
     .option('--host <name>', 'the variables of one host as JSON')
