@@ -23,24 +23,30 @@ const KEPT = join(root, '.ts-play/tests/answers.json');
 const ANSWERS = 'answers of the broker queries';
 
 const directory = temporaryDirectory();
-const log = join(directory, 'answers.ndjson');
-writeFileSync(log, '');
+/** @type {Set<string>} */
+const specs = new Set();
+const logOf = (/** @type {string} */ spec) => join(directory, `${spec}.ndjson`);
 // Some specs run ts-play as another user.
 chmodSync(directory, 0o711);
-chmodSync(log, 0o666);
 const subscriber = join(directory, 'answer-log.mjs');
 copyFileSync(new URL('answer-log.mjs', import.meta.url), subscriber);
 
-/** The environment in which processes log their answers. */
-export const ANSWER_LOG = {
-  TS_PLAY_TEST_ANSWERS: log,
-  NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --import=${subscriber}`,
-};
+/** Starts the log of a spec, and returns the environment in which processes write to it. @param {string} spec its name */
+export function answerLog(spec) {
+  specs.add(spec);
+  writeFileSync(logOf(spec), '');
+  chmodSync(logOf(spec), 0o666);
+  return {
+    TS_PLAY_TEST_ANSWERS: logOf(spec),
+    NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --import=${subscriber}`,
+  };
+}
 
-/** One answer of each shape. @returns {Answer[]} */
-export function loggedAnswers() {
+/** One answer of each shape, by default from all specs. @returns {Answer[]} */
+export function loggedAnswers(names = [...specs]) {
+  const rows = names.flatMap((spec) => readFileSync(logOf(spec), 'utf8').match(/.+/g) ?? []);
   /** @type {Answer[]} */
-  const all = (readFileSync(log, 'utf8').match(/.+/g) ?? []).map((row) => JSON.parse(row));
+  const all = rows.map((row) => JSON.parse(row));
   return [...new Map(all.map((answer) => [answer.shape, answer])).values()];
 }
 

@@ -4,7 +4,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { ANSWER_LOG } from './answers.mjs';
+import { answerLog, checkAnswers, loggedAnswers } from './answers.mjs';
 import { root, specName, temporaryDirectory } from './files.mjs';
 import { HOST_ROWS } from './host-rows.mjs';
 import { runMocha } from './mocha.mjs';
@@ -70,10 +70,11 @@ async function runOnLab(file, tiers, lab, shared) {
 export async function runHostSpec(file, tiers, env, log) {
   const hostLogs = join(LOGS, `${specName(file)}-hosts`);
   rmSync(hostLogs, { recursive: true, force: true });
-  const result = total(
-    file,
-    await runMocha([file], tiers, { ...env, ...ANSWER_LOG, TS_PLAY_TEST_HOST_LOGS: hostLogs }, log),
-  );
+  const variables = { ...env, ...answerLog(specName(file)), TS_PLAY_TEST_HOST_LOGS: hostLogs };
+  const result = total(file, await runMocha([file], tiers, variables, log));
+  // The record is written before the run checks all answers, and must not count a spec with a wrong answer as passed.
+  const answers = process.env['TS_PLAY_TEST_RECORD'] ? loggedAnswers([specName(file)]) : [];
+  if (answers.length > 0) result.failures.push(...(await checkAnswers(answers)).failures);
   if (result.failures.length === 0) rmSync(hostLogs, { recursive: true, force: true });
   else if (existsSync(hostLogs)) {
     result.note = `the hosts' logs are in ${hostLogs}`;

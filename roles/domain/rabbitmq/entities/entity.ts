@@ -9,7 +9,13 @@ import {
   type Task,
   type TaskOptions,
 } from '../../../../lib/index.ts';
-import { type Entities, type EntityQuery, type Policy, readEntities } from '../facts/entities.ts';
+import {
+  type Entities,
+  type EntityQuery,
+  type Policy,
+  type ReportedEntities,
+  readEntities,
+} from '../facts/entities.ts';
 import type { MetadataEdit, Removed } from '../writer/edits.ts';
 import { writer } from '../writer/writer.ts';
 import type { ManagedItem } from './managed-item.ts';
@@ -97,11 +103,11 @@ export function lookupsOf(entities: readonly Pick<Entity, 'lookups'>[]): EntityQ
 }
 
 /** @throws Error when no broker answers */
-function ofRunning(state: Entities | undefined): Entities {
+function ofRunning(state: ReportedEntities | undefined): Entities {
   if (state?.running !== true || state.vhosts === null || state.users === null) {
     throw new Error('the broker is not running');
   }
-  return state;
+  return state as Entities;
 }
 
 /** Whether one of these entities exists and would be removed. */

@@ -142,7 +142,12 @@ export interface Entities {
   readonly featureFlags: readonly FeatureFlag[];
 }
 
-export const readEntities = brokerReader<[EntityQuery], Entities>(
+/** The answer of a node whose application may be starting or stopped. Null is a list that the node could not read. */
+export type ReportedEntities = Omit<Entities, 'vhosts' | 'users'> & {
+  readonly [Key in 'vhosts' | 'users']: Entities[Key] | null;
+};
+
+export const readEntities = brokerReader<[EntityQuery], ReportedEntities>(
   'entities:read',
   {
     name: 'entities of the cluster',
