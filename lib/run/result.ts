@@ -47,6 +47,7 @@ export async function resultOf(
   const outcomes = new HostOutcomes();
   const errors: RunError[] = [];
   let recap: Recap | undefined;
+  let hasEnded = false;
   let lastWarning = '';
   let thrownByListener: PlayError | undefined;
   const onThrown = (thrown: unknown, { type }: RunEvent) => {
@@ -75,6 +76,8 @@ export async function resultOf(
     }
   };
   const emit: Listener = (received) => {
+    // The pending queries of a failed host can end later. Readers of the journal and of JSON expect the recap last.
+    if (recap || hasEnded) return;
     outcomes.listen(received);
     const event = received.type === 'recap' ? summarized(received) : received;
     tasks.take(event);
@@ -84,7 +87,11 @@ export async function resultOf(
     if (error) errors.push(error);
     atOneTime(() => deliver(event));
   };
-  await work(emit, AbortSignal.any([stopping.signal, ...(given ? [given] : [])]));
+  try {
+    await work(emit, AbortSignal.any([stopping.signal, ...(given ? [given] : [])]));
+  } finally {
+    hasEnded = true;
+  }
   await pending.settle(given);
   if (recap === undefined) throw failedError('the run ended without a recap');
   const { durationMs, hosts, interrupted = [] } = recap;
