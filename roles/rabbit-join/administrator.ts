@@ -43,7 +43,7 @@ function isUnusedGuest(user: BrokerUser, node: Snapshot, harmless: readonly stri
     user.name === GUEST &&
     hasPassword(user, GUEST) &&
     evaluateStandalone(node, harmless).standing === 'empty' &&
-    (node.live?.guestConnections ?? []).length === 0
+    guestsOf([node])?.length === 0
   );
 }
 
@@ -61,8 +61,14 @@ export function passwordRefusal(
   return `the user ${user.name} exists with a password that is neither rabbit_admin_password nor one that ts-play has set; to change it on the broker, add: -e rabbit_admin_password_update=true; to keep it, correct rabbit_admin_password or set another rabbit_admin_user`;
 }
 
+/** The connections of guest that these nodes report. Null if they are unknown, because a member does not answer. */
+export function guestsOf(nodes: readonly Pick<Snapshot, 'live'>[]): readonly string[] | null {
+  if (nodes.some(({ live }) => live?.guestConnections === null)) return null;
+  return [...new Set(nodes.flatMap(({ live }) => live?.guestConnections ?? []))];
+}
+
 /** The connections of guest before the run. Clients lose them when their broker restarts, and connect again later. */
-export const guestConnections = defineHandoff<readonly string[]>({
+export const guestConnections = defineHandoff<readonly string[] | null>({
   name: 'connections of guest',
   from: 'the preflight of rabbit-join',
   scope: 'run',
@@ -75,9 +81,7 @@ export const sameAdministrator: Gate = {
   async check(context) {
     const { playHosts, handOff } = context;
     const nodes = await brokersOf(context);
-    handOff(guestConnections, [
-      ...new Set([...nodes.values()].flatMap(({ live }) => live?.guestConnections ?? [])),
-    ]);
+    handOff(guestConnections, guestsOf([...nodes.values()]));
     const admin = administratorOf(nodes, playHosts);
     if (admin?.password === undefined) return [];
     const reason = passwordRefusal(admin.user, admin.password, admin.update);

@@ -8,13 +8,20 @@ const MAX_LISTED = 5;
 /**
  * Removes the user guest, unless clients are connected as guest: the broker closes all connections of a user that is
  * deleted.
+ * @param connections null if they are unknown
  */
 export function guestTasks(
   own: Vars,
-  connections: readonly string[],
+  connections: readonly string[] | null,
   warn: (text: string) => void,
 ): readonly Task[] {
   if (own.rabbit_guest !== 'remove' || own.rabbit_admin_user === 'guest') return [];
+  if (connections === null) {
+    warn(
+      'the user guest was not removed, because a member did not report its connections: run this again when all members answer',
+    );
+    return [];
+  }
   if (connections.length === 0) return [brokerUser({ name: 'guest', state: 'absent' })];
   const listed = connections.slice(0, MAX_LISTED).join(', ');
   const rest = connections.length > MAX_LISTED ? ` and ${connections.length - MAX_LISTED} more` : '';

@@ -31,7 +31,7 @@ import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts'
 import { BROKER_CONFIG, COOKIE, statusOf } from '../domain/role-parts.ts';
 import type { Vars } from '../domain/settings/rabbitmq/join.ts';
 import { hasPrivatePorts } from '../domain/settings/rabbitmq/listeners.ts';
-import { administratorOf, guestConnections } from './administrator.ts';
+import { administratorOf, guestConnections, guestsOf } from './administrator.ts';
 import { application } from './application.ts';
 import { recordedName } from './cluster-name.ts';
 import {
@@ -174,8 +174,8 @@ export const nameAndUsers = clusterStep<Vars>(
         host,
         [admin.name],
       );
-    const now = live?.guestConnections ?? [];
-    const guests = now.length > 0 ? now : await received(guestConnections, () => []);
+    const now = guestsOf([{ live }]);
+    const guests = now?.length === 0 ? await received(guestConnections, () => []) : now;
     return [
       ...(vars.rabbit_cluster_name === undefined ? [] : [recordedName(host, vars.rabbit_cluster_name)]),
       madeInCluster(

@@ -47,7 +47,12 @@ describe('the preflight of rabbit-join', () => {
     const guest = [user('guest', 'guest')];
     const asGuest = { rabbit_admin_user: 'guest' };
     assert.deepEqual(await reasons(guest, asGuest), []);
-    for (const used of [{ queues: 1 }, { vhosts: ['/', 'shop'] }, { guestConnections: ['app'] }])
+    for (const used of [
+      { queues: 1 },
+      { vhosts: ['/', 'shop'] },
+      { guestConnections: ['app'] },
+      { guestConnections: null },
+    ])
       assert.equal((await reasons(guest, asGuest, [], used)).length, 1, JSON.stringify(used));
     assert.equal((await reasons([user('guest', 'other')], asGuest)).length, 1);
   });

@@ -314,6 +314,17 @@ describe('the name and the users of a cluster', () => {
     assertMatches(warnings, /connections: app;/);
   });
 
+  for (const moment of ['in the preflight', 'at the step'])
+    it(`keep guest if a member does not report its connections ${moment}`, async () => {
+      const [early, late] = moment === 'at the step' ? [[], null] : [null, []];
+      const nodes = { a: running('a', { guestConnections: early }), b: down('b', [], 0, false) };
+      const { gate, tasksOf, warnings } = brokers({}, nodes);
+      await sameAdministrator.check(gate);
+      nodes.a = running('a', { guestConnections: late });
+      assertMatches(titlesOf(await tasksOf(nameAndUsers)), /admin present/);
+      assertMatches(warnings, /a member did not report its connections/);
+    });
+
   it('list at most five connections of guest', () => {
     const warnings: string[] = [];
     for (const names of ['12345', '123456'])

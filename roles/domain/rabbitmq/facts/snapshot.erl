@@ -8,6 +8,14 @@ live() ->
     State = cluster:state(),
     IsUp = State =/= booting,
     Made = case IsUp of true -> made:record(); false -> #{} end,
+    %% This asks every member, and would wait for one that is cut off until its tick time has passed.
+    Guests = try
+        {ok, _} = IsUp andalso rabbit_auth_backend_internal:lookup_user(<<"guest">>),
+        prelude:within(5000, fun() ->
+            try [text(element(5, Each)) || Each <- rabbit_connection_tracking:list_of_user(<<"guest">>)]
+            catch _:_ -> [] end
+        end, null)
+    catch _:_ -> [] end,
     Made#{
       node => node(),
       version => try text(rabbit_misc:version()) catch _:_ -> null end,
@@ -22,7 +30,10 @@ live() ->
           [list_to_integer(os:getenv("ERL_EPMD_PORT", "4369")), Port]
       catch _:_ -> null end,
       members => try texts(cluster:members()) catch _:_ -> null end,
-      up => try texts(cluster:up()) catch _:_ -> null end,
+      up => try
+          Up = cluster:up(),
+          texts(case Guests of null -> element(1, rpc:multicall(Up, erlang, node, [], 1000)); _ -> Up end)
+      catch _:_ -> null end,
       ram => cluster:ram(),
       clusterName => try true = IsUp, text(rabbit_nodes:cluster_name()) catch _:_ -> null end,
       partitions => try true = IsUp, texts(rabbit_node_monitor:partitions()) catch _:_ -> [] end,
@@ -37,10 +48,7 @@ live() ->
       clientWatchdog => version_of(ts_play_clients),
       vhosts => try true = IsUp, rabbit_vhost:list_names() catch _:_ -> null end,
       users => try true = IsUp, cluster:users() catch _:_ -> null end,
-      guestConnections => try
-          {ok, _} = IsUp andalso rabbit_auth_backend_internal:lookup_user(<<"guest">>),
-          [text(element(5, Each)) || Each <- rabbit_connection_tracking:list_of_user(<<"guest">>)]
-      catch _:_ -> [] end,
+      guestConnections => Guests,
       permissions => try true = IsUp, cluster:permissions() catch _:_ -> null end,
       policies => try true = IsUp, cluster:policies() catch _:_ -> null end,
       operatorPolicies => try true = IsUp, cluster:operator_policies() catch _:_ -> null end,

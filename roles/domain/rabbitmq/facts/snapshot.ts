@@ -45,7 +45,7 @@ export interface Live {
   readonly clientWatchdog?: string | null;
   readonly vhosts: readonly string[] | null;
   readonly users: readonly BrokerUser[] | null;
-  /** The names of the connections of the user guest, on all nodes. */
+  /** The names of the connections of the user guest, on all nodes. Null if a member does not answer. */
   readonly guestConnections?: readonly string[] | null;
   readonly permissions: readonly Permission[] | null;
   readonly policies: readonly Policy[] | null;

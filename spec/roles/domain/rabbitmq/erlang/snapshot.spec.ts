@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { withStubs } from './stubbed.ts';
+
+/** The running members and the connections of guest, as a broker reports them that still lists `lost` as running. */
+function reported({ guest = '{ok, user}', isAnswered = true }) {
+  const listed = isAnswered ? 'apply(Fun, [])' : '{badrpc, timeout}';
+  const stubs = `({rabbit, is_running}, _) -> true; ({rabbit_nodes, list_running}, _) -> [own, lost];
+({rabbit_auth_backend_internal, lookup_user}, _) -> ${guest};
+({rabbit_connection_tracking, list_of_user}, _) -> [{tracked, id, own, vhost, <<"app">>}];
+({rpc, call}, [_, erlang, apply, [Fun, []], _]) -> ${listed}; ({rpc, multicall}, _) -> {[own], [lost]}`;
+  const body = '#{up := Up, guestConnections := Guests} = Snapshot@live(), {Up, Guests}';
+  return withStubs(['snapshot:live'], stubs, body);
+}
+
+describe('the state of a broker @ci', () => {
+  it('has the connections of guest', () =>
+    assert.equal(reported({}), '{[<<"own">>,<<"lost">>],[<<"app">>]}'));
+
+  it('has neither those connections nor a member that does not answer the query for them', () =>
+    assert.equal(reported({ isAnswered: false }), '{[<<"own">>],null}'));
+
+  it('needs no answer from other members without the user guest', () =>
+    assert.equal(
+      reported({ guest: '{error, not_found}', isAnswered: false }),
+      '{[<<"own">>,<<"lost">>],[]}',
+    ));
+});
