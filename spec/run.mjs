@@ -36,11 +36,15 @@ if (parts.includes('record')) {
   for (const name of [LOCAL, ...selection.hosts, ...selection.checks.map((check) => check.name)])
     subjectHash(name);
 }
+const resumable = [
+  ...selection.hosts,
+  ...selection.checks.filter((check) => check.isExclusive).map(({ name }) => name),
+];
 if (parts.includes('afresh')) {
   forgetLocalPasses();
-  forgetPasses(selection.hosts);
+  forgetPasses(resumable);
 }
-const earlier = isFull ? passedEarlier(selection.hosts, source) : [];
+const earlier = isFull ? passedEarlier(resumable, source) : [];
 /** @type {Result[]} */
 const results = [...earlier];
 /** What the time limit has left for a later run. @type {string[]} */

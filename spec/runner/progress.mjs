@@ -1,6 +1,6 @@
 // @ts-check
-// What `npm test -- full` has passed, so that it can run in parts. The committed records say that for the specs on real hosts, on
-// any machine. A local file has the rest, and the host specs that must run although their records are current.
+// What `npm test -- full` has passed, so that it can run in parts. The committed records say that for the specs on real hosts and
+// the checks that run specs, on any machine. A local file has the rest, and what must run although its record is current.
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { needsHosts, root } from './files.mjs';
@@ -16,14 +16,14 @@ const FILE = join(root, '.ts-play/tests/full.json');
 export const SEED = process.env['SEED'] ?? '1';
 
 /**
- * What has passed with this seed. A change of the source keeps only the specs on real hosts whose subject is unchanged.
- * @param {readonly string[]} hosts the selected specs on real hosts
+ * What has passed with this seed. A change of the source keeps only the records whose subject is unchanged.
+ * @param {readonly string[]} names the specs and checks that resume from their records
  * @param {string} source the hash of the source
  * @returns {(Result & { source: string | undefined })[]}
  */
-export function passedEarlier(hosts, source) {
+export function passedEarlier(names, source) {
   const { seed, results, repeat } = read();
-  const recorded = hosts.flatMap((name) => {
+  const recorded = names.flatMap((name) => {
     const run = lastRun(name);
     if (!run || whyStale(name) || (run.seed ?? '1') !== SEED || repeat.includes(name)) return [];
     const { passed, seconds = 0, commit } = run;
@@ -32,7 +32,10 @@ export function passedEarlier(hosts, source) {
       source: run.source,
     };
   });
-  return [...results.filter((result) => seed === SEED && result.source === source), ...recorded];
+  const local = results.filter(
+    (each) => seed === SEED && each.source === source && !names.includes(each.name),
+  );
+  return [...local, ...recorded];
 }
 
 /** Stores a result if all its tests have run and passed. @type {(result: Result, commit: string, source: string) => void} */
@@ -48,7 +51,7 @@ export function rememberPass(result, commit, source) {
 export function forgetPasses(names) {
   const stored = read();
   const results = stored.results.filter(({ name }) => !names.includes(name));
-  write({ ...stored, results, repeat: [...new Set([...stored.repeat, ...names.filter(needsHosts)])] });
+  write({ ...stored, results, repeat: [...new Set([...stored.repeat, ...names])] });
 }
 
 /** Forgets the results that need no hosts. */

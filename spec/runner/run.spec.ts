@@ -187,6 +187,30 @@ describe('npm test -- full @full', () => {
     assert.match(`${source} ${seconds}`, /^[\da-f]{16} \d+$/);
   });
 
+  it('resumes from the record of a check that runs specs, until the product changes or afresh is given @ci', () => {
+    clone.write(
+      'spec/runner/checks.mjs',
+      `import { makeResult } from './results.mjs';
+      export const checksOf = () => [{ name: 'lint' }, { name: 'newer-node', isExclusive: true }];
+      export const COVERAGE = { name: 'coverage' };
+      export function runChecks(checks, record) {
+        for (const { name } of checks) {
+          console.log('RAN', name);
+          record(makeResult(name, { passed: 1 }));
+        }
+      }`,
+    );
+    writeSpec('two', "throw new Error('planted')");
+    full();
+    assert.equal(full().totals, '3 passed, 1 failed');
+    writeSpec('two');
+    assert.deepEqual(full().ran, ['two']);
+    assert.deepEqual(full().ran, ['lint']);
+    clone.write('roles/fix.ts', '');
+    assert.deepEqual(full().ran, ['lint', 'newer-node']);
+    assert.deepEqual(full('afresh').ran, ['lint', 'newer-node', 'one', 'two']);
+  });
+
   it('takes failed, missing and oldest records first within a time limit, and names the rest', () => {
     const names = ['one', 'two', 'old', 'older', 'missing', 'failed'];
     clone.writeTable(Object.fromEntries(names.map((name) => [`spec/hosts/${name}.spec.ts`, {}])));
