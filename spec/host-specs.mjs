@@ -6,11 +6,12 @@
  * @typedef {object} Row
  * @property {readonly string[]} subject the files and directories that the spec tests; a change there makes its record stale
  * @property {boolean} [isKept] its record also holds for later versions, while its subject is unchanged
- * @property {readonly string[]} [playbooks] shipped playbooks that the spec completes in its first tier; the runner verifies this
+ * @property {readonly string[]} [playbooks] shipped playbooks that the spec completes in its first tier; the runner verifies this, and adds them to the subject
  * @property {boolean} [isLong] `ci`, `hosts` and `all` omit this spec, which takes very long or needs packages that change
  */
 
 const operations = (/** @type {string[]} */ ...names) => names.map((name) => `roles/operations/${name}`);
+const playbooks = (/** @type {string[]} */ ...names) => names.map((name) => `playbooks/${name}.ts`);
 
 const INSTALL = ['roles/domain/rabbitmq/install'];
 const JOIN = ['roles/erlang-cookie', 'roles/rabbit-join'];
@@ -25,17 +26,26 @@ const PROXIES = [
 ];
 const TLS = ['roles/domain/certificates', 'roles/rabbit-config'];
 const FIREWALL = ['roles/domain/firewall', 'lib/tasks/network'];
-const STATUS = ['roles/rabbit-status', 'roles/domain/rabbitmq/states'];
-const PROOF = ['roles/proof', 'roles/domain/client-test'];
+const STATUS = ['roles/rabbit-status', 'roles/domain/rabbitmq/states', ...playbooks('status')];
+const PROOF = ['roles/proof', 'roles/domain/client-test', ...playbooks('prove')];
 const ROLLING = [
   'roles/domain/rolling',
   ...operations('rabbit-drain', 'rabbit-reboot', 'rabbit-restart', 'support'),
+  ...playbooks('drain', 'undrain', 'reboot-rolling', 'restart-rolling'),
 ];
-const MEMBERS = [...JOIN, ...operations('rabbit-grow', 'rabbit-leave', 'rabbit-forget', 'proxy-leave')];
-const START = operations('rabbit-start', 'rabbit-stop');
-const BACKUP = operations('rabbit-backup', 'rabbit-restore');
-const IN_PLACE = ['roles/domain/migration', ...operations('rabbit-migrate', 'rabbit-upgrade')];
-const BLUE_GREEN = ['roles/domain/migration', ...operations('rabbit-blue-green')];
+const MEMBERS = [
+  ...JOIN,
+  ...operations('rabbit-grow', 'rabbit-leave', 'rabbit-forget', 'proxy-leave'),
+  ...playbooks('scale-out', 'scale-in', 'forget-node'),
+];
+const START = [...operations('rabbit-start', 'rabbit-stop'), ...playbooks('start-cluster', 'stop-cluster')];
+const BACKUP = [...operations('rabbit-backup', 'rabbit-restore'), ...playbooks('backup', 'restore')];
+const IN_PLACE = [
+  'roles/domain/migration',
+  ...operations('rabbit-migrate', 'rabbit-upgrade'),
+  ...playbooks('migrate-queues', 'upgrade-rolling'),
+];
+const BLUE_GREEN = ['roles/domain/migration', ...operations('rabbit-blue-green'), ...playbooks('blue-green')];
 const RUNS = ['lib/run/converge', 'lib/run/schedule', 'lib/host'];
 const TASKS = ['lib/tasks'];
 const TEMPLATES = ['playbooks/templates'];
@@ -98,7 +108,9 @@ export const HOST_SPECS = {
   'spec/hosts/rolling-faults.spec.ts': { subject: ROLLING },
   'spec/hosts/proxy-options.spec.ts': { subject: PROXIES },
   'spec/hosts/inter-node-tls.spec.ts': { subject: TLS },
-  'spec/hosts/existing-cluster.spec.ts': { subject: [...BROKERS, 'roles/rabbit-adopt'] },
+  'spec/hosts/existing-cluster.spec.ts': {
+    subject: [...BROKERS, 'roles/rabbit-adopt', ...playbooks('adopt')],
+  },
   'spec/hosts/trixie.spec.ts': { subject: BROKERS },
   'spec/hosts/new-hosts.spec.ts': { subject: MEMBERS },
   'spec/hosts/chores.spec.ts': { subject: [...BROKERS, 'roles/rabbit-leftovers'] },
@@ -142,7 +154,7 @@ export const HOST_SPECS = {
   'spec/hosts/compose/compose-containerd.spec.ts': { subject: ['lib/tasks/compose'], isLong: true },
   'spec/hosts/compose/compose-newest-containerd.spec.ts': { subject: ['lib/tasks/compose'], isLong: true },
   'spec/hosts/vm/vm.spec.ts': {
-    subject: ['roles/domain/firewall', 'lib/tasks/files/support'],
+    subject: ['roles/domain/firewall', 'lib/tasks/files/support', 'lib/tasks/mounts', 'lib/undo/restore'],
     isKept: true,
     isLong: true,
   },
@@ -153,7 +165,10 @@ export const HOST_SPECS = {
   'spec/hosts/new-release/debian-same-hosts.spec.ts': { subject: [...IN_PLACE, ...INSTALL], isLong: true },
   'spec/hosts/new-release/debian-new-hosts.spec.ts': { subject: BLUE_GREEN, isLong: true },
   'spec/hosts/new-release/rejections.spec.ts': { subject: ['roles/domain/migration'], isLong: true },
-  'spec/hosts/releases.spec.ts': { subject: ['roles/operations/rabbit-upgrade', ...INSTALL], isLong: true },
+  'spec/hosts/releases.spec.ts': {
+    subject: ['roles/operations/rabbit-upgrade', ...playbooks('upgrade-rolling'), ...INSTALL],
+    isLong: true,
+  },
   'spec/hosts/platform-test/platform-bullseye.spec.ts': { subject: PLATFORM, isLong: true },
   'spec/hosts/platform-test/platform-bookworm.spec.ts': { subject: PLATFORM, isLong: true },
   'spec/hosts/platform-test/platform-trixie.spec.ts': { subject: PLATFORM, isLong: true },

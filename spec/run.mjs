@@ -8,7 +8,14 @@ import { checkAnswers, declaredQueries, hasData, loggedAnswers } from './runner/
 import { root } from './runner/files.mjs';
 import { lastRun, recordAnswered, recordLastRun, unanswered } from './runner/last-runs.mjs';
 import { phasesOf } from './runner/phases.mjs';
-import { forgetLocalPasses, forgetPasses, passedEarlier, rememberPass, SEED } from './runner/progress.mjs';
+import {
+  cancelRepeat,
+  forgetLocalPasses,
+  forgetPasses,
+  passedEarlier,
+  rememberPass,
+  SEED,
+} from './runner/progress.mjs';
 import { makeResult, mergeByName, minutes, recordSkip, summary, total } from './runner/results.mjs';
 import { select } from './runner/selection.mjs';
 import { LOCAL, sourceHash, subjectHash } from './runner/subjects.mjs';
@@ -21,6 +28,7 @@ const CLUSTER_HINT =
 process.chdir(root);
 // The exit listeners remove the temporary directories.
 process.once('SIGINT', () => process.exit(130));
+process.once('SIGTERM', () => process.exit(143));
 const selection = selectOrExit();
 const { parts, tier } = selection;
 
@@ -121,21 +129,30 @@ function record(result) {
   results.push(result);
   if (isFull) rememberPass(result, commit, source);
   if (result.failures.length > 0) forgetPasses([result.name]);
-  if (parts.includes('record') && tier === 'full' && !selection.local.includes(result.name))
-    recordLastRun(result, { commit, source, seed: SEED });
+  if (!parts.includes('record') || tier !== 'full') return;
+  cancelRepeat(result);
+  if (!selection.local.includes(result.name)) recordLastRun(result, { commit, source, seed: SEED });
 }
 
-/** The specs without hosts share one record, which needs a result of each. */
+/** The specs without hosts share one record, which needs a failure or a result of each. */
 function recordLocalSpecs() {
   const local = results.filter(({ name }) => selection.local.includes(name));
-  if (parts.includes('record') && tier === 'full' && !postponed.includes(LOCAL))
-    recordLastRun(total(LOCAL, local), { commit, source, seed: SEED });
+  const sum = total(LOCAL, local);
+  if (parts.includes('record') && tier === 'full' && (sum.failures.length > 0 || !postponed.includes(LOCAL)))
+    recordLastRun(sum, { commit, source, seed: SEED });
 }
 
-/** Whether a spec or check can end within the time limit, according to its last run. @param {string} name */
-function hasTimeFor(name) {
-  const fits = process.uptime() + (lastRun(name)?.seconds ?? 0) < 60 * selection.minutes;
+/**
+ * Whether a spec or check can end within the time limit, according to its last run.
+ * @param {string} name
+ * @param {number} [share] the part of it that would start
+ */
+function hasTimeFor(name, share = 1) {
+  const seconds = share * (lastRun(name)?.seconds ?? 0);
+  const fits = process.uptime() + seconds < 60 * selection.minutes;
   if (!fits) postponed.push(name);
+  if (seconds >= 60 * selection.minutes)
+    notes.push(`TOO LONG for this limit: ${name} needs more than --minutes=${Math.ceil(seconds / 60)}`);
   return fits;
 }
 

@@ -1,15 +1,29 @@
 // @ts-check
 // Lists what must run before a release, and fails unless the list is empty. `ci` runs the other checks on the final source.
 import { COVERAGE, checksOf } from './runner/checks.mjs';
-import { specName } from './runner/files.mjs';
-import { HOST_ROWS } from './runner/host-rows.mjs';
+import { needsHosts, specFiles, specName } from './runner/files.mjs';
+import { HOST_ROWS, tableMistakes } from './runner/host-rows.mjs';
 import { byUrgency, whyStale } from './runner/last-runs.mjs';
+import { toRepeat } from './runner/progress.mjs';
 import { LOCAL } from './runner/subjects.mjs';
+
+const files = specFiles();
+const mistakes = tableMistakes(files.filter(needsHosts));
+if (mistakes.length > 0) {
+  console.error(mistakes.join('\n'));
+  process.exit(1);
+}
+
+const repeated = toRepeat().map((name) => (files.includes(name) && !needsHosts(name) ? LOCAL : name));
+/** @param {string} name */
+const reasonOf = (name) =>
+  whyStale(name) ??
+  (repeated.includes(name) ? 'has failed since its record, or `afresh` has not repeated it yet' : undefined);
 
 const checks = [...checksOf(['checks', 'node'], ['full']), COVERAGE].map(({ name }) => name);
 const names = [...byUrgency(HOST_ROWS.map(({ key }) => key)), LOCAL, ...checks];
-const stale = names.filter(whyStale);
-for (const name of stale) console.log(`${specName(name)} ${whyStale(name)}`);
+const stale = names.filter(reasonOf);
+for (const name of stale) console.log(`${specName(name)} ${reasonOf(name)}`);
 console.log(
   `${stale.length} of ${names.length} records are stale${stale.length > 0 ? ': run `npm test -- full --minutes=60` until none is' : ''}`,
 );

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { HOST_SPECS } from '../host-specs.mjs';
-import { root } from './files.mjs';
+import { root, specName } from './files.mjs';
 
 const PROPERTIES = ['subject', 'isKept', 'playbooks', 'isLong'];
 
@@ -28,6 +28,9 @@ export function tableMistakes(files) {
         .filter((path) => !existsSync(join(root, path)))
         .map((path) => `the subject ${path} of the row "${key}" does not exist`),
     ),
+    ...HOST_ROWS.filter(
+      ({ key }, index) => HOST_ROWS.findIndex((row) => specName(row.key) === specName(key)) < index,
+    ).map(({ key }) => `the row "${key}" has the file name of another spec, and would share its record`),
     ...files.filter((file) => !(file in HOST_SPECS)).map((file) => `${file} has no row`),
   ].map((text) => `${text}: correct spec/host-specs.mjs`);
 }

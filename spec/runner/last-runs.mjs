@@ -1,7 +1,7 @@
 // @ts-check
 // spec/last-runs.json has the last result of each host spec and check of the full tier. `full` resumes from it, and the support
 // matrix is generated from it.
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root, specName } from './files.mjs';
 import { isKept, subjectHash } from './subjects.mjs';
@@ -57,7 +57,8 @@ export function recordLastRun({ name, passed, skipped, failures, figures, second
       ...origin,
       subject: subjectHash(name),
       date,
-      seconds: Math.round(seconds),
+      // A failure can end a spec early, and the time limit needs its whole duration.
+      seconds: Math.round(failures.length > 0 ? Math.max(seconds, lastRun(name)?.seconds ?? 0) : seconds),
       passed,
       failed: failures.length,
       skipped,
@@ -81,10 +82,21 @@ export function unanswered(ids) {
 
 /** @returns {{ runs?: Record<string, Run>, answered?: Record<string, string> }} */
 function read() {
-  return existsSync(FILE) ? JSON.parse(readFileSync(FILE, 'utf8')) : {};
+  try {
+    return existsSync(FILE) ? JSON.parse(readFileSync(FILE, 'utf8')) : {};
+  } catch (error) {
+    console.error(`cannot read spec/last-runs.json: ${error instanceof Error ? error.message : error}`);
+    console.error(
+      'After a merge, keep the newer record of each spec. Otherwise, run: git restore spec/last-runs.json',
+    );
+    process.exit(1);
+  }
 }
 
 /** @param {object} fields */
 function write(fields) {
-  writeFileSync(FILE, `${JSON.stringify({ version: VERSION, ...read(), ...fields }, null, 2)}\n`);
+  writeFileSync(`${FILE}.new`, `${JSON.stringify({ version: VERSION, ...read(), ...fields }, null, 2)}\n`, {
+    flush: true,
+  });
+  renameSync(`${FILE}.new`, FILE);
 }

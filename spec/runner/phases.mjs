@@ -23,7 +23,7 @@ const FILES_PER_CHECKPOINT = 100;
  * @param {Selection} selection
  * @param {readonly Result[]} results the results so far, which at first are those of the run that this run resumes
  * @param {(result: Result) => void} record adds a result to `results`
- * @param {(name: string) => boolean} hasTimeFor whether to start a spec or check
+ * @param {(name: string, share?: number) => boolean} hasTimeFor whether to start a spec or check, or a part of it
  * @returns {{ name: string, run: () => Promise<void> }[]}
  */
 export function phasesOf(
@@ -43,8 +43,9 @@ export function phasesOf(
   async function runLocal(/** @type {readonly Tier[]} */ chosen, env = {}) {
     const files = local.filter((file) => !resumed.has(file) && hasTestsIn(file, chosen));
     const size = parts.includes('full') ? FILES_PER_CHECKPOINT : files.length;
-    while (files.length > 0 && hasTimeFor(LOCAL))
+    while (files.length > 0 && hasTimeFor(LOCAL, Math.min(size, files.length) / local.length))
       (await runMocha(files.splice(0, size), chosen, env)).forEach(record);
+    return files.length === 0;
   }
 
   async function runQuickTier() {
@@ -54,12 +55,12 @@ export function phasesOf(
   }
 
   async function runWithoutHosts() {
-    if (tier === 'quick') return runLocal(tiers);
+    if (tier === 'quick') return void (await runLocal(tiers));
     getPrograms([...local, ...hosts]);
     if (parts.includes('coverage')) {
       if (!local.some((file) => resumed.has(file))) rmSync('coverage', { recursive: true, force: true });
-      await runLocal(tiers, { NODE_V8_COVERAGE: join(root, 'coverage/raw') });
-      if (!resumed.has(COVERAGE.name) && hasTimeFor(LOCAL)) record(await COVERAGE.run());
+      const hasAllRun = await runLocal(tiers, { NODE_V8_COVERAGE: join(root, 'coverage/raw') });
+      if (hasAllRun && !resumed.has(COVERAGE.name) && hasTimeFor(COVERAGE.name)) record(await COVERAGE.run());
     } else await runLocal(tiers);
   }
 

@@ -40,12 +40,25 @@ export function passedEarlier(names, source) {
 
 /** Stores a result if all its tests have run and passed. @type {(result: Result, commit: string, source: string) => void} */
 export function rememberPass(result, commit, source) {
-  if (result.failures.length > 0 || result.skipped > 0 || result.passed === 0) return;
+  if (!isWholePass(result)) return;
   const { seed, results, repeat } = read();
   const kept = results.filter((each) => seed === SEED && each.source === source);
   const added = needsHosts(result.name) ? [] : [{ ...result, source, note: `earlier run, at ${commit}` }];
-  write({ seed: SEED, results: [...kept, ...added], repeat: repeat.filter((name) => name !== result.name) });
+  write({ seed: SEED, results: [...kept, ...added], repeat });
 }
+
+/** Cancels the repetition of a spec or check whose recorded run has passed. @param {Result} result */
+export function cancelRepeat(result) {
+  const stored = read();
+  if (isWholePass(result) && stored.repeat.includes(result.name))
+    write({ ...stored, repeat: stored.repeat.filter((name) => name !== result.name) });
+}
+
+/** The specs and checks that must run again in this checkout, whatever their records say. */
+export const toRepeat = () => read().repeat;
+
+/** @param {Result} result */
+const isWholePass = ({ passed, skipped, failures }) => passed > 0 && skipped === 0 && failures.length === 0;
 
 /** Makes the next `full` run these specs again, as after a failure in any tier. @param {readonly string[]} names */
 export function forgetPasses(names) {

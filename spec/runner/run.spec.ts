@@ -223,6 +223,45 @@ describe('npm test -- full @full', () => {
     assert.deepEqual(full().ran, ['two']);
   });
 
+  it('keeps the duration of a spec that fails early, and names the limit that it needs', () => {
+    writeRecords({ one: {}, two: { version: '0.0.1', seconds: 2000 } });
+    writeSpec('two', "throw new Error('planted')");
+    full();
+    const { ran, stdout } = full('--minutes=5');
+    assert.deepEqual(ran, []);
+    assert.match(stdout, /^TOO LONG .*two\.spec\.ts needs more than --minutes=34$/m);
+  });
+
+  it('starts a part of the specs without hosts although all of them exceed the limit', () => {
+    for (let index = 0; index < 150; index++)
+      clone.writeSpec(`a${index}`, "it('works', () => ran('local'));");
+    clone.write(
+      'spec/last-runs.json',
+      JSON.stringify({ version: 1, runs: { 'specs without hosts': { seconds: 4000 } } }),
+    );
+    assert.equal(full('--minutes=60').ran.filter((word) => word === 'local').length, 150);
+  });
+
+  it('rejects a variable that can change the tests of a recorded run', () => {
+    const { status, stderr, ran } = clone.run(['record', 'one'], { TS_PLAY_ROLLING_TESTS: 'good' });
+    assert.deepEqual([status, ran], [1, []]);
+    assert.match(stderr, /^TS_PLAY_ROLLING_TESTS can change/);
+    assert.deepEqual(clone.run(['one'], { TS_PLAY_ROLLING_TESTS: 'good' }).ran, ['one']);
+    assert.deepEqual(clone.run(['record', 'one'], { TS_PLAY_TEST_KVM: 'false' }).ran, ['one']);
+  });
+
+  it('interrupts the running spec after SIGTERM', () => {
+    const body = `process.once('SIGINT', () => {
+        process.getBuiltinModule('fs').writeFileSync('interrupted', 'yes');
+        process.exit(1);
+      });
+      process.kill(process.ppid, 'SIGTERM');
+      return new Promise((end) => setTimeout(end, 20000));`;
+    writeSpec('one', body);
+    assert.equal(clone.run(['one']).status, 143);
+    assert.equal(clone.read('interrupted'), 'yes');
+  });
+
   it('rejects a time limit without a number, or for another tier', () => {
     for (const words of [
       ['full', '--minutes'],

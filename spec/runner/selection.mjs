@@ -9,6 +9,11 @@ import { hasTestsIn, tiersUpTo } from './tiers.mjs';
 
 /** @typedef {ReturnType<typeof select>} Selection */
 
+/** These variables describe the machine. Any other one with their prefix can change what a spec tests. */
+const MACHINE_VARIABLES = ['CACHE', 'TEST_CACHE', 'TEST_KVM', 'TEST_LAB', 'TEST_TIER'].map(
+  (name) => `TS_PLAY_${name}`,
+);
+
 /**
  * @param {readonly string[]} given
  * @throws Error for a mistake in the arguments or in spec/host-specs.mjs
@@ -33,6 +38,13 @@ export function select(given) {
   const parts = partsOf(named.length > 0 ? others : words);
   if (named.length > 0 && others.length > 0)
     throw new Error(`${others.join(', ')} cannot be combined with spec files: run them separately`);
+  const variable = Object.keys(process.env).find(
+    (name) => /^(TS_PLAY_|PROXY_CYCLES$)/.test(name) && !MACHINE_VARIABLES.includes(name),
+  );
+  if (variable && parts.includes('record'))
+    throw new Error(
+      `${variable} can change what the specs test, so a recorded run rejects it: unset it, or run the specs by name, without record or full`,
+    );
   const mistakes = named.length > 0 ? [] : tableMistakes(files.filter(needsHosts));
   if (mistakes.length > 0) throw new Error(mistakes.join('\n'));
 

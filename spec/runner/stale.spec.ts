@@ -42,6 +42,65 @@ describe('node spec/stale.mjs @ci', () => {
     assert.deepEqual(listed(), [`two ${CHANGED}`]);
   });
 
+  it('lists a spec after a change of its playbook, or of test code that it imports indirectly', () => {
+    const ranSite =
+      "process.getBuiltinModule('fs').writeFileSync(process.env.TS_PLAY_TEST_PLAYBOOK_LOG, 'site.ts')";
+    clone.writeTable({ ...ROWS, 'spec/hosts/one.spec.ts': { playbooks: ['site.ts'] } });
+    clone.writeSpec('hosts/one', `it('works @full', () => ${ranSite});`);
+    clone.write('spec/hosts/large/two.spec.ts', "import '../support/a.ts'; // @full");
+    clone.write('spec/hosts/support/a.ts', "export { b } from './b.ts';");
+    for (const file of ['spec/hosts/support/b.ts', 'playbooks/site.ts']) clone.write(file, '');
+    clone.run(['full']);
+    assert.deepEqual(listed(), []);
+    clone.write('spec/hosts/support/b.ts', 'changed');
+    assert.deepEqual(listed(), [`two ${CHANGED}`]);
+    clone.write('playbooks/site.ts', 'changed');
+    assert.deepEqual(listed(), [`one ${CHANGED}`, `two ${CHANGED}`, `specs without hosts ${CHANGED}`]);
+  });
+
+  it('lists the specs without hosts after one of them is added @full', () => {
+    clone.run(['full']);
+    clone.writeSpec('added', "it('works', () => {});");
+    assert.deepEqual(listed(), [`specs without hosts ${CHANGED}`]);
+  });
+
+  it('lists what has failed in a run without a record, until a recorded run passes @full', () => {
+    for (const name of ['hosts/one', 'local'])
+      clone.writeSpec(
+        name,
+        "it('works @full', () => { if (process.env.FAIL) throw new Error('planted'); });",
+      );
+    clone.run(['full']);
+    clone.run(['one', 'specs'], { FAIL: '1' });
+    assert.deepEqual(
+      listed().map((line) => line.split(' has failed since')[0]),
+      ['one', 'specs without hosts'],
+    );
+    clone.run(['record', 'one', 'specs']);
+    assert.deepEqual(listed(), []);
+  });
+
+  it('records a failure among the specs without hosts, although the limit postpones others @full', () => {
+    const names = Array.from({ length: 100 }, (_, index) => `a${index}`);
+    for (const name of names) clone.writeSpec(name, "it('works', () => {});");
+    clone.writeSpec(
+      'a0',
+      "it('fails', async () => { await new Promise((end) => setTimeout(end, 12000)); throw new Error('planted'); });",
+    );
+    assert.match(clone.run(['full', '--minutes=0.2']).stdout, /^NOT RUN within.*specs without hosts/m);
+    assert.equal(JSON.parse(clone.read('spec/last-runs.json')).runs['specs without hosts'].failed, 1);
+  });
+
+  it('rejects a spec without a row, two specs with one name, and records that are no JSON @full', () => {
+    const stale = () => clone.run([], {}, 'spec/stale.mjs');
+    clone.write('spec/last-runs.json', '<<<<<<< HEAD');
+    assert.match(stale().stderr, /^cannot read spec\/last-runs\.json: .*\nAfter a merge/);
+    clone.writeSpec('hosts/other/one', "it('works @full', () => {});");
+    assert.match(stale().stderr, /other\/one\.spec\.ts has no row/);
+    clone.writeTable({ ...ROWS, 'spec/hosts/other/one.spec.ts': {} });
+    assert.match(stale().stderr, /other\/one\.spec\.ts" has the file name of another spec/);
+  });
+
   it('accepts the record of an older version only from a spec with isKept @full', () => {
     clone.run(['full']);
     const { version, ...rest } = JSON.parse(clone.read('package.json'));

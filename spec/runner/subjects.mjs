@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { root } from './files.mjs';
+import { needsHosts, root } from './files.mjs';
 import { HOST_ROWS } from './host-rows.mjs';
 
 /** The name of the one record of all specs that need no hosts. */
@@ -13,6 +13,9 @@ const PRODUCT = ['lib', 'playbooks', 'roles', 'package-lock.json'];
 const SOURCE_DIRECTORIES = ['.ci', '.github', 'docs', 'inventory', 'lib', 'playbooks', 'roles', 'spec'];
 /** The run itself writes these files. */
 const OUTPUTS = ['docs/api/', 'spec/last-runs.json'];
+
+/** A relative import, as the formatter writes it. Subjects are read before the compiler is installed. */
+const IMPORT = /\b(?:from |import |import\()'(\.\.?\/[^']+)'/g;
 
 /** The subject of any other check is the whole product. @type {Readonly<Record<string, readonly string[]>>} */
 const CHECK_SUBJECTS = { 'the newest Ansible': ['lib/extras/ansible', 'lib/inventory'] };
@@ -38,11 +41,30 @@ export function sourceHash() {
 
 /** @param {string} name */
 function subjectFiles(name) {
+  if (name === LOCAL) {
+    const tests = filesIn('spec').filter((file) => !needsHosts(file) && file !== 'spec/README.md');
+    return [...withImports(tests), ...PRODUCT.flatMap(filesIn)];
+  }
   const row = HOST_ROWS.find(({ key }) => key === name);
   if (!row) return (CHECK_SUBJECTS[name] ?? PRODUCT).flatMap(filesIn);
   // A spec with a directory of its own has tests in the other files there.
   const beside = dirname(name) === 'spec/hosts' ? [] : filesIn(dirname(name));
-  return [name, ...beside.filter((file) => !file.endsWith('.spec.ts')), ...row.subject.flatMap(filesIn)];
+  const tests = [name, ...beside.filter((file) => !file.endsWith('.spec.ts'))];
+  const playbooks = (row.playbooks ?? []).map((playbook) => `playbooks/${playbook}`);
+  return [...withImports(tests), ...[...row.subject, ...playbooks].flatMap(filesIn)];
+}
+
+/** Adds the test code that these files import, also indirectly. @param {readonly string[]} files */
+function withImports(files) {
+  const found = new Set(files);
+  for (const file of found) {
+    if (!/\.(ts|mjs)$/.test(file)) continue;
+    for (const [, specifier = ''] of readFileSync(join(root, file), 'utf8').matchAll(IMPORT)) {
+      const path = join(dirname(file), specifier);
+      if (path.startsWith('spec/')) for (const each of filesIn(path)) found.add(each);
+    }
+  }
+  return [...found];
 }
 
 /** @param {string} path of a file or directory, relative to the root @returns {string[]} */
