@@ -1,7 +1,7 @@
 // @ts-check
 // Generated from spec/last-runs.json: the claims of the support matrix that rest on specs outside CI, and their figures.
 
-/** @typedef {Readonly<Record<string, { version: string, failed: number, figures?: string[] }>>} Runs */
+/** @typedef {Readonly<Record<string, { version: string, failed: number, skipped?: number, figures?: string[] }>>} Runs */
 
 /**
  * Replaces the text between each `<!-- runs: SPEC, SPEC -->` and `<!-- /runs -->` with the status of these specs.
@@ -35,6 +35,7 @@ function statusOf(names, runs) {
   const failed = found.find((run) => run.failed > 0);
   if (failed) return `failed outside CI with ts-play ${failed.version}`;
   if (found.length < names.length) return 'no recorded run';
+  if (found.some((run) => run.skipped)) return 'the recorded run skipped tests';
   const [oldest] = found
     .map((run) => run.version)
     .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));

@@ -16,6 +16,7 @@ describe('the support matrix @ci', () => {
   for (const [status, runs] of [
     ['tested outside CI with ts-play 0.2.9', { one: passed('0.2.10'), two: passed('0.2.9') }],
     ['failed outside CI with ts-play 0.3.0', { one: passed('0.2.9'), two: { version: '0.3.0', failed: 1 } }],
+    ['the recorded run skipped tests', { one: passed('0.3.0'), two: { ...passed('0.3.0'), skipped: 1 } }],
     ['no recorded run', { one: passed('0.2.9') }],
   ] as const)
     it(`says "${status}" for such runs`, () =>
