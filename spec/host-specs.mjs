@@ -26,6 +26,19 @@ const PROXIES = [
 ];
 const TLS = ['roles/domain/certificates', 'roles/rabbit-config'];
 const FIREWALL = ['roles/domain/firewall', 'lib/tasks/network'];
+const SELINUX = [
+  'lib/facts',
+  'lib/model/new-path.ts',
+  'lib/tasks/files/support',
+  'lib/tasks/git',
+  'lib/tasks/mounts',
+  'lib/tasks/transfers',
+  'lib/undo/restore',
+  'roles/domain/firewall',
+  'roles/domain/keepalived/connections.ts',
+  'roles/domain/rabbitmq/location',
+  'roles/erlang-cookie',
+];
 const STATUS = ['roles/rabbit-status', 'roles/domain/rabbitmq/states', ...playbooks('status')];
 const PROOF = ['roles/proof', 'roles/domain/client-test', ...playbooks('prove')];
 const ROLLING = [
@@ -154,7 +167,7 @@ export const HOST_SPECS = {
   'spec/hosts/compose/compose-containerd.spec.ts': { subject: ['lib/tasks/compose'], isLong: true },
   'spec/hosts/compose/compose-newest-containerd.spec.ts': { subject: ['lib/tasks/compose'], isLong: true },
   'spec/hosts/vm/vm.spec.ts': {
-    subject: ['roles/domain/firewall', 'lib/tasks/files/support', 'lib/tasks/mounts', 'lib/undo/restore'],
+    subject: SELINUX,
     isKept: true,
     isLong: true,
   },

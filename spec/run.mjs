@@ -7,6 +7,7 @@ import { prepareClone } from '../lib/launch/setup.mjs';
 import { checkAnswers, declaredQueries, hasData, loggedAnswers } from './runner/answers.mjs';
 import { root } from './runner/files.mjs';
 import { lastRun, recordAnswered, recordLastRun, unanswered } from './runner/last-runs.mjs';
+import { NO_FILE } from './runner/mocha.mjs';
 import { phasesOf } from './runner/phases.mjs';
 import {
   cancelRepeat,
@@ -57,6 +58,7 @@ const earlier = isFull ? passedEarlier(resumable, source) : [];
 const results = [...earlier];
 /** What the time limit has left for a later run. @type {string[]} */
 const postponed = [];
+const isLocal = (/** @type {Result} */ { name }) => name === NO_FILE || selection.local.includes(name);
 const hasPassed = () => results.every(({ failures }) => failures.length === 0);
 const notes = [`Tier ${tier}, SEED=${SEED}, Node.js ${process.version}`];
 console.log(notes[0]);
@@ -129,16 +131,18 @@ function record(result) {
   results.push(result);
   if (isFull) rememberPass(result, commit, source);
   if (result.failures.length > 0) forgetPasses([result.name]);
+  if (isFull && result.name === NO_FILE) forgetLocalPasses();
   if (!parts.includes('record') || tier !== 'full') return;
   cancelRepeat(result);
-  if (!selection.local.includes(result.name)) recordLastRun(result, { commit, source, seed: SEED });
+  if (!isLocal(result)) recordLastRun(result, { commit, source, seed: SEED });
 }
 
 /** The specs without hosts share one record, which needs a failure or a result of each. */
 function recordLocalSpecs() {
-  const local = results.filter(({ name }) => selection.local.includes(name));
+  const local = results.filter(isLocal);
+  const hasAllRun = selection.local.every((file) => local.some(({ name }) => name === file));
   const sum = total(LOCAL, local);
-  if (parts.includes('record') && tier === 'full' && (sum.failures.length > 0 || !postponed.includes(LOCAL)))
+  if (parts.includes('record') && tier === 'full' && (sum.failures.length > 0 || hasAllRun))
     recordLastRun(sum, { commit, source, seed: SEED });
 }
 

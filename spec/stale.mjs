@@ -1,11 +1,12 @@
 // @ts-check
-// Lists what must run before a release, and fails unless the list is empty. `ci` runs the other checks on the final source.
+// Lists what must run before a release, and fails unless the list is empty.
 import { COVERAGE, checksOf } from './runner/checks.mjs';
 import { needsHosts, specFiles, specName } from './runner/files.mjs';
 import { HOST_ROWS, tableMistakes } from './runner/host-rows.mjs';
 import { byUrgency, whyStale } from './runner/last-runs.mjs';
 import { toRepeat } from './runner/progress.mjs';
 import { LOCAL } from './runner/subjects.mjs';
+import { TIER_NAMES } from './runner/tiers.mjs';
 
 const files = specFiles();
 const mistakes = tableMistakes(files.filter(needsHosts));
@@ -20,7 +21,7 @@ const reasonOf = (name) =>
   whyStale(name) ??
   (repeated.includes(name) ? 'has failed since its record, or `afresh` has not repeated it yet' : undefined);
 
-const checks = [...checksOf(['checks', 'node'], ['full']), COVERAGE].map(({ name }) => name);
+const checks = [...checksOf(['checks', 'node'], TIER_NAMES), COVERAGE].map(({ name }) => name);
 const names = [...byUrgency(HOST_ROWS.map(({ key }) => key)), LOCAL, ...checks];
 const stale = names.filter(reasonOf);
 for (const name of stale) console.log(`${specName(name)} ${reasonOf(name)}`);

@@ -18,6 +18,9 @@ const MOCHA = [
 /** One worker more than there are cores, because specs wait for timers and other processes. */
 const PARALLEL = ['--parallel', `--jobs=${availableParallelism() + 1}`];
 
+/** The name of the result for a failure that belongs to no file. */
+export const NO_FILE = 'Mocha';
+
 const directory = temporaryDirectory();
 let runs = 0;
 
@@ -52,6 +55,6 @@ export async function runMocha(files, tiers, env = {}, log = undefined) {
     results.push(makeResult(file, { failures: [`ended without a result: ${reason}`] }));
   }
   if (code !== 0 && results.every(({ failures }) => failures.length === 0))
-    results.push(makeResult('Mocha', { failures: [signal ?? `exit code ${code}`] }));
+    results.push(makeResult(NO_FILE, { failures: [signal ?? `exit code ${code}`] }));
   return results;
 }

@@ -64,6 +64,52 @@ describe('node spec/stale.mjs @ci', () => {
     assert.deepEqual(listed(), [`specs without hosts ${CHANGED}`]);
   });
 
+  it('lists every host spec after a change of a file that none imports @full', () => {
+    clone.write('spec/hosts/support/client.py', '');
+    clone.run(['full']);
+    clone.write('spec/hosts/support/client.py', 'changed');
+    assert.deepEqual(listed(), [`one ${CHANGED}`, `two ${CHANGED}`]);
+  });
+
+  it('lists the specs without hosts after a change of the manual, except for text from the records @full', () => {
+    const page = (text: string, status: string) => `${text} <!-- runs: one -->${status}<!-- /runs -->`;
+    clone.write('docs/page.md', page('text', 'no recorded run'));
+    clone.run(['full']);
+    clone.write('docs/page.md', page('text', 'tested'));
+    assert.deepEqual(listed(), []);
+    clone.write('docs/page.md', page('changed', 'tested'));
+    assert.deepEqual(listed(), [`specs without hosts ${CHANGED}`]);
+  });
+
+  it('lists the specs without hosts after a failure that belongs to no file, until they run again @full', () => {
+    clone.writeSpec(
+      'local',
+      "it('works', () => { ran('local'); process.on('exit', () => { process.exitCode = 3; }); });",
+    );
+    clone.run(['full']);
+    assert.deepEqual(listed(), ['specs without hosts has failed']);
+    assert.deepEqual(clone.run(['full']).ran, ['local']);
+  });
+
+  it('records no pass for the specs without hosts in a run that could not start them @full', () => {
+    clone.writeSpec('failing', "it('fails', () => { throw new Error('planted'); });");
+    clone.run(['full']);
+    clone.run(['full'], { CI: 'true', NO_LAB: 'planted' });
+    assert.equal(JSON.parse(clone.read('spec/last-runs.json')).runs['specs without hosts'].failed, 1);
+  });
+
+  it('lists the checks of every tier @full', () => {
+    const checks = clone.read('spec/runner/checks.mjs');
+    clone.write(
+      'spec/runner/checks.mjs',
+      checks.replace('() => []', '(_, tiers) => tiers.map((name) => ({ name }))'),
+    );
+    assert.match(
+      clone.run([], {}, 'spec/stale.mjs').stdout,
+      /^quick has no record\nci has no record\nfull has/m,
+    );
+  });
+
   it('lists what has failed in a run without a record, until a recorded run passes @full', () => {
     for (const name of ['hosts/one', 'local'])
       clone.writeSpec(
