@@ -87,7 +87,7 @@ describe('the journals of the command line @ci', () => {
       { playbook: 'site.ts', inventory: 'hosts.yml', limit: 'one', journal: 'state/runs' },
       { cwd: place.folder, reporters: [slow, plainReporter({ stdout })] },
     );
-    const [line] = /^one \| tasks: 2 changed \(.*\)$/m.exec(String(stdout.read())) ?? [];
+    const [line] = /^one \| tasks: 2 changed \(.*\)$/m.exec(String(stdout.read(stdout.readableLength))) ?? [];
     assert.equal(/^one \| tasks: .*/m.exec((await place.run('show')).stdout)?.[0], line ?? 'a duration');
   });
 

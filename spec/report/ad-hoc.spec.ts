@@ -239,6 +239,6 @@ describe('uploads of an ad hoc command @ci', () => {
         transfer: { sent, total: 1e7 },
       });
     waiting.draw();
-    assert.match(String(stream.read()), /\[#{5}-{15}\] 25 % of 20 MB, waiting for a, b/);
+    assert.match(String(stream.read(stream.readableLength)), /\[#{5}-{15}\] 25 % of 20 MB, waiting for a, b/);
   });
 });

@@ -16,7 +16,7 @@ async function dryRun(tasks: readonly Task[], options: Partial<RunOptions> = {},
   const playbook = definePlaybook({ plays: [{ name: 'p', hosts: 'a', tasks }] });
   const result = await run(playbook, { ...options, inventory, check: true, onEvent });
   await end();
-  return { text: String(stdout.read()), tasks: result.tasks };
+  return { text: String(stdout.read(stdout.readableLength)), tasks: result.tasks };
 }
 
 describe('the label of a task @ci', () => {
