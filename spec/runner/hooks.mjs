@@ -14,6 +14,9 @@ process.env['TS_PLAY_UNDO'] = 'false';
 // Workers and separate test runs change this machine side by side, so each process has its own leases.
 process.env['TS_PLAY_APPLY_NAME'] = `tsp${process.pid}`;
 
+// Mocha sends SIGTERM to a worker that needs more than a second to exit, and writing its coverage takes longer.
+if (process.env['NODE_V8_COVERAGE']) process.on('exit', () => process.on('SIGTERM', () => {}));
+
 /** The rejections that nothing has handled so far. @type {Map<Promise<unknown>, unknown>} */
 const rejections = new Map();
 /** @type {NodeJS.UnhandledRejectionListener} */

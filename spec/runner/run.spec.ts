@@ -262,6 +262,19 @@ describe('npm test -- full @full', () => {
     assert.equal(clone.read('interrupted'), 'yes');
   });
 
+  it('has the coverage of workers that need longer to exit than their pool waits @ci', () => {
+    const pause = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1500)';
+    for (const name of ['first', 'second'])
+      clone.writeSpec(name, `it('works', () => { process.on('exit', () => ${pause}); });`);
+    clone.run(['coverage']);
+    const coverage = clone.list('coverage/raw').map((name) => clone.read(`coverage/raw/${name}`));
+    for (const name of ['first', 'second'])
+      assert.ok(
+        coverage.some((text) => text.includes(`/dist/spec/${name}.spec.js`)),
+        name,
+      );
+  });
+
   it('rejects a time limit without a number, or for another tier', () => {
     for (const words of [
       ['full', '--minutes'],

@@ -1,5 +1,14 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
@@ -27,6 +36,10 @@ export class SmallClone {
 
   read(path: string): string {
     return readFileSync(join(this.#root, path), 'utf8');
+  }
+
+  list(directory: string): readonly string[] {
+    return readdirSync(join(this.#root, directory));
   }
 
   write(path: string, text: string): void {
