@@ -23,8 +23,8 @@ const reasonOf = (name) =>
 
 const checks = [...checksOf(['checks', 'node'], TIER_NAMES), COVERAGE].map(({ name }) => name);
 const names = [...byUrgency(HOST_ROWS.map(({ key }) => key)), LOCAL, ...checks];
-const stale = names.filter(reasonOf);
-for (const name of stale) console.log(`${specName(name)} ${reasonOf(name)}`);
+const stale = names.map((name) => ({ name, reason: reasonOf(name) })).filter(({ reason }) => reason);
+for (const { name, reason } of stale) console.log(`${specName(name)} ${reason}`);
 console.log(
   `${stale.length} of ${names.length} records are stale${stale.length > 0 ? ': run `npm test -- full --minutes=60` until none is' : ''}`,
 );

@@ -1,8 +1,8 @@
 // @ts-check
-// Finds spec files. The runner names each one by the path of its source, relative to the root of the clone.
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+// The runner's files. It names each spec by the path of its source, relative to the root of the clone.
+import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export const root = join(fileURLToPath(import.meta.url), '../../..');
@@ -34,4 +34,11 @@ export function temporaryDirectory(parent = tmpdir()) {
   const directory = mkdtempSync(join(parent, 'ts-play-tests-'));
   process.on('exit', () => rmSync(directory, { recursive: true, force: true }));
   return directory;
+}
+
+/** An interrupted write leaves the previous content. @param {string} file @param {string} content */
+export function writeAtomically(file, content) {
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(`${file}.new`, content, { flush: true });
+  renameSync(`${file}.new`, file);
 }

@@ -1,9 +1,9 @@
 // @ts-check
 // spec/last-runs.json has the last result of each host spec and check of the full tier. `full` resumes from it, and the support
 // matrix is generated from it.
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root, specName } from './files.mjs';
+import { root, specName, writeAtomically } from './files.mjs';
 import { isKept, subjectHash } from './subjects.mjs';
 
 const FILE = join(root, 'spec/last-runs.json');
@@ -95,8 +95,5 @@ function read() {
 
 /** @param {object} fields */
 function write(fields) {
-  writeFileSync(`${FILE}.new`, `${JSON.stringify({ version: VERSION, ...read(), ...fields }, null, 2)}\n`, {
-    flush: true,
-  });
-  renameSync(`${FILE}.new`, FILE);
+  writeAtomically(FILE, `${JSON.stringify({ version: VERSION, ...read(), ...fields }, null, 2)}\n`);
 }

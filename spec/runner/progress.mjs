@@ -1,9 +1,9 @@
 // @ts-check
 // What `npm test -- full` has passed, so that it can run in parts. The committed records say that for the specs on real hosts and
 // the checks that run specs, on any machine. A local file has the rest, and what must run although its record is current.
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { needsHosts, root } from './files.mjs';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { needsHosts, root, writeAtomically } from './files.mjs';
 import { lastRun, whyStale } from './last-runs.mjs';
 import { makeResult } from './results.mjs';
 
@@ -80,7 +80,5 @@ function read() {
 
 /** @param {Stored} content */
 function write(content) {
-  mkdirSync(dirname(FILE), { recursive: true });
-  writeFileSync(`${FILE}.new`, JSON.stringify({ ...content, version: VERSION }), { flush: true });
-  renameSync(`${FILE}.new`, FILE);
+  writeAtomically(FILE, JSON.stringify({ ...content, version: VERSION }));
 }

@@ -246,6 +246,8 @@ describe('npm test -- full @full', () => {
     const { status, stderr, ran } = clone.run(['record', 'one'], { TS_PLAY_ROLLING_TESTS: 'good' });
     assert.deepEqual([status, ran], [1, []]);
     assert.match(stderr, /^TS_PLAY_ROLLING_TESTS can change/);
+    for (const name of ['PROXY_CYCLES', 'ROUNDS', 'SOURCES', 'UPDATE_PICTURE'])
+      assert.match(clone.run(['record', 'one'], { [name]: '1' }).stderr, new RegExp(`^${name} can change`));
     assert.deepEqual(clone.run(['one'], { TS_PLAY_ROLLING_TESTS: 'good' }).ran, ['one']);
     assert.deepEqual(clone.run(['record', 'one'], { TS_PLAY_TEST_KVM: 'false' }).ran, ['one']);
   });

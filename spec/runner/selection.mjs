@@ -13,6 +13,8 @@ import { hasTestsIn, tiersUpTo } from './tiers.mjs';
 const MACHINE_VARIABLES = ['CACHE', 'TEST_CACHE', 'TEST_KVM', 'TEST_LAB', 'TEST_TIER'].map(
   (name) => `TS_PLAY_${name}`,
 );
+/** The variables that the specs read. SEED is missing because a record stores it. */
+const SPEC_VARIABLE = /^(TS_PLAY_.*|PROXY_CYCLES|ROUNDS|SOURCES|UPDATE_PICTURE)$/;
 
 /**
  * @param {readonly string[]} given
@@ -39,7 +41,7 @@ export function select(given) {
   if (named.length > 0 && others.length > 0)
     throw new Error(`${others.join(', ')} cannot be combined with spec files: run them separately`);
   const variable = Object.keys(process.env).find(
-    (name) => /^(TS_PLAY_|PROXY_CYCLES$)/.test(name) && !MACHINE_VARIABLES.includes(name),
+    (name) => SPEC_VARIABLE.test(name) && !MACHINE_VARIABLES.includes(name),
   );
   if (variable && parts.includes('record'))
     throw new Error(
