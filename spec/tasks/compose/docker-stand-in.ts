@@ -63,6 +63,8 @@ export class DockerStandIn {
   #created = 0;
   readonly #server = createServer((socket) => {
     let text = '';
+    // An interrupted run kills the client, which resets its connection.
+    socket.on('error', () => {});
     socket.setEncoding('utf8').on('data', (part: string) => {
       text += part;
       if (!text.endsWith('\0END\0')) return;
