@@ -13,7 +13,7 @@ live() ->
         {ok, _} = IsUp andalso rabbit_auth_backend_internal:lookup_user(<<"guest">>),
         prelude:within(5000, fun() ->
             try [text(element(5, Each)) || Each <- rabbit_connection_tracking:list_of_user(<<"guest">>)]
-            catch _:_ -> [] end
+            catch error:undef -> []; _:_ -> null end
         end, null)
     catch _:_ -> [] end,
     Made#{

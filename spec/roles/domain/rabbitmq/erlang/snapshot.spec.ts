@@ -2,11 +2,15 @@ import assert from 'node:assert/strict';
 import { withStubs } from './stubbed.ts';
 
 /** The running members and the connections of guest, as a broker reports them that still lists `lost` as running. */
-function reported({ guest = '{ok, user}', isAnswered = true }) {
+function reported({
+  guest = '{ok, user}',
+  isAnswered = true,
+  list = '[{tracked, id, own, vhost, <<"app">>}]',
+}) {
   const listed = isAnswered ? 'apply(Fun, [])' : '{badrpc, timeout}';
   const stubs = `({rabbit, is_running}, _) -> true; ({rabbit_nodes, list_running}, _) -> [own, lost];
 ({rabbit_auth_backend_internal, lookup_user}, _) -> ${guest};
-({rabbit_connection_tracking, list_of_user}, _) -> [{tracked, id, own, vhost, <<"app">>}];
+({rabbit_connection_tracking, list_of_user}, _) -> ${list};
 ({rpc, call}, [_, erlang, apply, [Fun, []], _]) -> ${listed}; ({rpc, multicall}, _) -> {[own], [lost]}`;
   const body = '#{up := Up, guestConnections := Guests} = Snapshot@live(), {Up, Guests}';
   return withStubs(['snapshot:live'], stubs, body);
@@ -18,6 +22,12 @@ describe('the state of a broker @ci', () => {
 
   it('has neither those connections nor a member that does not answer the query for them', () =>
     assert.equal(reported({ isAnswered: false }), '{[<<"own">>],null}'));
+
+  it('does not report a failed query for them as no connections', () =>
+    assert.equal(reported({ list: 'exit(noproc)' }), '{[<<"own">>],null}'));
+
+  it('has no connections of guest if the version cannot list them', () =>
+    assert.equal(reported({ list: 'error(undef)' }), '{[<<"own">>,<<"lost">>],[]}'));
 
   it('needs no answer from other members without the user guest', () =>
     assert.equal(
