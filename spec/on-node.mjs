@@ -1,5 +1,5 @@
 // @ts-check
-// Runs parts of the tests with another major version of Node.js: `node spec/on-node.mjs 26 site`.
+// Runs parts of the tests with another major version of Node.js: `node spec/on-node.mjs 27 site`.
 import { spawnSync } from 'node:child_process';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -8,7 +8,7 @@ import { nodeLine } from './runner/node-line.mjs';
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 const [line = '', ...parts] = process.argv.slice(2);
 if (!/^\d+$/.test(line) || parts.length === 0) {
-  console.error('name a major version of Node.js and parts of the tests: node spec/on-node.mjs 26 site');
+  console.error('name a major version of Node.js and parts of the tests: node spec/on-node.mjs 27 site');
   process.exit(1);
 }
 

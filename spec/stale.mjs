@@ -21,7 +21,7 @@ const reasonOf = (name) =>
   whyStale(name) ??
   (repeated.includes(name) ? 'has failed since its record, or `afresh` has not repeated it yet' : undefined);
 
-const checks = [...checksOf(['checks', 'node'], TIER_NAMES), COVERAGE].map(({ name }) => name);
+const checks = [...checksOf(['checks'], TIER_NAMES), COVERAGE].map(({ name }) => name);
 const names = [...byUrgency(HOST_ROWS.map(({ key }) => key)), LOCAL, ...checks];
 const stale = names.map((name) => ({ name, reason: reasonOf(name) })).filter(({ reason }) => reason);
 for (const { name, reason } of stale) console.log(`${specName(name)} ${reason}`);

@@ -17,13 +17,8 @@ jobs:
   without-hosts:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        # The recommended version, and the oldest supported one.
-        node: [24, 20]
     container:
-      image: node:${{ matrix.node }}-bookworm
+      image: node:26-bookworm
       # The specs use Debian's packages, create namespaces, and rely on an init process to reap orphans.
       options: --privileged --init
     steps:

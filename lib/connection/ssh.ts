@@ -52,7 +52,7 @@ class SshConnection implements Connection {
   async run(command: string, options: CommandOptions = {}): Promise<Exit> {
     const { host } = this.#target;
     const lost = this.#lost.signal;
-    for (let refusals = 1; ; ) {
+    for (let refusals = 1; ;) {
       lost.throwIfAborted();
       options.signal?.throwIfAborted();
       const login = this.#logins.find(({ open, most }) => open < most);

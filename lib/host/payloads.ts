@@ -113,8 +113,8 @@ export class HostPayloads {
   /** Calls the listener when other work waits for its turn. @returns a function that removes the listener */
   onWaiting(listener: () => void): () => void {
     if (this.#turns.size > 0) listener();
-    this.#turns.on('add', listener);
-    return () => this.#turns.off('add', listener);
+    this.#turns.addEventListener('add', listener);
+    return () => this.#turns.removeEventListener('add', listener);
   }
 
   /** Sends a payload in its turn. */

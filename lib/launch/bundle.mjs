@@ -35,7 +35,7 @@ export async function bundle(root, { sourcemap = true } = {}) {
     outdir: join(root, 'dist/bundle'),
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     sourcemap,
     absWorkingDir: root,
     metafile: true,

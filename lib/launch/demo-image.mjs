@@ -15,7 +15,7 @@ export function startImage() {
     outfile,
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     format: 'esm',
     packages: 'external',
   });

@@ -1,5 +1,5 @@
 // Loads the program together with V8's compiled code from an earlier run: compiling takes longer than checking a
-// converged host. Node.js 20 does not cache compiled code by itself.
+// converged host.
 const { accessSync, constants, existsSync, readFileSync, renameSync, rmSync, writeFileSync } =
   process.getBuiltinModule('node:fs');
 const { createRequire } = process.getBuiltinModule('node:module');
@@ -67,11 +67,12 @@ function invocation() {
 
 /**
  * By default, V8 optimizes functions that a run of one second never calls again, and grows its heap in many small steps. That
- * takes a fifth of the CPU time. Hot code of long runs is still optimized. Flags differ between versions: these are for Node.js 20.
+ * takes a tenth of its time. Hot code of long runs is still optimized. Flags differ between versions: these are for Node.js 26.
  */
 function tuneForShortRuns() {
-  if (!process.versions.v8.startsWith('11.3.')) return;
-  setV8Flag('--interrupt-budget=2000000 --semi-space-growth-factor=16 --no-incremental-marking');
+  if (!process.versions.v8.startsWith('14.6.')) return;
+  setV8Flag('--invocation-count-for-maglev=4000 --invocation-count-for-turbofan=30000');
+  setV8Flag('--semi-space-growth-factor=16 --no-incremental-marking');
   // Incremental marking would start a full collection just before a short run ends. Long runs need its short pauses.
   setTimeout(() => setV8Flag('--incremental-marking'), SHORT_RUN_MS).unref();
 }

@@ -39,7 +39,7 @@ export function differences(before: Snapshot, after: Snapshot): readonly string[
 /** Reads the pax format. A member of type `x` has the long names and extended attributes of the next one; ACLs are such attributes. */
 function* entriesOf(tar: Buffer): Generator<readonly [string, string]> {
   let extended = new Map<string, Buffer>();
-  for (let at = 0; at < tar.length && tar[at] !== 0; ) {
+  for (let at = 0; at < tar.length && tar[at] !== 0;) {
     const field = (start: number, length: number) =>
       tar.toString('utf8', at + start, at + start + length).replace(/\0.*/s, '');
     const long = (key: string) => extended.get(key)?.toString();
@@ -67,7 +67,7 @@ function* entriesOf(tar: Buffer): Generator<readonly [string, string]> {
 
 /** Each record is `LENGTH KEY=VALUE` and a newline. */
 function* recordsOf(data: Buffer): Generator<readonly [string, Buffer]> {
-  for (let at = 0; at < data.length; ) {
+  for (let at = 0; at < data.length;) {
     const [space, equals] = [data.indexOf(' ', at), data.indexOf('=', at)];
     at += Number(data.toString('utf8', at, space)) || data.length;
     yield [data.toString('utf8', space + 1, equals), data.subarray(equals + 1, at - 1)];

@@ -1,14 +1,5 @@
-/** The items by their keys, both in their order. Node.js 20 has no `Map.groupBy`. */
-export function groupBy<T>(
+/** `Map.groupBy` with a read-only result: the items by their keys, both in their order. */
+export const groupBy: <T>(
   items: Iterable<T>,
   keyOf: (item: T) => string,
-): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
-}
+) => ReadonlyMap<string, readonly T[]> = Map.groupBy;

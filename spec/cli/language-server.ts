@@ -1,8 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { pathToFileURL } from 'node:url';
 
-/** The last major version for Node.js 20. `npm exec` keeps it in npm's cache. */
-const PACKAGE = 'yaml-language-server@1.25.0';
+/** `npm exec` keeps it in npm's cache. */
+const PACKAGE = 'yaml-language-server@2.0.0';
 
 interface Message {
   readonly id?: number;

@@ -86,7 +86,7 @@ describe('the health of proxies and their brokers on real hosts @full', function
   it('keeps the virtual IP on a proxy when none reaches a broker', async () => {
     await Promise.all(PROXIES.map((proxy) => rule('add', proxy)));
     try {
-      for (const end = Date.now() + 60_000; Date.now() < end; ) {
+      for (const end = Date.now() + 60_000; Date.now() < end;) {
         await waitAtMost(vipHolders, (hosts) => hosts.length === 0, 5);
         // It may be moving.
         await until(vipHolders, (hosts) => hosts.length > 0, 5);

@@ -21,19 +21,19 @@ describe('the version of Node.js @ci', () => {
   const { engines, scripts } = JSON.parse(readFileSync(join(packageRoot, 'package.json'), 'utf8'));
   const oldest = String(/\d+\.\d+/.exec(engines.node));
   const REFUSED = [
-    ['18.19.0', 'lib/bin.mjs demo --help', oldest],
-    ['18.19.0', 'lib/launch/setup.mjs', oldest],
-    ['18.19.0', 'spec/run.mjs no-such-part', oldest],
-    ['20.18.3', 'lib/bin.mjs --version', oldest],
-    ['21.7.3', 'lib/bin.mjs --version', '22.3'],
-    ['22.2.0', 'lib/bin.mjs --version', '22.3'],
+    ['18.19.0', 'lib/bin.mjs demo --help'],
+    ['18.19.0', 'lib/launch/setup.mjs'],
+    ['18.19.0', 'spec/run.mjs no-such-part'],
+    ['21.7.3', 'lib/bin.mjs --version'],
+    ['24.24.0', 'lib/bin.mjs --version'],
+    ['26.14.9', 'lib/bin.mjs --version'],
   ] as const;
 
-  for (const [node, line, needed] of REFUSED)
+  for (const [node, line] of REFUSED)
     it(`${node} gets one sentence from ${line}`, () => {
       assert.deepEqual(runOn(node, line), [
         1,
-        `ts-play needs Node.js ${needed} or later, but this is ${node}: get it from https://nodejs.org/en/download\n`,
+        `ts-play needs Node.js ${oldest} or later, but this is ${node}: get it from https://nodejs.org/en/download\n`,
       ]);
     });
 
@@ -48,7 +48,7 @@ describe('the version of Node.js @ci', () => {
       assert.match(scripts[name], /^node lib\/launch\/node-version\.mjs && /);
     });
 
-  for (const node of [`${oldest}.0`, '22.3.0', '24.0.0'])
+  for (const node of [`${oldest}.0`, '26.100.0', '27.0.0'])
     it(`${node} is accepted`, () => {
       assert.deepEqual(runOn(node, 'lib/bin.mjs --version'), [0, `${version()}\n`]);
     });

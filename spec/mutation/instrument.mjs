@@ -12,8 +12,7 @@ import { root } from '../runner/files.mjs';
 /** @typedef {{ id: string, fileName: string, status?: string, replacement: string, location: { start: Position, end: Position } }} StrykerMutant */
 
 const PACKAGE = '@stryker-mutator/instrumenter';
-/** This is the last version for Node.js 20. */
-const VERSION = '9.6.1';
+const VERSION = '10.3.0';
 
 /**
  * Returns the mutants of the files, and the rewritten TypeScript of each file.

@@ -6,7 +6,7 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { removeBundleCoverage } from './coverage.mjs';
 import { root } from './files.mjs';
-import { NODE_LINES, nodeLine } from './node-line.mjs';
+import { nodeLine } from './node-line.mjs';
 import { makeResult } from './results.mjs';
 
 /** @import { Result } from './results.mjs' */
@@ -149,8 +149,7 @@ const CHECKS = {
  * @returns {readonly Check[]}
  */
 export function checksOf(parts, tiers) {
-  const given = parts.filter((word) => /^\d+$/.test(word));
-  const versions = parts.includes('node') && given.length === 0 ? NODE_LINES : given;
+  const versions = parts.filter((word) => /^\d+$/.test(word));
   // A check has no count of skipped tests, so a recorded run installs the programs that CI does, and must skip nothing.
   const variables = parts.includes('record') ? { CI: 'true' } : {};
   return [

@@ -26,10 +26,7 @@ describe('the check of another Node.js version @ci', () => {
   before(() => {
     clone = new SmallClone();
     clone.write(CHECKS, readFileSync(join(packageRoot, CHECKS), 'utf8'));
-    clone.write(
-      'spec/runner/node-line.mjs',
-      'export const NODE_LINES = [], nodeLine = () => process.execPath;',
-    );
+    clone.write('spec/runner/node-line.mjs', 'export const nodeLine = () => process.execPath;');
     clone.writeTable({});
     clone.writeSpec('local', "it('works', () => {}); it('needs a program', function () { this.skip(); });");
   });
@@ -40,6 +37,12 @@ describe('the check of another Node.js version @ci', () => {
     const { passed, failed } = JSON.parse(clone.read('spec/last-runs.json')).runs['Node.js 99'];
     assert.deepEqual([status, passed, failed], [1, 0, 1]);
     assert.match(stdout, /^FAILED: .*skipped.*needs a program/m);
+  });
+
+  it('needs a version', () => {
+    const { status, stderr } = clone.run(['node']);
+    assert.equal(status, 1);
+    assert.match(stderr, /needs a major version/);
   });
 
   it('may skip a test if it is not recorded', () => {

@@ -2,9 +2,6 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** The major versions of Node.js on which the specs without hosts run, in addition to the oldest supported one. */
-export const NODE_LINES = ['22', '24', '26'];
-
 /** Downloads the `node` of a major version from the npm registry into the clone. @returns its path */
 export function nodeLine(root, line) {
   const folder = join(root, '.ts-play/node', line);

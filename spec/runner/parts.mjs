@@ -7,7 +7,7 @@ import { hasTestsIn, TIER_NAMES } from './tiers.mjs';
 /** @import { Tier } from './tiers.mjs' */
 
 const ALL = ['checks', 'coverage', 'hosts'];
-const FULL = ['full', ...ALL, 'long', 'node', 'record'];
+const FULL = ['full', ...ALL, 'long', 'record'];
 /** The words that stand for other parts. `checks` selects every check of the tier. @type {Readonly<Record<string, readonly string[]>>} */
 const GROUPS = {
   quick: ['quick', 'checks', 'specs'],
@@ -22,7 +22,7 @@ const GROUPS = {
 };
 /** The words that set the tier. @type {Readonly<Record<Tier, readonly string[]>>} */
 const TIER_WORDS = { quick: ['quick', 'core'], ci: ['ci', 'sample'], full: ['full', 'rest', 'all'] };
-const OTHERS = ['lint', 'types', 'scripts', 'package', 'api', 'newest-ansible', 'rare', 'sample'];
+const OTHERS = ['lint', 'types', 'scripts', 'package', 'api', 'newest-ansible', 'node', 'rare', 'sample'];
 
 /**
  * @param {readonly string[]} words
@@ -43,6 +43,8 @@ export function partsOf(words) {
     throw new Error(
       `there is no part ${unknown.join(', ')}\ngive the path of a .spec.ts file, or: ${[...known].join(', ')}\nspec/README.md explains the tiers quick, ci and full, and the other parts`,
     );
+  if (words.includes('node') && !words.some((word) => /^\d+$/.test(word)))
+    throw new Error('`node` needs a major version of Node.js, as in `npm test -- node 27`');
   return parts;
 }
 

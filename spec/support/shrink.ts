@@ -12,7 +12,7 @@ export async function shrunk<T>(
 ): Promise<T> {
   let best = failing;
   let tried = 0;
-  for (let improved = true; improved && tried < most; ) {
+  for (let improved = true; improved && tried < most;) {
     improved = false;
     for (const smaller of smallerCases(best)) {
       tried += 1;

@@ -3,7 +3,6 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { packageRoot } from '../../lib/util/package.ts';
 import { manual } from '../support/manual.ts';
@@ -26,10 +25,8 @@ describe('the examples of specs in docs/guide/testing.md @full', () => {
       const [, code = ''] = /^```ts\n([\s\S]*?)^```/m.exec(part) ?? [];
       const file = join(folder, `${title.replaceAll(/\W/g, '-')}.spec.ts`);
       writeFileSync(file, code);
-      // Node.js 20 can't run TypeScript itself.
-      const jiti = pathToFileURL(join(packageRoot, 'node_modules/jiti/lib/jiti-register.mjs')).href;
-      const args = ['--import', jiti, '--test-reporter', 'tap', file];
-      const env = { ...process.env, NODE_TEST_CONTEXT: '', JITI_FS_CACHE: join(folder, 'cache') };
+      const args = ['--test-reporter', 'tap', file];
+      const env = { ...process.env, NODE_TEST_CONTEXT: '' };
       const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: folder, env }).catch(
         (error: { readonly stdout: string; readonly stderr: string }) => error,
       );

@@ -73,7 +73,7 @@ export function joiningFiles(name: string, tsPlay: string): Project['files'] {
 
 function manifest(name: string, tsPlay: string, scripts: Project['scripts']): object {
   // The same versions as those of ts-play itself, so that npm installs each package once.
-  const { '@types/node': nodeTypes = '*', jiti = '*', typescript = '*' } = ownManifest().dependencies;
+  const { '@types/node': nodeTypes = '*', typescript = '*' } = ownManifest().dependencies;
   return {
     name,
     private: true,
@@ -86,7 +86,7 @@ function manifest(name: string, tsPlay: string, scripts: Project['scripts']): ob
         /* verbatim */ 'ts-play schema > inventory.schema.json && ts-play schema --vars > vars.schema.json',
     },
     dependencies: { 'ts-play': tsPlay },
-    devDependencies: { '@types/node': nodeTypes, jiti, typescript },
+    devDependencies: { '@types/node': nodeTypes, typescript },
     // npm then skips compiling their optional native code, which ts-play does not need.
     allowScripts: { 'cpu-features': false, ssh2: false },
   };
@@ -94,8 +94,8 @@ function manifest(name: string, tsPlay: string, scripts: Project['scripts']): ob
 
 const TSCONFIG = {
   compilerOptions: {
-    target: 'es2023',
-    lib: ['es2023'],
+    target: 'es2025',
+    lib: ['es2025'],
     module: 'nodenext',
     strict: true,
     noEmit: true,

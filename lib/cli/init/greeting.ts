@@ -16,8 +16,7 @@ export function greetingProject(isHost: boolean): Project {
       'roles/greeting/templates/greeting.j2': TEMPLATE,
       'roles/greeting/greeting.spec.ts': isHost ? SPEC : HOSTLESS_SPEC,
     },
-    // Node.js 20 can't run TypeScript by itself.
-    scripts: { test: 'node --import jiti/register --test roles/*/*.spec.ts' },
+    scripts: { test: 'node --test roles/*/*.spec.ts' },
     next: [
       '  npm run check                # types, inventory and variables; contacts no host',
       '  npm test                     # the spec of the role, on this machine',

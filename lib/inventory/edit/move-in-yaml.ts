@@ -91,7 +91,7 @@ function linesOf(text: string, pair: Pair): { readonly start: number; readonly e
     start = above;
   }
   let end = text.indexOf('\n', offsetOf(pair)) + 1 || text.length;
-  for (let at = end; at < text.length; ) {
+  for (let at = end; at < text.length;) {
     const next = text.indexOf('\n', at) + 1 || text.length;
     const line = text.slice(at, next);
     if (line.trim() !== '' && line.search(/\S/) <= column) break;

@@ -50,7 +50,7 @@ export async function callInventory(make: () => unknown, file: string, seconds: 
   }
 }
 
-/** For programs without a loader of their own: Node.js 20 does not read TypeScript itself. */
+/** For programs without a loader of their own: Node.js itself ignores tsconfig.json. */
 async function importFile(file: string): Promise<unknown> {
   const { tsconfig, problem } = await tsconfigFor(resolve(file));
   try {

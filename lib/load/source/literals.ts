@@ -28,7 +28,7 @@ export function scan(source: string): { readonly code: string; readonly literals
   const blank = (at: number, text: string) => {
     code += source.slice(code.length, at) + text.replaceAll(/[^\n]/g, ' ');
   };
-  for (let next = match(NEXT, 0); next; ) {
+  for (let next = match(NEXT, 0); next;) {
     const { 0: char, index } = next;
     let end = index + 1;
     const kind = char === '`' ? (match(TAG, index) ? 'tagged' : 'template') : char === '}' && open.pop();

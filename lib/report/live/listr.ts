@@ -135,10 +135,9 @@ function rendererFor({ paint }: Screen, rows: Rows, beforeFrame: () => void) {
     #lastDraw = Number.NEGATIVE_INFINITY;
     #isSuspended = false;
 
-    override render(): Promise<void> {
-      const ready = super.render();
-      liveView.suspend = () => ready.then(() => this.#suspend());
-      return ready;
+    override render(): void {
+      super.render();
+      liveView.suspend = () => this.#suspend();
     }
 
     override end(): void {
@@ -147,10 +146,10 @@ function rendererFor({ paint }: Screen, rows: Rows, beforeFrame: () => void) {
       super.end();
     }
 
-    /** Listr has no public way to pause, and it holds back all other output while it draws. */
+    /** Listr has no public way to pause, and it intercepts all other output while it draws. */
     #suspend(): () => void {
       this.#isSuspended = true;
-      this['updater'].clear();
+      this['logger'].process.clear();
       this['logger'].process.release();
       return () => {
         if (this.#isSuspended) this['logger'].process.hijack();
@@ -162,13 +161,9 @@ function rendererFor({ paint }: Screen, rows: Rows, beforeFrame: () => void) {
     override update(): void {
       const now = performance.now();
       if (this.#isSuspended || now - this.#lastDraw < MIN_FRAME_MS) return;
+      beforeFrame();
       super.update();
       this.#lastDraw = performance.now();
-    }
-
-    override create(options?: Parameters<DefaultRenderer['create']>[0]): string {
-      beforeFrame();
-      return super.create(options);
     }
 
     protected override style(task: ListrRendererTask<typeof DefaultRenderer>, output?: boolean): string {

@@ -132,7 +132,7 @@ export class Transaction {
     const { signal } = this.#step;
     const script = decide(this.#timer, proposed);
     const end = Math.min(this.#left(), 0) - LATE_SECONDS;
-    for (let shell: Pick<Shell, 'ask'> | PlayError = first; this.#left() > end; ) {
+    for (let shell: Pick<Shell, 'ask'> | PlayError = first; this.#left() > end;) {
       if (!(shell instanceof PlayError)) {
         const asked = shell.ask([{ script }], { fresh: true, seconds: VERDICT_SECONDS });
         const [answer] = await asked.catch(() => []);

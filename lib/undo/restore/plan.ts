@@ -73,7 +73,7 @@ export function planOf(
   // A record of `pruned` stays with its resource, but keeps nothing else.
   const binding = () => new Map([...kept].filter(([{ name }]) => !isPruningRecord(name)));
   // Keeping one difference can require keeping others. Each pass but the last one keeps at least one more.
-  for (let size = -1; size !== kept.size; ) {
+  for (let size = -1; size !== kept.size;) {
     size = kept.size;
     for (const rule of force ? SAFETY : [...SAFETY, ...CONSISTENCY]) {
       const restored = new Map(pathsIn(open()).map((each) => [each.path, each]));

@@ -59,15 +59,17 @@ export function originalLine(file: string, line: number, column: number): { file
   return { file: entry.originalSource, line: entry.originalLine + 1 };
 }
 
+type LinkedMap = Omit<SourceMapPayload, 'sources'> & { sources: string[] };
+
 /** The source map that a file links to, with absolute paths. Packages are often published without their maps. */
-function linkedMap(url: URL): SourceMapPayload | undefined {
+function linkedMap(url: URL): LinkedMap | undefined {
   return orUndefined(() => {
     const [, link] = /\/\/# sourceMappingURL=(\S+)\s*$/.exec(readFileSync(url, 'utf8')) ?? [];
     if (link === undefined) return undefined;
     const [, inline] = link.split(';base64,');
     const base = inline === undefined ? new URL(link, url) : url;
     const text = inline === undefined ? readFileSync(base) : Buffer.from(inline, 'base64');
-    const map = JSON.parse(String(text)) as SourceMapPayload;
+    const map = JSON.parse(String(text)) as LinkedMap;
     const pathOf = (source: string) => fileURLToPath(new URL((map.sourceRoot ?? '') + source, base));
     return { ...map, sources: map.sources.map(pathOf) };
   });

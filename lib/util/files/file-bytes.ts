@@ -79,7 +79,7 @@ function copyAccess({ uid, gid, mode }: Stats, file: string): void {
 }
 
 function writeAll(handle: number, bytes: Buffer): void {
-  for (let done = 0; done < bytes.length; ) {
+  for (let done = 0; done < bytes.length;) {
     try {
       done += writeSync(handle, bytes, done);
     } catch (error) {

@@ -61,7 +61,7 @@ function isLiteralAt({ special, delimiter }: Place, value: string): boolean {
 function expressionPlace({ reader, text, words = [] }: Embedded, before: string): Place | undefined {
   if (!/^(?:sed|perl|[gm]?awk)$/.test(reader)) return undefined;
   const isBasic = reader === 'sed' && !words.some((word) => /^-[nsuz]*[Er]|^--regexp-extended$/.test(word));
-  for (let rest = before; rest !== ''; ) {
+  for (let rest = before; rest !== '';) {
     const pattern = firstMatch(OPEN_PATTERNS, rest);
     const delimiter = (pattern ?? OPEN_REPLACEMENT.exec(rest))?.[1];
     if (delimiter !== undefined) {

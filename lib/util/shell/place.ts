@@ -73,7 +73,7 @@ export function stepsOf(code: string): readonly Step[] {
   const reader = new Reader(code);
   const { stack } = reader;
   const steps: Step[] = [];
-  for (let at = 0; at < code.length; ) {
+  for (let at = 0; at < code.length;) {
     const [from, size, outer] = [at, stack.length, stack[1]];
     at = reader.read(at);
     steps.push({
@@ -103,7 +103,7 @@ class Reader {
 
   /** Reads to the end. It skips balanced code, unless a line break in it would begin a here-document. */
   readAll(): void {
-    for (let at = 0; at < this.#code.length; ) {
+    for (let at = 0; at < this.#code.length;) {
       BALANCED.lastIndex = at;
       const canSkip = this.stack.at(-1)?.kind === 'code' && this.#announced.length === 0;
       at = canSkip && BALANCED.test(this.#code) ? BALANCED.lastIndex : this.read(at);

@@ -24,7 +24,7 @@ export function translateRegex(regex: string, given = '', shown = regex): Transl
   const context = { isMultiline: all.includes('m'), isVerbose: all.includes('x') };
   let source = '';
   let inSet = false;
-  for (let at = 0; at < body.length; ) {
+  for (let at = 0; at < body.length;) {
     const rest = body.slice(at);
     const position = shown.length - rest.length + 1;
     const refuse: Refuse = (construct, next) =>

@@ -26,7 +26,7 @@ export async function workingCommand(
   };
   const tried = new Set<string>();
   // The scope only grows, so a command repeats after a finite number of rounds.
-  for (let open = conflicts; open.length > 0; ) {
+  for (let open = conflicts; open.length > 0;) {
     const missing = open.flatMap((conflict) => conflict.missing);
     scope = extended(scope, missing, hosts.length);
     if (tried.has(commandOf(scope)) || missing.some(({ host, part }) => statusOf(host, part) === 'absent'))

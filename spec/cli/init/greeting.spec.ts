@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
 import { greetingProject } from '../../../lib/cli/init/greeting.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { manual } from '../../support/manual.ts';
@@ -26,7 +25,6 @@ describe('the project of ts-play init on a machine that can’t be a host @full'
       mkdirSync(place.path(folder), { recursive: true });
     place.write({ ...greetingProject(false).files, 'package.json': '{ "type": "module" }' });
     symlinkSync(packageRoot, place.path('node_modules/ts-play'));
-    symlinkSync(join(packageRoot, 'node_modules/jiti'), place.path('node_modules/jiti'));
     const { argv, options } = place.commandLine('site.ts', '--list-hosts');
     const node = (...args: readonly string[]) =>
       execFileSync(process.execPath, args, {
@@ -35,6 +33,6 @@ describe('the project of ts-play init on a machine that can’t be a host @full'
         encoding: 'utf8',
       });
     assert.match(node(...argv.slice(1)), /1 hosts?\n {2}web1\n/);
-    assert.match(node('--import', 'jiti/register', '--test', 'roles/greeting/greeting.spec.ts'), /pass 1\b/);
+    assert.match(node('--test', 'roles/greeting/greeting.spec.ts'), /pass 1\b/);
   });
 });

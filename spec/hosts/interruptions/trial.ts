@@ -43,7 +43,7 @@ export async function interrupt(
 /** Follows the first advice until status.ts finds no problem. The next site.ts must change nothing. @returns the commands */
 export async function followAdvice(play: Play): Promise<readonly string[]> {
   const steps: string[] = [];
-  for (let waits = 0; ; ) {
+  for (let waits = 0; ;) {
     const { causes = [] } = await statusOf(play);
     if (causes.length === 0) break;
     const story = `after ${steps.join('; ') || 'the interruption'}: ${JSON.stringify(causes, null, 1)}`;

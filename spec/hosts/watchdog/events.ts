@@ -32,7 +32,7 @@ async function withClient<T>(work: (ask: (code: string) => Promise<unknown>) => 
   try {
     return await work(async (code) => {
       child.stdin.write(`${JSON.stringify(code)}\n`);
-      return JSON.parse((await lines.next()).value);
+      return JSON.parse(String((await lines.next()).value));
     });
   } finally {
     child.kill();

@@ -18,7 +18,7 @@ function live(colour = false) {
 
 /** Waits until it has been drawn; how long that takes depends on the load of the machine. */
 async function drawn(terminal: FakeTerminal, what: RegExp): Promise<void> {
-  for (const end = Date.now() + 60_000; Date.now() < end && !what.test(terminal.text); ) await sleep(20);
+  for (const end = Date.now() + 60_000; Date.now() < end && !what.test(terminal.text);) await sleep(20);
   assert.match(terminal.text, what);
 }
 

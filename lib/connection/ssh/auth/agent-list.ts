@@ -23,7 +23,7 @@ export function listIdentities(path: string): Promise<readonly Identity[]> {
     socket.on('error', reject);
     socket.on('timeout', () => socket.destroy(new Error(`no answer within ${TIMEOUT_MS / 1000} s`)));
     socket.on('close', () => reject(new Error('it closed the connection')));
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       received = Buffer.concat([received, chunk]);
       if (received.length < 4 || received.length < 4 + received.readUInt32BE(0)) return;
       try {

@@ -35,7 +35,7 @@ function runOnHosts(run: string): string {
 export async function takeOver(session: HostSession, host: string, own: Identity): Promise<void> {
   const ask = async (script: ReturnType<typeof sh>) =>
     (await session.ask([{ script }], { fresh: true, seconds: 3 * WAIT_SECONDS }))[0];
-  for (let hasEnded = false; ; ) {
+  for (let hasEnded = false; ;) {
     const answer = await ask(askUnderway());
     if (typeof answer !== 'object') throw new Error("can't list the changes that the lost worker has begun");
     const earlier = readUnderway(answer.stdout).filter(({ run, playbook }) => {

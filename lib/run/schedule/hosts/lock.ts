@@ -137,7 +137,7 @@ function keep(session: HostSession, taken: Held, running: Locking): Release {
   let current = taken;
   let isReleased = false;
   const watch = async () => {
-    for (let refusals = 0; !isReleased; ) {
+    for (let refusals = 0; !isReleased;) {
       const lost = await current.ended;
       // If the host restarts as planned, its task connects again first, and gives it more time.
       await sleep(RETRY_SECONDS * 1000, undefined, { ref: false });

@@ -34,7 +34,7 @@ export function keysIn(text: string): Keys {
 
 function fingerprintsOf(bytes: Buffer): readonly string[] {
   const found: string[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const { tag, start, length } = headerAt(bytes, at);
     at = start + length;
     if (!(at <= bytes.length)) return [];

@@ -127,7 +127,7 @@ function propertiesOf({ fields, properties: { headers = {}, ...others } }: Deliv
 
 /** Dead letters count for the queue that they come from. */
 async function readDead({ client, see }: Scene): Promise<void> {
-  for (let quiet = 0; quiet < 10; ) {
+  for (let quiet = 0; quiet < 10;) {
     const one = await client.get('dead');
     quiet = one === undefined ? quiet + 1 : 0;
     if (one === undefined) {

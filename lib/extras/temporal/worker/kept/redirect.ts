@@ -91,12 +91,9 @@ export function redirectImports(files: KeptFiles): void {
     const isOld = typeof path === 'string' && /\.c?js$/.test(path) && isKept(path);
     return real(isOld ? fs.readFileSync(path, 'utf8') : source, path, ...rest);
   });
-  // The versions of Node.js with these hooks do not read ES modules through the functions that are redirected.
-  Reflect.get(
-    module,
-    'registerHooks',
-  )?.({
-    load(url: string, context: object, next: (url: string, context: object) => { format?: string }) {
+  // Node.js does not read ES modules through the functions that are redirected.
+  module.registerHooks({
+    load(url, context, next) {
       const loaded = next(url, context);
       const path = pathOf(new URL(url));
       return isKept(path) ? { ...loaded, source: fs.readFileSync(String(path), 'utf8') } : loaded;
