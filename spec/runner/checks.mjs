@@ -149,7 +149,8 @@ const CHECKS = {
  * @returns {readonly Check[]}
  */
 export function checksOf(parts, tiers) {
-  const versions = parts.filter((word) => /^\d+$/.test(word));
+  const given = parts.filter((word) => /^\d+$/.test(word));
+  const versions = parts.includes('node') && given.length === 0 ? ['26'] : given;
   // A check has no count of skipped tests, so a recorded run installs the programs that CI does, and must skip nothing.
   const variables = parts.includes('record') ? { CI: 'true' } : {};
   return [

@@ -39,10 +39,8 @@ describe('the check of another Node.js version @ci', () => {
     assert.match(stdout, /^FAILED: .*skipped.*needs a program/m);
   });
 
-  it('needs a version', () => {
-    const { status, stderr } = clone.run(['node']);
-    assert.equal(status, 1);
-    assert.match(stderr, /needs a major version/);
+  it('uses version 26 by default', () => {
+    assert.match(clone.run(['node']).stdout, /^== Node\.js 26$/m);
   });
 
   it('may skip a test if it is not recorded', () => {

@@ -43,8 +43,6 @@ export function partsOf(words) {
     throw new Error(
       `there is no part ${unknown.join(', ')}\ngive the path of a .spec.ts file, or: ${[...known].join(', ')}\nspec/README.md explains the tiers quick, ci and full, and the other parts`,
     );
-  if (words.includes('node') && !words.some((word) => /^\d+$/.test(word)))
-    throw new Error('`node` needs a major version of Node.js, as in `npm test -- node 27`');
   return parts;
 }
 
