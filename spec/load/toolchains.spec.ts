@@ -9,7 +9,14 @@ import { ownManifest, packageRoot } from '../../lib/util/package.ts';
 import { packInto } from '../support/tarball.ts';
 import { type Files, TemporaryProject } from './project.ts';
 
-const TOOLS = ['jest@30.5.2', 'ts-jest@29.4.16', 'typescript@5.9.3', 'vitest@5.1.2', 'tsx@4.23.18'];
+const TOOLS = [
+  'jest@30.5.2',
+  'ts-jest@29.4.16',
+  'typescript@5.9.3',
+  'vite@8.4.6',
+  'vitest@5.1.2',
+  'tsx@4.23.18',
+];
 
 const ROLE: Files = {
   'src/defaults/main.yml': 'motd_text: Welcome\n',
