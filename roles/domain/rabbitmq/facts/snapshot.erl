@@ -23,7 +23,9 @@ live() ->
       booting => not IsUp,
       pausedWith => case State of paused -> nodes(); _ -> null end,
       alarms => try running = State, cluster:own_alarms() catch _:_ -> [] end,
-      isDraining => State =:= running andalso (catch rabbit_maintenance:is_being_drained_local_read(node())) =:= true,
+      %% Despite its name, this asks another member if only that one has Mnesia's table, and would wait for a lost one.
+      isDraining => State =:= running andalso
+          prelude:within(3000, fun() -> catch rabbit_maintenance:is_being_drained_local_read(node()) end, false) =:= true,
       ports => try
           [Name | _] = string:lexemes(atom_to_list(node()), "@"),
           {port, Port, _} = erl_epmd:port_please(Name, {127, 0, 0, 1}, 1000),

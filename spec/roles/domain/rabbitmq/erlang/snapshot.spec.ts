@@ -29,6 +29,17 @@ describe('the state of a broker @ci', () => {
   it('has no connections of guest if the version cannot list them', () =>
     assert.equal(reported({ list: 'error(undef)' }), '{[<<"own">>,<<"lost">>],[]}'));
 
+  it('waits only briefly for its maintenance status, which a lost member may store', () => {
+    const isDraining = (answer: string) =>
+      withStubs(
+        ['snapshot:live'],
+        `({rabbit, is_running}, _) -> true; ({rabbit_maintenance, is_being_drained_local_read}, _) -> true;
+({rpc, call}, [_, erlang, apply, [Fun, []], _]) -> ${answer}`,
+        'maps:get(isDraining, Snapshot@live())',
+      );
+    assert.deepEqual(['apply(Fun, [])', '{badrpc, timeout}'].map(isDraining), ['true', 'false']);
+  });
+
   it('needs no answer from other members without the user guest', () =>
     assert.equal(
       reported({ guest: '{error, not_found}', isAnswered: false }),
