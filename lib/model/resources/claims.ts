@@ -11,13 +11,7 @@ export function withClaims(resources: readonly Resource[], claims: Claims): read
   for (const name of Object.keys(claims)) if (!names.has(name)) own.push(vague(name, claims[name] ?? ''));
   return own.map((each) => {
     const name = nameOf(each);
-    // Node.js 20 is slow to add properties to a spread object, and a task can have thousands of claims.
-    return Object.assign(
-      {},
-      each,
-      { claim: claims[name] },
-      `secret ${name}` in claims ? { isSecret: true } : {},
-    );
+    return { ...each, claim: claims[name], ...(`secret ${name}` in claims && { isSecret: true }) };
   });
 }
 

@@ -195,11 +195,7 @@ function found<T extends Named>(all: readonly T[], wanted: Named): T | undefined
 function withoutType(wanted: WantedQueue): WantedQueue {
   const { 'x-queue-type': argument, ...rest } = wanted.arguments;
   const type = wanted.type ?? (typeof argument === 'string' ? argument : undefined);
-  // Node.js 20 is slow to add a property to a spread object.
-  return Object.assign({}, wanted, {
-    type: type === undefined ? undefined : queueType(type),
-    arguments: rest,
-  });
+  return { ...wanted, type: type === undefined ? undefined : queueType(type), arguments: rest };
 }
 
 function unchangeable(what: string, differing: readonly Change[], remove: string): string | undefined {
