@@ -24,7 +24,8 @@ import {
 import { CHECK, checkScriptTask } from '../domain/keepalived/check-script.ts';
 import { askDeployedKeepalived } from '../domain/keepalived/deployed.ts';
 import { priorities, rankOf } from '../domain/keepalived/priority.ts';
-import { serverBehind } from '../domain/rolling/brokers/server.ts';
+import { type Component, returnScript, takeOut } from '../domain/markers/out-of-service.ts';
+import { serverOn } from '../domain/rolling/brokers/components.ts';
 import type { ProxyChange } from '../domain/rolling/proxies/change.ts';
 import { ALWAYS } from '../domain/rolling/sequence.ts';
 import { type Route, routesOf, tryRoutes } from '../domain/routes/links.ts';
@@ -34,9 +35,12 @@ import { varsOf } from '../domain/vars-of.ts';
 import { askCheckedBroker, listensForVips, reachesBroker } from './client-tests.ts';
 import { requireSafeRollback } from './keepalived-rollback.ts';
 import { testLogins } from './logins.ts';
+import { mismatchedRoutes } from './mismatched-routes.ts';
 import { verifiedReload } from './reload.ts';
 
 const FILES = [CONFIG, USERS, PEM, CHECK_LOGIN, UNIT, ADMIN_UNIT, PROFILE, ...OLD_WORKER_FILES];
+
+const serverOf = ({ broker, proxy }: Route): Component => serverOn(brokerOf(broker), proxy.name);
 
 /** How running proxies get a new configuration. A reload keeps their connections, so no virtual IP has to move. */
 export async function haproxyChange(context: StepContext<HaproxyVars>): Promise<ProxyChange<HaproxyVars>> {
@@ -46,19 +50,31 @@ export async function haproxyChange(context: StepContext<HaproxyVars>): Promise<
     requireSafeRollback(context),
   ]);
   const hasBroker = !context.check && (await isAnyBrokerServing(context, routes));
+  // Check mode predicts these drains in the step that sends clients to the ready brokers.
+  const mismatched = context.check ? [] : await mismatchedRoutes(context, routes);
   return {
     isSimultaneous: false,
     ...(hasBroker && { testLogins }),
-    cycleOf({ host, tasks }, heldVips) {
+    cycleOf({ host, tasks, isUnfinished }, heldVips) {
+      const isOwn = ({ proxy }: Route) => proxy.name === host.name;
+      const drains = mismatched.filter(isOwn);
+      // An unfinished change may have drained them already.
+      const returning = drains.filter(({ isOut, isDrained }) => !isDrained && (isUnfinished || !isOut));
+      const drained = routes.filter(
+        (route) => isOwn(route) && (route.isOut || route.isDrained) && !returning.includes(route),
+      );
       const checkPort = keepaliveds.get(host.name)?.checkPort;
       const following = checkFollows(host, checkPort, rankOf(host.name, priorities(context.playHosts)));
       return {
         paths: [...FILES, homeFolder(host.vars.haproxy_root), ...(checkPort ? [CHECK] : [])],
-        change: [...tasks, flushHandlers(ALWAYS), ...following],
+        change: [
+          ...tasks,
+          flushHandlers(ALWAYS),
+          ...following,
+          ...drains.map((route) => takeOut(serverOf(route), ALWAYS)),
+        ],
         verify: [...listensForVips(host), ...(hasBroker ? reachesBroker(host, heldVips) : [])],
-        activate: activate(
-          routes.filter(({ proxy, isOut, isDrained }) => proxy.name === host.name && (isOut || isDrained)),
-        ),
+        activate: activate(drained, returning),
       };
     },
   };
@@ -90,8 +106,11 @@ function checkFollows(
   return [checkScriptTask({ ...host, vars: varsOf<KeepalivedVars>(host, keepalivedSettings) }, rank)];
 }
 
-/** @param drained the servers to drain again, because a reload resets their state */
-function activate(drained: readonly Route[]): Script {
+/**
+ * @param drained the servers to drain again, because a reload resets their state
+ * @param returning the servers that were drained only for the new configuration
+ */
+function activate(drained: readonly Route[], returning: readonly Route[]): Script {
   return lines(
     sh`systemctl is-active -q haproxy.service || restored=haproxy.service
 case $restored in
@@ -101,6 +120,7 @@ case $restored in
     ${restart('haproxy').script} ;;
   *) ${verifiedReload(reload('haproxy')).script} ;;
 esac`,
-    ...drained.map(({ broker }) => serverBehind(brokerOf(broker)).remove),
+    ...drained.map((route) => serverOf(route).remove),
+    ...returning.map((route) => returnScript(serverOf(route))),
   );
 }

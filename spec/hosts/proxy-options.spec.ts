@@ -290,6 +290,29 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
     assertUnchanged(await site());
   });
 
+  it('rolls back and completes a change of the PROXY protocol that the health check cannot see', async () => {
+    const changed = {
+      haproxy_check: 'connect',
+      haproxy_proxy_protocol: true,
+      rabbit_config_proxy_protocol: true,
+    };
+    const args = ['-e', JSON.stringify(changed)];
+    await underLoad(async () => {
+      const failed = await site([...args, '-e', 'haproxy_front_bind=127.0.0.1']);
+      assert.match(troubles(failed), /keeps its previous configuration of haproxy/);
+      assert.match(tasksWith('changed', failed).join(), /take out hadoop003 behind the HAProxy/);
+      for (const proxy of PROXIES) {
+        assert.equal(await on(proxy, 'ls /var/lib/ts-play/rabbitmq/out'), 'server-hadoop001');
+        // The restored check sees the restarted broker as down, until it passes a login to the management API.
+        assert.match(Object.values(await backends(proxy)).join(), /^(DOWN|DRAIN)[^,]*,UP,UP$/);
+      }
+      const done = await site(args);
+      assert.equal(done.code, 0, troubles(done));
+    });
+    for (const proxy of PROXIES) assert.deepEqual(Object.values(await backends(proxy)), ['UP', 'UP', 'UP']);
+    assertUnchanged(await site(args));
+  });
+
   describe('with the first inventory', () => {
     before(async () => assert.equal((await site()).code, 0));
     describeOneSide();

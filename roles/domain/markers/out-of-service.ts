@@ -111,6 +111,10 @@ export function isTakenOutBy(pending: readonly Pending[], component: Component):
   return pending.some(({ claims }) => claims[claimOf(component)] === 'yes');
 }
 
+/** Returns a component to service, and removes its mark. */
+export const returnScript = (component: Component): Script =>
+  lines(component.restore, sh`rm -f ${markOf(component)}`);
+
 export const putBackType: TaskType<Component, ServiceState> = {
   name: 'put-back',
   title: ({ title }) => `put back ${title}`,
@@ -122,7 +126,7 @@ export const putBackType: TaskType<Component, ServiceState> = {
       ? [{ what: 'state', from: 'out', to: 'in service' }]
       : [];
   },
-  apply: (component) => lines(component.restore, sh`rm -f ${markOf(component)}`),
+  apply: returnScript,
 };
 
 /** Takes a component out of service. The mark is written first. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { debug, sh } from '../../../lib/index.ts';
+import { afterProxies } from '../../../roles/domain/rolling/brokers/both-sides.ts';
 import { haproxyChange } from '../../../roles/haproxy-build/change.ts';
 import { haproxyHosts, useSystemd, VIP } from '../proxy-scene.ts';
 import { assertMatches, type Facts, first, scene, titlesOf } from '../scene.ts';
@@ -98,5 +99,64 @@ ${activate}`),
       });
       assert.deepEqual([...new Set(String(activate).match(/192\.0\.2\.\d+/g))], ['192.0.2.12']);
     }
+  });
+});
+
+describe('a change of the PROXY protocol while brokers wait for their restart', () => {
+  const LINKS = 'how HAProxy connects to the brokers';
+
+  /** The cycle of the proxy a. Of the brokers, only those in `ready` have the wanted setting. */
+  async function cycle({
+    ready = ['a'],
+    waiting = ['b'],
+    out = ['server-a'],
+    isWanted = true,
+    isUnfinished = false,
+    check = false,
+  }) {
+    const vars = { haproxy_proxy_protocol: isWanted };
+    const facts: Facts = {
+      ...HEALTHY,
+      [LINKS]: [HEALTHY[LINKS], ...out.map((mark) => `out ${mark}`)].join('\n'),
+      'listeners of the broker': (host) => ({ proxyProtocol: ready.includes(host) === isWanted }),
+    };
+    const { context } = scene(haproxyHosts(vars, vars), facts, { check });
+    context.handOff(afterProxies, new Map(waiting.map((name) => [name, { what: 'settings', files: [] }])));
+    const state = { differing: [], isRunning: true, isUnfinished, isDrained: false, tasks: [] };
+    const { change, activate } = (await haproxyChange(context)).cycleOf(
+      { ...state, host: first(context.hosts) },
+      [],
+    );
+    const rollback = String(activate);
+    return {
+      afterReload: titlesOf(change).slice(1),
+      drainedAgain: rollback.match(/ state drain /g)?.length ?? 0,
+      returned: rollback.match(/(?<=rm -f \S+\/server-)\w+/g) ?? [],
+    };
+  }
+  const DRAINS = { afterReload: ['take out b behind the HAProxy of a'], drainedAgain: 1, returned: ['b'] };
+
+  it('drains them directly after the reload, and a rollback returns them to service', async () => {
+    assert.deepEqual(await cycle({}), DRAINS);
+    assert.deepEqual(await cycle({ isWanted: false }), DRAINS);
+  });
+
+  it('also returns those that an interrupted change has drained', async () =>
+    assert.deepEqual(await cycle({ out: ['server-a', 'server-b'], isUnfinished: true }), DRAINS));
+
+  it('keeps those drained that a finished change or drain.ts has drained', async () => {
+    const kept = { ...DRAINS, returned: [] };
+    assert.deepEqual(await cycle({ out: ['server-b'] }), kept);
+    assert.deepEqual(await cycle({ out: ['drained.1-server-b'], isUnfinished: true }), kept);
+  });
+
+  it('drains no broker that has the setting or awaits no restart, never all, and none in check mode', async () => {
+    for (const options of [
+      { ready: ['a', 'b'] },
+      { waiting: [] },
+      { ready: [], waiting: ['a', 'b'] },
+      { check: true },
+    ])
+      assert.deepEqual(await cycle(options), { afterReload: [], drainedAgain: 1, returned: [] });
   });
 });
