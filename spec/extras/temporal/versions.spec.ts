@@ -98,6 +98,19 @@ describe('the process and the project of a run on Temporal @full', function () {
     await until('no snapshot is left', () => !readdirSync(join(fleet().folder, 'state/snapshots.v1')).length);
   });
 
+  it('removes its snapshot if the worker stops directly after the run', async () => {
+    const snapshots = () => readdirSync(join(fleet().folder, 'state/snapshots.v1'));
+    const client = await begun();
+    assert.equal(snapshots().length, 1);
+    go();
+    await client.ended;
+    worker.child.kill('SIGTERM');
+    await worker.ended;
+    const left = snapshots();
+    worker = await fleet().worker('restarted');
+    assert.deepEqual([client.code, left], [0, []], client.output);
+  });
+
   it('sends a source that the run has built anew', async () => {
     fleet().write({
       'build.mjs': `import { action, file, sh } from 'ts-play';

@@ -12,8 +12,12 @@ interface Entry {
   /** The packed ticket, once it is known. */
   ticket: string | undefined;
   users: number;
+  /** Of its latest activity, which knows the run's workflow. */
+  beats: Heartbeats;
   timer?: NodeJS.Timeout | undefined;
 }
+
+const isRunOver = async ({ name, beats }: Entry): Promise<boolean> => name !== undefined && beats.isRunOver();
 
 /** The processes of a worker's runs. Each stays until its run is over: it has the version of the project that the run began with. */
 export class RunProcesses {
@@ -45,6 +49,7 @@ export class RunProcesses {
       ...{ name: run?.name, ticket: run?.ticket },
       process: new RunProcess(this.#vault),
       users: 0,
+      beats,
     };
     this.#entries.add(entry);
     clearTimeout(entry.timer);
@@ -54,26 +59,32 @@ export class RunProcesses {
       return await work(entry.process, (as) => Object.assign(entry, { name: as?.name, ticket: as?.ticket }));
     } finally {
       entry.users -= 1;
-      if (entry.users === 0) this.#watch(entry, beats, entry.name === undefined ? 0 : PAUSE_MS.first);
+      entry.beats = beats;
+      if (entry.users === 0) this.#watch(entry, entry.name === undefined ? 0 : PAUSE_MS.first);
     }
   }
 
-  /** For a worker whose activities have ended. */
+  /** For a worker whose activities have ended. Only unfinished runs keep their snapshots. */
   async end(): Promise<void> {
-    await Promise.all([...this.#entries].map((entry) => this.#end(entry)));
+    await Promise.all(
+      [...this.#entries].map(async (entry) => {
+        const [isOver] = await Promise.all([isRunOver(entry), this.#end(entry)]);
+        if (isOver && entry.ticket) new Snapshot(entry.ticket).remove();
+      }),
+    );
   }
 
   #find(name: string | undefined): Entry | undefined {
     return [...this.#entries].find((each) => each.name && each.name === name && !each.process.isGone);
   }
 
-  #watch(entry: Entry, beats: Heartbeats, pause: number): void {
+  #watch(entry: Entry, pause: number): void {
     const look = async () => {
-      const isOver = entry.name !== undefined && (await beats.isRunOver());
+      const isOver = await isRunOver(entry);
       if (entry.timer !== timer) return;
       if (isOver && entry.ticket) new Snapshot(entry.ticket).remove();
       if (isOver || entry.name === undefined || entry.process.isGone) await this.#end(entry);
-      else this.#watch(entry, beats, Math.min(2 * pause, PAUSE_MS.most));
+      else this.#watch(entry, Math.min(2 * pause, PAUSE_MS.most));
     };
     const timer = setTimeout(() => void look(), pause);
     entry.timer = timer;
