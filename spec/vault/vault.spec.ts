@@ -86,7 +86,7 @@ describe('Vault @ci', () => {
       [text.replace('1.2', '1.0'), /format 1\.0 is unsupported/],
       [text.replaceAll('\n', ' '), /must end after AES256|not hex digits|incomplete/],
       [text.slice(0, -20), /incomplete/],
-      [text.replace(/\n3/, '\nx'), /not hex digits/],
+      [text.replace(/\n./, '\nx'), /not hex digits/],
       ['$ANSIBLE_VAULT', /without a version/],
     ] as const) {
       assert.match(refusal(() => new Vault([dev]).open(bad, 'it', {})).why ?? '', why);
