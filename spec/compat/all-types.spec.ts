@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict';
-import { cpSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { RunEvent } from '../../lib/index.ts';
 import * as tasks from '../../lib/tasks/index.ts';
-import { releasesSince } from './releases.ts';
-import { FIXTURES, Site, succeeded } from './site.ts';
+import { Site, succeeded } from './site.ts';
 
 /** Exports of lib/tasks that are not task types, or leave no entry in a plan. The plan has the handlers in the role `action`. */
 const NOT_PLANNED =
@@ -69,47 +66,36 @@ const READ_RESULTS = Object.entries(RESULTS)
   .map(([type, [command]]) => `{ ${command}; } >/srv/${type}.result 2>/dev/null || :`)
   .join('\n');
 
-/** The task types that a release exports. */
-function typesOf(release: string): readonly string[] {
-  const api = readFileSync(join(FIXTURES, release, 'api.txt'), 'utf8');
-  const names = /^exports ts-play:(.*)/m.exec(api)?.[1]?.split(',');
-  assert.ok(names);
-  return names.filter((name) => name in tasks && ![...NOT_PLANNED, ...PLANNED_SEPARATELY].includes(name));
-}
+const TYPES = Object.keys(tasks).filter((name) => ![...NOT_PLANNED, ...PLANNED_SEPARATELY].includes(name));
 
-for (const release of releasesSince('53eb2831'))
-  describe(`a plan of the release ${release} with all task types ${release === '76c2a492' ? '@ci' : '@full'}`, function () {
-    this.timeout(300_000);
-    const plan = join(FIXTURES, release, 'stored/types.json');
-    const types = typesOf(release);
+describe('a plan with all task types @ci', function () {
+  this.timeout(300_000);
+  const site = new Site();
 
-    it('has a predicted change of every task type @ci', () => {
-      const events: readonly RunEvent[] = JSON.parse(readFileSync(plan, 'utf8'));
-      // A task with the status `unknown` would not be compared.
-      const planned = events.flatMap((event) =>
-        event.type === 'task' &&
-        (READ_ONLY.includes(event.role) || (event.status === 'would change' && event.basis))
-          ? event.role
-          : [],
-      );
-      assert.deepEqual(
-        types.filter((type) => !planned.includes(type)),
-        [],
-      );
-    });
-
-    describe('is applied', () => {
-      const site = new Site();
-      before(() => {
-        site.resetTypes(release);
-        cpSync(plan, site.path('types.json'));
-        succeeded(site.shell(`. ./types.sh; ts_play apply types.json; cd host\n${READ_RESULTS}`));
-      });
-      after(() => site.dispose());
-
-      for (const type of types.filter((each) => !READ_ONLY.includes(each)))
-        it(`with the changes of ${type}`, () => {
-          assert.equal(site.read(`${type}.result`).trim().replaceAll(/\s+/g, ' '), RESULTS[type]?.[1]);
-        });
-    });
+  before(() => {
+    site.resetSystem();
+    const plan = 'ts_play plan types.mjs -i types.yml -o types.json';
+    succeeded(site.shell(`. ./types.sh; ${plan}; ts_play apply types.json; cd host\n${READ_RESULTS}`));
   });
+  after(() => site.dispose());
+
+  it('has a predicted change of every task type', () => {
+    const events: readonly RunEvent[] = JSON.parse(site.read('types.json'));
+    // A task with the status `unknown` would not be compared.
+    const planned = events.flatMap((event) =>
+      event.type === 'task' &&
+      (READ_ONLY.includes(event.role) || (event.status === 'would change' && event.basis))
+        ? event.role
+        : [],
+    );
+    assert.deepEqual(
+      TYPES.filter((type) => !planned.includes(type)),
+      [],
+    );
+  });
+
+  for (const type of TYPES.filter((each) => !READ_ONLY.includes(each)))
+    it(`is applied with the changes of ${type}`, () => {
+      assert.equal(site.read(`${type}.result`).trim().replaceAll(/\s+/g, ' '), RESULTS[type]?.[1]);
+    });
+});

@@ -1,7 +1,7 @@
 // @ts-check
-// `node spec/compat/record.mjs COMMIT` writes the fixtures of a release: its API, and what it stores.
+// `node spec/compat/record.mjs COMMIT` stores a release's journals, plans, cached facts, undo records and migration records.
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { prepareClone } from '../../lib/launch/setup.mjs';
 import { buildRelease } from './release.mjs';
@@ -12,43 +12,34 @@ await prepareClone({ specs: true });
 const compiled = new URL('../../dist/spec/compat/', import.meta.url);
 /** @type {typeof import('./site.ts')} */
 const { FIXTURES, Site, succeeded } = await import(`${compiled}site.js`);
-/** @type {typeof import('./surface.ts')} */
-const { surfaceOf, surfaceText } = await import(`${compiled}surface.js`);
 
 const release = buildRelease(commit);
 const folder = join(FIXTURES, commit);
-const surface = await surfaceOf(release);
 mkdirSync(folder, { recursive: true });
-writeFileSync(join(folder, 'api.txt'), surfaceText(surface));
-cpSync(join(release, 'playbooks'), join(folder, 'playbooks'), {
-  recursive: true,
-  filter: (path) => /(playbooks|\.ts)$/.test(path),
-});
+recordRuns();
+recordUndo();
+await recordFacts();
+await recordMigrations();
 
-if ('command ts-play plan' in surface) {
+function recordRuns() {
   const site = new Site();
+  const keep = (/** @type {string} */ name) =>
+    cpSync(site.path(name), join(folder, 'stored', name), { recursive: true });
   site.reset();
   const failed = site.inside('steps.ts -i hosts.yml', release);
   assert.equal(failed.code, 2, failed.stdout + failed.stderr);
-  cpSync(site.path('state'), join(folder, 'stored/state'), { recursive: true });
+  keep('state');
   site.reset();
-  const planned = site.inside('plan site.ts -i hosts.yml -o plan.json', release);
-  assert.equal(planned.code, 0, planned.stdout + planned.stderr);
-  cpSync(site.path('plan.json'), join(folder, 'stored/plan.json'));
-  if (surface['exports ts-play']?.includes('cron')) {
-    site.resetMore();
-    const more = site.inside('plan more.ts -i more.yml -o more.json', release);
-    assert.equal(more.code, 0, more.stdout + more.stderr);
-    cpSync(site.path('more.json'), join(folder, 'stored/more.json'));
-  }
-  site.resetTypes(commit);
+  succeeded(site.inside('plan site.ts -i hosts.yml -o plan.json', release));
+  keep('plan.json');
+  site.resetMore();
+  succeeded(site.inside('plan more.ts -i more.yml -o more.json', release));
+  keep('more.json');
+  site.resetSystem();
   succeeded(site.shell('. ./types.sh; ts_play plan types.mjs -i types.yml -o types.json', release));
-  cpSync(site.path('types.json'), join(folder, 'stored/types.json'));
+  keep('types.json');
   site.dispose();
-  await recordFacts();
 }
-if ('command ts-play undo' in surface) recordUndo();
-if (existsSync(join(release, 'roles/domain/migration'))) await recordMigrations();
 
 /** Archives the host after a run with undo records, and during `confirmed`. Git would lose the modes and times that undo compares. */
 function recordUndo() {

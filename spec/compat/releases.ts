@@ -1,6 +1,5 @@
-/** The commits of the releases, oldest first. Each has a folder in `fixtures`. */
+/** The commits of the releases with stored data, oldest first. Each has a folder in `fixtures`. */
 export const RELEASES: readonly string[] = [
-  '4ea9c33',
   '53eb2831',
   'b3a84e82',
   '5f4b7636',

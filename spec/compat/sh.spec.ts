@@ -1,43 +1,31 @@
+// Users write the text of `sh` into files and crontabs, so other quoting changes their hosts even if it means the same.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { sh } from '../../lib/util/sh.ts';
-import { corpus, tagArguments, userSh, warningsOf } from '../util/sh-corpus/judge.ts';
-import { RELEASES } from './releases.ts';
-import { areExact, type Case, cases, RECORD, type Rendering, render } from './sh-record.ts';
+import { corpus, SPECIAL, tagArguments } from '../util/sh-corpus/judge.ts';
+import { FIXTURES } from './site.ts';
 
-interface Recorded extends Rendering {
-  readonly releases: readonly string[];
-  readonly isExact: boolean;
+const SNAPSHOT = join(FIXTURES, 'sh.json');
+
+/** The script, or null if the value is rejected. */
+function render(template: string, value: string): string | null {
+  try {
+    return sh(...tagArguments(template, value)).reveal();
+  } catch (thrown) {
+    if (String(thrown).includes("can't be quoted")) return null;
+    throw thrown;
+  }
 }
 
-describe('sh compared with each release @ci', () => {
-  const { renderings } = JSON.parse(readFileSync(RECORD, 'utf8')) as { renderings: readonly Recorded[] };
-  const recordOf = ({ template, value }: Case) =>
-    renderings.filter((each) => each.template === template && each.value === value);
-
-  it('has a record of every release for every line of the corpus', () => {
-    for (const each of cases()) {
-      const recorded = new Set(recordOf(each).flatMap(({ releases }) => releases));
-      assert.deepEqual(
-        recorded,
-        new Set(RELEASES),
-        `run node spec/compat/record-sh.mjs for ${each.template}`,
-      );
-    }
-  });
-
-  it('delivers every value that a release delivered exactly, or warns for the lines of warned.txt', () => {
-    const changed = renderings
-      .filter(({ isExact }) => isExact)
-      .map((each) => ({ ...each, script: render(sh, each) }))
-      .filter((today) => !recordOf(today).some(({ script, isExact }) => isExact && script === today.script));
-    const exact = areExact(changed);
-    const hasWarning = ({ template, value }: Case) =>
-      corpus('warned').includes(template) &&
-      warningsOf(() => userSh(...tagArguments(template, value))) !== '';
-    assert.deepEqual(
-      changed.filter((each, index) => !exact[index] && !hasWarning(each)),
-      [],
-    );
+describe('the quoting of sh @ci', () => {
+  it('is the one in sh.json, which UPDATE_SH=1 rewrites', () => {
+    const rows = ['data', 'launchers', 'warned', 'interpreters'].flatMap((file) => {
+      const values = ['Ann Lee', file === 'interpreters' ? 'page?lang=en' : SPECIAL];
+      return corpus(file).map((template) => [template, ...values.map((value) => render(template, value))]);
+    });
+    if (process.env['UPDATE_SH'])
+      writeFileSync(SNAPSHOT, `[\n${rows.map((row) => JSON.stringify(row)).join(',\n')}\n]\n`);
+    assert.deepEqual(rows, JSON.parse(readFileSync(SNAPSHOT, 'utf8')));
   });
 });

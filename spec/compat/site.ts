@@ -95,12 +95,6 @@ export class Site extends Workplace {
     symlinkSync(process.execPath, this.path('system/run/node'));
   }
 
-  /** Also tells types.mjs which task types the release has. */
-  resetTypes(release: string): void {
-    this.resetSystem();
-    cpSync(join(FIXTURES, release, 'api.txt'), this.path('api.txt'));
-  }
-
   /** Restores the host as a run of a release has left it. */
   restore(release: string, snapshot: Snapshot): void {
     this.resetSystem();

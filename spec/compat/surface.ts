@@ -2,26 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Command } from 'commander';
 import { createJiti } from 'jiti';
-import { COMMANDS } from '../../lib/cli/commands.ts';
-import type { Shipped } from '../../lib/cli/shipped.ts';
-import { packageRoot } from '../../lib/util/package.ts';
 import { WITHOUT_EXTRA_CERTIFICATES } from '../support/certificates-env.ts';
 import { declared, NEXT_FORM, type Surface } from './types.ts';
-
-const UNUSED = '--resume --run-validators --diff-scripts --wait --follow --step'.split(' ');
-const context = {
-  args: [],
-  shipped: {} as Shipped,
-  exit() {},
-  run: async () => 0,
-  addCommands: async () => {},
-};
-const TODAY = new Map<string | undefined, Command>();
-for (const { name, load } of COMMANDS)
-  if (/^(?:exec|ping|facts|copy|fetch|pending-handlers|drift|undo)$/.test(name))
-    TODAY.set(name, (await load())(context));
 
 interface Entry {
   readonly types: string;
@@ -137,12 +120,6 @@ function names(
   ];
 }
 
-/** The flags of the releases that today's help omits, as far as the command still accepts them. */
-function unlistedFlags([name, ...inner]: readonly string[]): readonly string[] {
-  const options = inner.length === 0 ? (TODAY.get(name)?.options ?? []) : [];
-  return options.flatMap(({ long = '', hidden }) => (hidden && UNUSED.includes(long) ? long : []));
-}
-
 function flags(root: string, command: readonly string[] = []): Surface {
   const help = execFileSync(process.execPath, [join(root, 'lib/bin.mjs'), ...command, '--help'], {
     encoding: 'utf8',
@@ -152,12 +129,7 @@ function flags(root: string, command: readonly string[] = []): Surface {
   const commands = (list.match(/(?<=^ {2})[a-z][\w-]*/gm) ?? []).filter((name) => name !== 'help');
   const own = (help.match(/(?<=^ {2})-[\w-]+(?:, -[\w-]+)?/gm) ?? []).flatMap((each) => each.split(', '));
   return Object.assign(
-    {
-      [['command ts-play', ...command].join(' ')]: [
-        ...own,
-        ...(root === packageRoot ? unlistedFlags(command) : []),
-      ],
-    },
+    { [['command ts-play', ...command].join(' ')]: own },
     ...commands.map((name) => flags(root, [...command, name])),
   );
 }

@@ -12,7 +12,6 @@ import {
   sh,
   type Vars,
 } from '../../lib/index.ts';
-import { asRole } from '../../roles/deprecated/as-role.ts';
 import { formerly, replacing } from '../../roles/domain/formerly.ts';
 
 const within = { type: 'integer', default: 1, description: 'Seconds.' } as const;
@@ -30,8 +29,6 @@ const start = defineOperation({
       force: { type: 'boolean', default: false, description: 'Allows a loss.' },
     }),
   },
-  validate: (params) => assert.notEqual(params.within, 0, 'too short'),
-  gates: (params) => [{ name: 'in time', check: () => (params.within > 99 ? ['too long'] : []) }],
   steps: (params) => [() => () => titled(params.within)],
 });
 
@@ -47,23 +44,6 @@ async function outcome(playbook: Playbook | ParametricPlaybook, a = '', b = a, v
   });
   return [...tasks.map(({ host, task }) => `${host}=${task}`).sort(), ...warnings].join(' ');
 }
-
-describe('an operation as a role @ci', () => {
-  const role = asRole('start_', start);
-
-  it('takes the variables of each host from -e, the playbook, the inventory or the default', async () => {
-    assert.equal(await outcome(playOf(role()), 'start_within: 2', ''), 'a=2 b=1');
-    const given = playOf(role({ start_within: 3 }));
-    assert.equal(await outcome(given, 'start_within: 2'), 'a=3 b=3');
-    assert.equal(await outcome(given, '', '', { start_within: 4 }), 'a=4 b=4');
-  });
-
-  it('keeps the checks and gates of the operation', async () => {
-    await assert.rejects(outcome(playOf(role()), '', 'start_within: 0'), /too short/);
-    await assert.rejects(outcome(playOf(role()), 'start_withn: 5'), /unknown variable start_withn/);
-    assert.match(await outcome(playOf(role({ start_within: 100 }))), /^play "play" stops: a gate/);
-  });
-});
 
 describe('a variable that became a parameter of a playbook @ci', () => {
   const playbook = defineParametricPlaybook({

@@ -1,46 +1,25 @@
 // @ts-check
-// `node spec/compat/record-projects.mjs COMMIT` stores the project that a release's `init` writes, the results of runs in that
-// project, and the release's records of a Compose project.
+// `node spec/compat/record-compose.mjs COMMIT` archives a release's records of a Compose project.
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import { cpSync, writeFileSync } from 'node:fs';
+import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { prepareClone } from '../../lib/launch/setup.mjs';
 import { buildRelease } from './release.mjs';
 
 const [commit = ''] = process.argv.slice(2);
-assert.ok(commit, 'usage: node spec/compat/record-projects.mjs COMMIT');
+assert.ok(commit, 'usage: node spec/compat/record-compose.mjs COMMIT');
 await prepareClone({ specs: true });
 const compiled = new URL('../../dist/spec/compat/', import.meta.url);
 /** @type {typeof import('./site.ts')} */
 const { FIXTURES, Site, succeeded } = await import(`${compiled}site.js`);
-/** @type {typeof import('./strict-cases.ts')} */
-const { CASES, resultOf } = await import(`${compiled}strict-cases.js`);
 
 const release = buildRelease(commit);
 const directory = join(FIXTURES, commit);
 const site = new Site();
 try {
-  recordInit();
-  recordResults();
   recordCompose();
 } finally {
   site.dispose();
-}
-
-/** The archive omits the project's copy of ts-play, which the current code replaces. */
-function recordInit() {
-  const { options } = site.commandLine();
-  execFileSync(process.execPath, [join(release, 'lib/bin.mjs'), 'init', 'project'], options);
-  const archive = join(directory, 'init.tar.gz');
-  execFileSync('tar', ['--numeric-owner', '--exclude=vendor', '-czf', archive, 'project'], options);
-}
-
-function recordResults() {
-  const results = Object.fromEntries(
-    Object.keys(CASES).map((name) => [name, resultOf(name, commit, release)]),
-  );
-  writeFileSync(join(directory, 'strict.json'), `${JSON.stringify({ version: 1, results }, undefined, 2)}\n`);
 }
 
 /** Archives the host after two deployments with a plan for the third, and again after a failed update. */
