@@ -119,7 +119,7 @@ export type {
 } from './model/results/events.ts';
 export type { Finding, Severity, Spot } from './model/results/finding.ts';
 export type { RunRequest } from './model/results/run-request.ts';
-export type { StrictCode, Strictness } from './model/results/warning-codes.ts';
+export type { AllowedCode } from './model/results/warning-codes.ts';
 export {
   defineRole,
   type LintContext,

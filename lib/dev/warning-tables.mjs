@@ -7,21 +7,20 @@ import { table } from './task-reference.mjs';
 /** @param {string} root the repository, with compiled code */
 export async function warningTables(root) {
   /** @type {typeof import('../model/results/warning-codes.ts')} */
-  const { WARNING_CODES } = await import(
+  const { isStrictCode, WARNING_CODES } = await import(
     pathToFileURL(join(root, 'dist/lib/model/results/warning-codes.js')).href
   );
   const rules = [];
   const others = [];
   for (const [code, row] of Object.entries(WARNING_CODES)) {
-    const cause =
-      'reportedAs' in row ? `${row.cause} Its event has the code \`${row.reportedAs}\`.` : row.cause;
-    if ('level' in row) rules.push([`\`${code}\``, String(row.level), cause, row.declaration]);
+    const { cause } = row;
+    if (isStrictCode(code)) rules.push([`\`${code}\``, cause, WARNING_CODES[code].declaration]);
     else others.push([`\`${code}\``, 'declaration' in row ? `${cause} \`allow\` silences it.` : cause]);
   }
   return [
-    '## Warnings that stop a strict run',
-    table(['code', 'level', 'cause', 'how to declare your intent'], rules),
-    '## Other warnings',
+    '## Rules',
+    table(['code', 'cause', 'how to declare your intent'], rules),
+    '## Warnings',
     table(['code', 'cause'], others),
   ].join('\n\n');
 }

@@ -66,6 +66,14 @@ export function checkRequest(request: RunRequest): void {
   checkKinds(request, 'a request', FIELDS, 'playbook');
 }
 
+/** Reads a request from a journal, a plan or a Temporal history. @throws PlayError `input` */
+export function storedRequest(stored: RunRequest & { readonly strict?: unknown }): RunRequest {
+  // Releases before 0.6.0 stored this setting.
+  const { strict: _, ...request } = stored;
+  checkRequest(request);
+  return request;
+}
+
 /** @throws PlayError `input` for unknown fields and wrong values */
 export function checkContext(context: GivenContext): void {
   checkKinds(context, "a request's context", CONTEXT);

@@ -12,9 +12,7 @@ import { RUN_OPTIONS } from '../run/option-table.ts';
 import type { Offered, RunOptions } from '../run/options.ts';
 import { execute, type RunResult } from '../run/run.ts';
 import { inputError } from '../util/errors.ts';
-import { findConfig } from '../util/files/find-config.ts';
 import { callback, checkKinds, either, type Kinds, object, someFilled, texts } from '../util/kinds.ts';
-import { warnLater } from '../util/late-warnings.ts';
 import { type WithUndefined, withoutUndefined } from '../util/with-undefined.ts';
 import { useWorkingDirectory, workingDirectory } from '../util/working-directory.ts';
 import { useRunPasswords } from '../vault/current.ts';
@@ -74,13 +72,6 @@ export function run(
     const input = withoutUndefined<RunInput>(options as RunInput);
     checkKinds(input, 'a run', INPUT, 'inventory');
     useWorkingDirectory(input.cwd);
-    // The file is code, which `run` must not execute, so its level is unknown.
-    const config = !('strict' in input) && findConfig(workingDirectory());
-    if (config)
-      warnLater(
-        `run does not read ${config}, so strict is off: use runRequest of 'ts-play/project', or pass the option strict`,
-        'ignored-config',
-      );
     if (needsNoJob(input)) return execute(own, input);
     const name = input.playbookName ?? playbook?.name ?? 'playbook';
     return performOpened(name, () => jobOf(name, own, input), pick(input, CONTEXT));

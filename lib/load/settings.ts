@@ -1,8 +1,7 @@
 import type { ProjectConfig } from '../model/config.ts';
 import { kindsIn } from '../run/option-table.ts';
 import { inputError, type Place } from '../util/errors.ts';
-import { isMap, misfitsOf } from '../util/kinds.ts';
-import { didYouMean } from '../util/text/nearest.ts';
+import { adviceFor, isMap, misfitsOf } from '../util/kinds.ts';
 
 /** Every setting of a project. */
 const SETTINGS = kindsIn('config');
@@ -54,7 +53,7 @@ export function checkedSettings(given: unknown, placeOf: (name: string) => Place
   const [name, mustBe] = misfit;
   const where = placeOf(name);
   if (mustBe === undefined) {
-    const next = didYouMean(name, settingNames) ?? `the settings are: ${settingNames.join(', ')}`;
+    const next = adviceFor(name, settingNames, 'settings');
     throw inputError(`unknown setting "${name}"`, { where, next });
   }
   throw inputError(`the setting "${name}" must be ${mustBe}`, {

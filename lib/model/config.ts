@@ -1,5 +1,4 @@
 import type { WithUndefined } from '../util/with-undefined.ts';
-import type { Strictness } from './results/warning-codes.ts';
 
 /** The defaults of a project. A setting has the name of the option that overrides it. */
 export interface ProjectConfig {
@@ -21,13 +20,13 @@ export interface ProjectConfig {
   readonly publicVars?: readonly string[];
   /** False turns off the deprecated `.reveal()` and `instanceof Secret` for strings from encrypted files. Default `true`. */
   readonly secretStringMethods?: boolean;
-  /** The warnings up to this level are errors, before the change that they concern. `true` is level 1. Default `false`. */
-  readonly strict?: Strictness;
+  /** Has no effect. */
+  readonly strict?: boolean | number;
   /** How a run is shown. */
   readonly output?: 'live' | 'plain' | 'json';
   /** Show the changes in text files. */
   readonly diff?: boolean;
-  /** In the diff of a dry run, also show scripts and arguments. Default: true from `strict: 3`. */
+  /** In the diff of a dry run, also show scripts and arguments. Default `true`. */
   readonly diffScripts?: boolean;
   /** Accept and save the host keys of new hosts. */
   readonly acceptNew?: boolean;

@@ -128,7 +128,7 @@ export interface ExternalContext {
   /** The extra variables that the program can read from the user's files. */
   readonly extraFiles: readonly (readonly [name: string, path: string])[];
   readonly connections: readonly ConnectionType[];
-  readonly options: Pick<RunRequest, 'forks' | 'check' | 'diff' | 'tags' | 'skipTags' | 'user' | 'strict'> & {
+  readonly options: Pick<RunRequest, 'forks' | 'check' | 'diff' | 'tags' | 'skipTags' | 'user'> & {
     readonly limit?: string | undefined;
     readonly startAtTask?: string | undefined;
     readonly privateKeyFile?: string;

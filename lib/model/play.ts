@@ -91,7 +91,7 @@ export interface Play<T = readonly Task[] | ((host: TaskHost) => readonly Task[]
   /** Rollback tasks that run on all hosts of a batch if one host fails. They are unrelated to `ts-play undo`. */
   readonly undo?: T;
   /**
-   * If a host fails or its connection is lost, the run ends. Below `strict: 3`, the other hosts finish this play. Only plays with
+   * If a host fails or its connection is lost, the run ends. Only plays with
    * `always` still start. As in Ansible's `any_errors_fatal`, with one difference: a host that was unreachable from the start
    * doesn't end the run. Set `maxFailed: 0` if the run needs all hosts.
    */

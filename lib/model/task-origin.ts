@@ -6,7 +6,7 @@ export interface TaskOrigin {
   readonly target: string;
   /** Names the playbook, play, role, step and host. Undefined if another task list of the playbook has the same names. */
   readonly list: string | undefined;
-  /** Whether a rule of strict mode fails the task. It is for a rule that only the task's script can check. */
+  /** Whether a rule fails the task. It is for a rule that only the task's script can check. */
   isFatal?(code: StrictCode): boolean;
   /** The other tasks of the list, also if tags exclude them. */
   readonly others: readonly { readonly type: string; readonly isReadable: boolean; want(): unknown }[];

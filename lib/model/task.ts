@@ -322,7 +322,7 @@ export interface TaskOptions {
   readonly env?: Environment | undefined;
   /**
    * A lock name. Tasks with the same lock name run on one host at a time. When a host gets the lock, the task checks
-   * again whether the change is needed. With `strict: 3`, a failure on one host keeps these tasks from starting on the
+   * again whether the change is needed. A failure on one host keeps these tasks from starting on the
    * other hosts.
    */
   readonly oneAtATime?: string;

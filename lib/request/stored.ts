@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import type { Vars } from '../inventory/inventory.ts';
-import { checkRequest, fieldsIn } from '../job/check-request.ts';
+import { checkRequest, fieldsIn, storedRequest } from '../job/check-request.ts';
 import { namesPasswords } from '../job/options.ts';
 import type { RunStart } from '../model/results/recorded-run.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
@@ -17,9 +17,8 @@ const RELEASED = `i,inventory= l,limit= role= t,tags= skip-tags= C,check start-a
  * @throws PlayError `input`
  */
 export function requestOf(start: RunStart, changes: Partial<RunRequest> = {}): RunRequest {
-  const stored = start.request ?? requestInArgs(start);
+  const stored = storedRequest(start.request ?? requestInArgs(start));
   const { playbook } = stored;
-  checkRequest(stored);
   checkRequest({ playbook, ...changes });
   const { vaultId: _id, vaultPasswordFile: _file, askVaultPass: _ask, ...withoutVault } = stored;
   return {

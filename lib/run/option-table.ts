@@ -51,10 +51,6 @@ export const UNDO: Kind = [
   'true, false or an absolute path without a final slash',
 ];
 const JOURNAL: Kind = [(value) => value === false || filled[0](value), 'a directory or false'];
-const STRICT: Kind = [
-  (value) => flag[0](value) || [1, 2, 3, 4].some((level) => level === value),
-  'true, false, 1, 2, 3 or 4',
-];
 const OUTPUTS = ['live', 'plain', 'json'];
 
 /** Flags appear in the help in this order. */
@@ -103,7 +99,7 @@ export const OPTIONS: { readonly [Name in OptionName]: Row<Name> } = {
     'request run',
     someFilled,
     '--confirm-removal <block>',
-    'let this pruned block exceed maxRemoved, or remove all of its resources; repeatable',
+    'let this pruned block exceed maxRemoved; repeatable',
   ],
   extraVars: [
     'request run',
@@ -191,7 +187,7 @@ export const OPTIONS: { readonly [Name in OptionName]: Row<Name> } = {
   scripts: ['request run', flag, false],
   journal: ['request config', JOURNAL, false],
   undo: ['request run config', UNDO, false],
-  strict: ['request run config', STRICT, false],
+  strict: ['request run config', [() => true, 'anything'], false],
   output: ['config', [oneOf(OUTPUTS)[0], OUTPUTS.join(', ')]],
   publicVars: ['config', texts],
   secretStringMethods: ['run config', flag],

@@ -4,7 +4,6 @@ import type { Row } from '../inventory/define-inventory.ts';
 import type { Inventory, InventoryHost } from '../inventory/inventory.ts';
 import type { ExtraVars } from '../inventory/vars/extra-vars.ts';
 import type { Basis, Listener, TaskRef } from '../model/results/events.ts';
-import type { Strictness } from '../model/results/warning-codes.ts';
 import type { Change, Task } from '../model/task.ts';
 import type { PlayError } from '../util/errors.ts';
 import { userCacheDirectory } from '../util/files/cache-directory.ts';
@@ -65,7 +64,7 @@ export interface RunOptions extends Selection, OmitOptions {
   readonly undo?: boolean | string;
   /** Add unified diffs to `task` events. */
   readonly diff?: boolean;
-  /** In the diff of a dry run, also show scripts and arguments. Default: true from `strict: 3`. */
+  /** In the diff of a dry run, also show scripts and arguments. Default `true`. */
   readonly diffScripts?: boolean;
   /** In a dry run, check each new content with its `validate` command, in a temporary directory. */
   readonly runValidators?: boolean;
@@ -103,8 +102,8 @@ export interface RunOptions extends Selection, OmitOptions {
   readonly acceptNew?: boolean;
   /** False turns off the deprecated `.reveal()` and `instanceof Secret` for strings from encrypted files. Default `true`. */
   readonly secretStringMethods?: boolean;
-  /** The warnings up to this level are errors, before the change that they concern. `true` is level 1. Default `false`. */
-  readonly strict?: Strictness;
+  /** Has no effect. */
+  readonly strict?: boolean | number;
   /**
    * How long to try to connect again after a connection was lost, in seconds. Default 30. A change continues on its host
    * meanwhile, and the run then waits for its end.

@@ -12,6 +12,9 @@ import { type TaskResult, TaskResults } from './task-results.ts';
 
 type Recap = Extract<RunEvent, { type: 'recap' }>;
 
+/** A warning of a run. */
+export type RunWarning = Pick<Extract<RunEvent, { type: 'warning' }>, 'code' | 'host' | 'text'>;
+
 /** The result of a run, with the same numbers that the command line prints. */
 export interface RunResult {
   /**
@@ -21,6 +24,8 @@ export interface RunResult {
   readonly exitCode: number;
   /** Why the exit code is not 0, in the order in which it happened. Ignored and rescued failures are not among them. */
   readonly errors: readonly RunError[];
+  /** The warnings of the run, in the order in which they were reported. */
+  readonly warnings: readonly RunWarning[];
   readonly durationMs: number;
   readonly hosts: Readonly<Record<string, HostResult>>;
   /** The results of all tasks on all hosts, in the order in which they ended. */
@@ -48,7 +53,8 @@ export async function resultOf(
   const errors: RunError[] = [];
   let recap: Recap | undefined;
   let hasEnded = false;
-  let lastWarning = '';
+  const warnings: RunWarning[] = [];
+  const lastWarning = () => warnings.at(-1)?.text ?? '';
   let thrownByListener: PlayError | undefined;
   const onThrown = (thrown: unknown, { type }: RunEvent) => {
     thrownByListener ??= failedError(`the onEvent listener threw an error for the event "${type}"`, {
@@ -63,7 +69,7 @@ export async function resultOf(
     hosts: Object.fromEntries(
       Object.entries(event.hosts).map(([host, counts]) => [host, { ...counts, outcome: outcomes.of(host) }]),
     ),
-    errors: errorsFor(event.exitCode, [...errors], lastWarning),
+    errors: errorsFor(event.exitCode, [...errors], lastWarning()),
   });
   const deliver = (event: RunEvent) => {
     for (const listener of listeners) {
@@ -82,7 +88,8 @@ export async function resultOf(
     const event = received.type === 'recap' ? summarized(received) : received;
     tasks.take(event);
     if (event.type === 'recap') recap = event;
-    if (event.type === 'warning') lastWarning = event.text;
+    if (event.type === 'warning')
+      warnings.push({ code: event.code, ...(event.host && { host: event.host }), text: event.text });
     const error = errorIn(event);
     if (error) errors.push(error);
     atOneTime(() => deliver(event));
@@ -100,7 +107,8 @@ export async function resultOf(
   if (late && !errors.some(({ what }) => what === late.what)) errors.push(late);
   return {
     exitCode,
-    errors: errorsFor(exitCode, errors, lastWarning),
+    errors: errorsFor(exitCode, errors, lastWarning()),
+    warnings,
     durationMs,
     hosts,
     tasks: tasks.all,

@@ -93,7 +93,6 @@ export function runOfPlan(
         refused,
         planned,
         now.filter((event) => event.type === 'task' && !finished.has(event.host)),
-        Number(options.strict) >= 3,
       );
     refuseDependants(refused, now);
     const isDone = refused.size === 0 && predicted.size === 0;

@@ -65,13 +65,12 @@ export function otherCause(
 
 /**
  * After a variable has changed, adds the hosts whose tasks may differ without another prediction: a rescue that the plan shows, and
- * in strict mode the follow-up tasks that it could not list.
+ * the follow-up tasks that it could not list.
  */
 export function refuseUncompared(
   refused: Map<string, PlayError>,
   planned: readonly RunEvent[],
   now: readonly RunEvent[],
-  isStrict: boolean,
 ): void {
   const current = groupBy(
     now.filter((event) => event.type === 'task'),
@@ -82,7 +81,7 @@ export function refuseUncompared(
     const same = current.get(task.host)?.filter((each) => isSameTask(each, task)) ?? [];
     const isEdited =
       task.preview && task.status !== 'would change' && same.every(({ inputs }) => inputs !== task.inputs);
-    if (!current.has(task.host) || !(isEdited || (isStrict && task.reason === UNKNOWN_RESULT))) continue;
+    if (!current.has(task.host) || !(isEdited || task.reason === UNKNOWN_RESULT)) continue;
     const what = 'a variable has changed since the plan was made';
     refused.set(task.host, failedError(what, { why: `it may affect: ${task.task}`, next: NEW_PLAN }));
   }

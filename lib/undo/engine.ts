@@ -46,7 +46,7 @@ export interface StepDeclarations {
 
 /** One step on one host. */
 export interface RecordedStep extends StepDeclarations {
-  /** Whether the strict level of the run includes the rule `lock-out`. */
+  /** Whether a change that closes the login is rolled back. Otherwise the run only tests the login at its end. */
   readonly guardsLogins: boolean;
   readonly tasks: readonly Task[];
   readonly author: Author;

@@ -7,7 +7,7 @@ type CauseName =
   | 'lost-credential'
   | 'no-vault-password'
   | 'unknown-name'
-  /** The subject is the rule of strict mode that has failed a task. */
+  /** The subject is the rule that has failed a task. */
   | 'rule'
   | 'too-much-output'
   /** The error is in a text that an earlier task writes, so it is certain in check mode. */

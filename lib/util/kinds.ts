@@ -71,6 +71,12 @@ export function misfitsOf(
   });
 }
 
+/** What to do about an unknown option or setting, which an earlier release may have had. @param kind such as `options` */
+export function adviceFor(name: string, names: readonly string[], kind: string): string {
+  const known = didYouMean(name, names) ?? `the ${kind} are: ${names.join(', ')}`;
+  return `${known}\nafter an upgrade, remove it, and follow the upgrade steps in CHANGELOG.md of ts-play`;
+}
+
 /**
  * Checks the options that a program passes. No error shows a value, which may be secret.
  * @param owner what has the options, as in `a run`
@@ -93,7 +99,7 @@ export function checkKinds(
         inputError(`${owner} has no option ${name}, but it has check`, { next: 'write check: true' }),
       );
     else {
-      const next = didYouMean(name, names) ?? `the options are: ${names.join(', ')}`;
+      const next = adviceFor(name, names, 'options');
       mistakes.add(inputError(`${owner} has no option ${name}`, { next }));
     }
   }

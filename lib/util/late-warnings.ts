@@ -7,7 +7,6 @@ export type LateCode =
   | 'arguments'
   | 'compared-secret'
   | 'deprecated'
-  | 'ignored-config'
   | 'jinja-in-text'
   | 'missing-key'
   | 'ported-role'

@@ -1,13 +1,13 @@
-import { playSteps, type RoleUse, type StrictCode } from '../../lib/index.ts';
+import { type AllowedCode, playSteps, type RoleUse } from '../../lib/index.ts';
 
 /**
  * The cluster's roles and gates evaluate missing answers and failed scripts themselves: a broker may be down or outside `--limit`. They also accept
  * missing groups, as in a cluster without proxies, and validate the groups that they need.
  */
-export const PARTIAL_CLUSTER: readonly StrictCode[] = ['incomplete-query', 'unknown-group', 'failed-fact'];
+export const PARTIAL_CLUSTER: readonly AllowedCode[] = ['incomplete-query', 'unknown-group', 'failed-fact'];
 
 /** The roles order their hosts, finish or roll back a change, and continue an earlier run by the state of the cluster. */
-const OWN_RECOVERY: readonly StrictCode[] = [
+const OWN_RECOVERY: readonly AllowedCode[] = [
   'failed-turn',
   'change-after-failure',
   'failed-host-later',

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import {
+  type AllowedCode,
   definePlay,
   defineRole,
   type Fact,
@@ -12,7 +13,6 @@ import {
   playSteps,
   type RunOptions,
   type StepContext,
-  type StrictCode,
   secret,
   sh,
 } from '../../lib/index.ts';
@@ -20,7 +20,7 @@ import { isStrictCode, WARNING_CODES } from '../../lib/model/results/warning-cod
 import { Site } from './site.ts';
 import { thing } from './things.ts';
 
-type Allow = readonly StrictCode[];
+type Allow = readonly AllowedCode[];
 
 const tasks = [thing({ name: 't', value: 'v' })];
 const broken: Fact<unknown> = { name: 'broken', script: sh`ask-master`, parse: ({ stdout }) => stdout };
@@ -71,7 +71,7 @@ describe('the option allow', () => {
   after(() => rmSync(dirname(defaults), { recursive: true }));
   const withPort = defineRole({ name: 'r', defaults, tasks });
 
-  const cases: readonly [StrictCode, string, (allow: Allow) => readonly Partial<Play>[], boolean?][] = [
+  const cases: readonly [AllowedCode, string, (allow: Allow) => readonly Partial<Play>[], boolean?][] = [
     [
       'failed-fact',
       'a play for its tasks',

@@ -7,7 +7,7 @@ import type { Gate } from '../../lib/model/flow/gate.ts';
 import { withResult } from '../../lib/model/flow/with-result.ts';
 import { playSteps } from '../../lib/model/operation.ts';
 import type { Play } from '../../lib/model/play.ts';
-import type { StrictCode } from '../../lib/model/results/warning-codes.ts';
+import type { AllowedCode } from '../../lib/model/results/warning-codes.ts';
 import { defineRole, type RoleOptions } from '../../lib/model/role.ts';
 import type { Task } from '../../lib/model/task.ts';
 import { template } from '../../lib/tasks/files/template.ts';
@@ -24,7 +24,7 @@ const written = (site: Site) => names.filter((name) => site.host(name).values.ha
 const codes = (site: Site) => site.of('warning').map(({ code }) => code);
 
 interface Mistake {
-  readonly code: StrictCode;
+  readonly code: AllowedCode;
   readonly message: RegExp;
   play(options: RoleOptions): Partial<Play>;
 }
@@ -238,7 +238,7 @@ describe('strict', () => {
   });
 
   it('rejects an unknown code in allow', () => {
-    const allow = ['unknown-groups'] as unknown as StrictCode[];
+    const allow = ['unknown-groups'] as unknown as AllowedCode[];
     assert.throws(() => playSteps('r', [], { allow }), { next: /the codes are: .*unknown-group,/ });
   });
 });

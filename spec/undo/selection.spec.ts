@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { handlerTasks, NEEDS_PLAYBOOK } from '../../lib/model/flow/task-handler.ts';
 import { notified } from '../../lib/model/handler.ts';
 import { RECORDS_UPDATE } from '../../lib/model/results/events.ts';
-import { watchReads } from '../../lib/model/vars/read-rules.ts';
 import { asRun } from '../../lib/run/as-run.ts';
 import { action } from '../../lib/tasks/commands/action.ts';
 import { type Attempt, attemptsOf, hasFailed, type Journal } from '../../lib/undo/restore/attempts.ts';
@@ -315,14 +314,11 @@ describe('the runs that undo selects @ci', () => {
     );
   });
 
-  it('stop at level 4 if they are foreign, and name their number or their records', () =>
+  it('stop if they are foreign, and name their number or their records', () =>
     asRun(async () => {
       const undo = (playbook: string, attempts: readonly Attempt[] = []) =>
         fleet({ a: [recordsOf(1, NEW, { playbook }), recordsOf(2, NOTHING)] }).undo({}, attempts);
       const foreign = [{ ...attempt(1), isForeign: true }];
-      watchReads(3);
-      assert.match((await undo('one', foreign)).said, /earlier run of one/);
-      watchReads(4);
       await assert.rejects(undo('one', foreign), { kind: 'failed', next: /: ts-play undo 1$/ });
       await assert.rejects(undo('one', [attempt(2), { ...attempt(1, 'previous'), isForeign: true }]), {
         next: /undo 1$/,

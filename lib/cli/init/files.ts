@@ -33,14 +33,7 @@ export function configFile(
 
 /** Defaults for the options of ts-play. */
 export default defineConfig({
-${inventory}${vault}  // Warnings that almost always mean a mistake, such as an unknown group, are errors.
-  // The number is a level. A level never gains a rule, so an upgrade of ts-play adds no errors.
-  strict: 4,
-  // Plans and dry runs with --diff show scripts, including any password in them that is not a secret variable.
-  diffScripts: true,
-  // Turns off the deprecated additions to String.prototype, which only older playbooks need.
-  secretStringMethods: false,
-});
+${inventory}${vault}});
 `;
   return { 'ts-play.config.ts': text };
 }

@@ -4,7 +4,6 @@ import type { Play } from '../../model/play.ts';
 import type { RecordPlace } from '../../model/resources/undo.ts';
 import type { EventError, RunError, RunEvent } from '../../model/results/events.ts';
 import type { RunRequest } from '../../model/results/run-request.ts';
-import type { Strictness } from '../../model/results/warning-codes.ts';
 import type { Ranges } from './ranges.ts';
 
 /** The version of these formats. */
@@ -216,8 +215,10 @@ export interface Outline {
   readonly forks: number;
   readonly isCheck: boolean;
   readonly isDrift?: boolean | undefined;
-  /** Missing in the outlines of releases without levels. */
-  readonly strict?: Strictness | undefined;
+  /** Missing before 0.6.0. */
+  readonly format?: 2;
+  /** Only without `format`: the level of rules with which the recorded run has decided about failures. */
+  readonly strict?: boolean | number | undefined;
   /** Whether slices wait for the results of the tasks with `once`. In 0.2.2, they did so only with `strict`. */
   readonly hasOnceBarriers?: boolean;
   /** The upper limit for the default size of a slice. */

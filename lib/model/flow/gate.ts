@@ -22,7 +22,7 @@ export interface GateContext
   readonly roles: readonly string[];
   /** Shows a warning once in a run, without failing the gate. Every run provides it. */
   readonly warn?: ((text: string) => void) | undefined;
-  /** @internal Warns about a rule of strict mode. From the rule's level it throws, so the gate fails. */
+  /** @internal Raises a rule. Unless the rule is allowed, it throws, so the gate fails. */
   readonly raise?: ((text: string, code: StrictCode) => void) | undefined;
   /** @internal The controller's cache. */
   readonly cacheDir?: string | undefined;

@@ -1,5 +1,4 @@
 import type { Vars } from '../../inventory/inventory.ts';
-import type { Strictness } from './warning-codes.ts';
 
 /**
  * What to run, as data that survives JSON. A field means the same as the option of the command line with its name. Missing ones
@@ -32,7 +31,7 @@ export interface RunRequest {
   /** Like `ts-play drift`. */
   readonly drift?: boolean;
   readonly diff?: boolean;
-  /** In the diff of a dry run, also show scripts and arguments. Default: true from `strict: 3`. */
+  /** In the diff of a dry run, also show scripts and arguments. Default `true`. */
   readonly diffScripts?: boolean;
   /** In a dry run, check each new content with its `validate` command, in a temporary directory. */
   readonly runValidators?: boolean;
@@ -66,8 +65,8 @@ export interface RunRequest {
   readonly journal?: string | false;
   /** False: hosts keep no records for `ts-play undo`. An absolute path: the folder for them on the hosts. */
   readonly undo?: boolean | string;
-  /** The warnings up to this level are errors, before the change that they concern. `true` is level 1. Default `false`. */
-  readonly strict?: Strictness;
+  /** Has no effect. */
+  readonly strict?: boolean | number;
   /** The file for the HTML page of the run. */
   readonly report?: string;
   /** The file for its JUnit report. */

@@ -5,28 +5,24 @@ import type { CodedWarn } from './warning.ts';
 import {
   type AllowedCode,
   isAllowedCode,
-  isFatal,
   isStrictCode,
-  reportedCode,
   type StrictCode,
-  type Strictness,
   WARNING_CODES,
 } from './warning-codes.ts';
 
 /** What a play, a role, an operation, a gate or a query declares about the warnings that it causes. */
 export interface AllowOption {
-  /** The rules of strict mode, and the warnings with a declaration, that do not apply to it or to its parts. They cause neither a warning nor an error. */
+  /** The rules, and the warnings with a declaration, that do not apply to it or to its parts. They cause neither a warning nor an error. */
   readonly allow?: readonly AllowedCode[] | undefined;
 }
 
-/** The error that replaces a warning. */
+/** The error for a rule that the input breaks. */
 export function strictError(text: string, code: StrictCode): PlayError {
-  const { level, declaration } = WARNING_CODES[code];
-  const why = `with strict${level === 1 ? '' : ` level ${level}`}, ${code} is an error`;
-  return inputError(text, { why, next: declaration, cause: MISTAKE });
+  const why = `this breaks the rule ${code}`;
+  return inputError(text, { why, next: WARNING_CODES[code].declaration, cause: MISTAKE });
 }
 
-/** The error that replaces a warning about the state of a host. */
+/** The error for a rule that the state of a host breaks. */
 export function strictFailure(text: string, code: StrictCode): PlayError {
   return new PlayError({
     ...strictError(text, code).toTrouble(),
@@ -35,25 +31,31 @@ export function strictFailure(text: string, code: StrictCode): PlayError {
   });
 }
 
-/** Applies `strict` and `allow` to warnings. The result throws PlayError `input` instead of a warning that is an error. */
-export function strictly(
-  warn: CodedWarn,
-  strict: Strictness | undefined,
-  { allow }: AllowOption = {},
-): CodedWarn {
+/** Drops the rules and warnings that their owner allows. */
+export function unlessAllowed(warn: CodedWarn, { allow }: AllowOption = {}): CodedWarn {
   return (text, code) => {
-    refuseNearMiss(text, strict);
-    if (isAllowedCode(code) && allow?.includes(code)) return;
-    if (!isStrictCode(code)) return warn(text, code);
-    if (isFatal(code, strict)) throw strictError(text, code);
-    warn(text, reportedCode(code));
+    if (!allow?.some((allowed) => allowed === code)) warn(text, code);
   };
+}
+
+/** Like {@link unlessAllowed}, but the result throws PlayError `input` for a rule. */
+export function strictly(warn: CodedWarn, owner?: AllowOption): CodedWarn {
+  return unlessAllowed((text, code) => {
+    refuseNearMiss(text, 4);
+    if (isStrictCode(code)) throw strictError(text, code);
+    warn(text, code);
+  }, owner);
 }
 
 /** @throws PlayError `input` if `allow` is not a list of codes */
 export function checkAllow({ allow = [] }: AllowOption, subject: string): readonly AllowedCode[] {
   if (Array.isArray(allow) && allow.every(isAllowedCode)) return allow;
-  throw inputError(`allow of ${subject} must be a list of rules of strict mode`, {
+  const fixed = [allow].flat().find((code: unknown) => isStrictCode(code) && !isAllowedCode(code));
+  if (isStrictCode(fixed))
+    throw inputError(`allow of ${subject} cannot have the rule ${fixed}`, {
+      next: `remove it from allow; ${WARNING_CODES[fixed].declaration}`,
+    });
+  throw inputError(`allow of ${subject} must be a list of rule codes`, {
     why: `it is ${JSON.stringify(allow)}`,
     next: `the codes are: ${Object.keys(WARNING_CODES).filter(isAllowedCode).join(', ')}`,
   });

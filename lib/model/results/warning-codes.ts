@@ -1,63 +1,16 @@
 // The table of all warning codes, from which docs/reference/warnings.md is generated. Temporal's workflow code may import it.
 
-/** The setting `strict`: the level of the warnings that stop a run. `true` is level 1, and `false` stops at no warning. */
-export type Strictness = boolean | 1 | 2 | 3 | 4;
-
 interface Warning {
   readonly cause: string;
   /** A handler may remove the cause, so a task that is checked again after its handlers warns only then. */
   readonly isAfterHandlers?: true;
 }
 
-/** A warning that stops a strict run. */
+/** A likely mistake, which is an error unless the playbook declares its intent. */
 interface Rule extends Warning {
   /** How to declare what is intended. */
   readonly declaration: string;
-  /** The code in events, if the warning was released with that code before it became a rule. */
-  readonly reportedAs?: 'role' | 'task' | 'task-result';
 }
-
-/**
- * The first level at which each rule stops a run. A released level never gains a rule. The levels have their own table, because
- * a run without warnings does not need the texts.
- */
-const LEVELS = {
-  'incomplete-query': 1,
-  'unknown-group': 1,
-  'unset-secret': 1,
-  'failed-once': 1,
-  'unused-extra-var': 1,
-  'misspelled-variable': 1,
-  'missing-source': 1,
-  'early-error': 1,
-  'temporal-values': 1,
-  'misspelled-tag': 3,
-  'failed-play': 2,
-  'failed-fact': 2,
-  'missing-key': 2,
-  'guessed-mode': 2,
-  'guessed-series': 2,
-  'edited-download': 2,
-  'unset-compose-variable': 2,
-  'unprotected-retry-queue': 2,
-  'lock-out': 3,
-  'exposed-credential': 3,
-  'unusable-password': 3,
-  'failed-probe': 3,
-  'failed-guard-part': 4,
-  'failed-turn': 3,
-  'change-after-failure': 3,
-  'failed-host-later': 3,
-  'unshared-result': 3,
-  'empty-result': 3,
-  'repeated-once': 3,
-  'reverted-play': 3,
-  'other-playbook': 4,
-  'ported-role': 4,
-  'role-dependency': 4,
-  'unseen-variable': 4,
-  'unconfirmed-removal': 4,
-} as const;
 
 const RULES = {
   'incomplete-query': {
@@ -75,21 +28,9 @@ const RULES = {
     declaration:
       "if the secret may be empty, set the variable to '', or give the play or role allow: ['unset-secret']",
   },
-  'failed-once': {
-    cause: 'A task with `once` fails or does not run on the first host.',
-    declaration: 'if the other hosts do not depend on the task, give it ignoreFailure: true',
-  },
-  'unused-extra-var': {
-    cause: 'Nothing reads a `-e` variable.',
-    declaration: 'to pass a variable that may be unused, put it in a file: -e @vars.yml',
-  },
   'misspelled-variable': {
     cause: 'A variable differs from a known variable only by a typo.',
     declaration: 'if they are different variables, set both in the inventory',
-  },
-  'missing-source': {
-    cause: 'A source is missing, and only tasks that depend on a fact or result may create it.',
-    declaration: "if such a task creates the source, give the play or role allow: ['missing-source']",
   },
   'early-error': {
     cause: 'A step has an error before the run, but may read a value that earlier code sets.',
@@ -121,50 +62,11 @@ const RULES = {
   'guessed-mode': {
     cause: 'A task without `mode` writes a secret or an encrypted value, and the right mode is unclear.',
     declaration: 'give the task a mode',
-    reportedAs: 'task',
-  },
-  'guessed-series': {
-    cause: 'A merging `archive` without `series` would delete files of an earlier archive.',
-    declaration: 'give the task a series to delete such files, or series: false to keep them',
-  },
-  'edited-download': {
-    cause: 'The URL of a `download` has changed, and the file was modified after its download.',
-    declaration: 'delete the file to download it again, or set update: true or update: false',
-    reportedAs: 'task',
-  },
-  'unset-compose-variable': {
-    cause: 'A Compose file uses a variable that is not set.',
-    declaration: 'set the variable, or give it a default in the Compose file',
-  },
-  'unprotected-retry-queue': {
-    cause: 'Stopping the cluster may lose the messages of a retry queue.',
-    declaration:
-      'wait until the queues are empty, or accept the loss with -e rabbit_allow_lost_dead_letters=true',
   },
   'lock-out': {
     cause: 'A new login to the host fails after a change.',
     declaration:
       "to change how you log in, put the tasks in confirmed({ login: { … }, tasks }) with the new user, port or key; to close this login on purpose, give the play or role allow: ['lock-out']",
-  },
-  'exposed-credential': {
-    cause:
-      'A file without `mode` would be world-readable, and contains a credential that code has revealed, escaped or cut.',
-    declaration: "set mode, such as '0600', or '0644' to allow it",
-  },
-  'unusable-password': {
-    cause:
-      'The `password` of a `user` is a hash, is empty, has a line break, or conflicts with `passwordHash`.',
-    declaration: 'give password one line of plain text, or use only passwordHash',
-  },
-  'failed-probe': {
-    cause:
-      'An `unless` guard or the fact of a custom task type fails, or a custom fact cannot run its program.',
-    declaration:
-      "if the exit code is an answer, give the command these unlessExitCodes, or list it in the fact's exitCodes",
-  },
-  'failed-guard-part': {
-    cause: 'A part of an `unless` guard fails, although the guard succeeds or continues, as in `a || b`.',
-    declaration: 'if the exit code of that part is an answer, list it in unlessExitCodes',
   },
   'failed-turn': {
     cause: 'A task with `oneAtATime` would start after a failure with the same lock on another host.',
@@ -176,38 +78,21 @@ const RULES = {
   },
   'failed-host-later': {
     cause:
-      'With `serial`, other hosts come before a host that has failed in the same play. At this level, that host goes first.',
+      'With `serial`, a host that has failed in the play goes first, and would take over a task with `once`.',
     declaration: "if the order must not change, give the play or role allow: ['failed-host-later']",
-  },
-  'unshared-result': {
-    cause: 'The follow-up tasks of a task with `once` would run only for the first host.',
-    declaration: 'write withResult(task, next, { shared: true }), or give the follow-up tasks once: true',
-    reportedAs: 'task-result',
   },
   'empty-result': {
     cause: 'A follow-up task is built from the output of a command that its guard has skipped.',
     declaration: "if the output may be empty, give the play or role allow: ['empty-result']",
-    reportedAs: 'task-result',
   },
   'repeated-once': {
-    cause:
-      '`resume` would repeat an action with `once` that has succeeded. At this level, it skips the action if it can.',
+    cause: '`resume` would repeat an action with `once` that has succeeded. It skips the action if it can.',
     declaration: "if the task may run again, give the play or role allow: ['repeated-once']",
   },
   'reverted-play': {
     cause: '`resume` would skip a play that a play with `always` may have reverted.',
     declaration:
       "list the plays to repeat in the play with always: reverts: ['NAME'], or reverts: [] for none",
-  },
-  'other-playbook': {
-    cause: 'The last run has failed without a change, and `undo` would roll back a run of another playbook.',
-    declaration: 'to roll back that run, add it to your command',
-    reportedAs: 'role',
-  },
-  'ported-role': {
-    cause: 'Ansible loads a role that has an `index.ts` and no YAML tasks, and so skips its work.',
-    declaration:
-      'restore its tasks, or run it in a typed play and remove it from the YAML; if Ansible needs only its variables or handlers, put "- meta: noop" in its tasks/main.yml',
   },
   'role-dependency': {
     cause: 'The `meta/main.yml` of a typed role has a dependency that the playbook does not run.',
@@ -216,20 +101,86 @@ const RULES = {
   },
   'unseen-variable': {
     cause:
-      'A typed task or template reads a variable that only an Ansible role defines. At this level, it sees the `defaults` and `vars` of the roles of its play. The run stops only at a variable that an earlier role or play may set with `set_fact`, `register` or `include_vars`.',
+      'A typed task or template reads a variable that an earlier Ansible role or play may set with `set_fact`, `register` or `include_vars`.',
     declaration:
       "set it only in the inventory; if the task does not need that value, give the play or role allow: ['unseen-variable']",
   },
   'unconfirmed-removal': {
     cause:
-      'A `pruned` block would remove resources of another inventory host, or has no `maxRemoved` and would remove all of its resources. If only all of one kind leave, it is a warning at every level.',
+      'A `pruned` block would remove resources of another inventory host, or more resources than `maxRemoved`.',
     declaration:
       "if that is intended, add --confirm-removal with the block's name, apply a plan that shows it, or give the play or role allow: ['unconfirmed-removal']",
   },
-} satisfies Readonly<Record<keyof typeof LEVELS, Rule>>;
+} satisfies Readonly<Record<string, Rule>>;
+
+/** Rules whose declaration is more precise than `allow`, which therefore rejects them. */
+const FIXED_RULES = {
+  'failed-once': {
+    cause: 'A task with `once` fails or does not run on the first host.',
+    declaration: 'if the other hosts do not depend on the task, give it ignoreFailure: true',
+  },
+  'failed-probe': {
+    cause:
+      'An `unless` guard or the fact of a custom task type fails, or a custom fact cannot run its program.',
+    declaration:
+      "if the exit code is an answer, give the command these unlessExitCodes, or list it in the fact's exitCodes",
+  },
+  'failed-guard-part': {
+    cause: 'A part of an `unless` guard fails, although the guard succeeds or continues, as in `a || b`.',
+    declaration: 'if the exit code of that part is an answer, list it in unlessExitCodes',
+  },
+  'guessed-series': {
+    cause: 'A merging `archive` without `series` would delete files of an earlier archive.',
+    declaration: 'give the task a series to delete such files, or series: false to keep them',
+  },
+  'edited-download': {
+    cause: 'The URL of a `download` has changed, and the file was modified after its download.',
+    declaration: 'delete the file to download it again, or set update: true or update: false',
+  },
+  'unset-compose-variable': {
+    cause: 'A Compose file uses a variable that is not set.',
+    declaration: 'set the variable, or give it a default in the Compose file',
+  },
+  'unprotected-retry-queue': {
+    cause: 'Stopping the cluster may lose the messages of a retry queue.',
+    declaration:
+      'wait until the queues are empty, or accept the loss with -e rabbit_allow_lost_dead_letters=true',
+  },
+  'unusable-password': {
+    cause:
+      'The `password` of a `user` is a hash, is empty, has a line break, or conflicts with `passwordHash`.',
+    declaration: 'give password one line of plain text, or use only passwordHash',
+  },
+  'unshared-result': {
+    cause: 'The follow-up tasks of a task with `once` would run only for the first host.',
+    declaration: 'write withResult(task, next, { shared: true }), or give the follow-up tasks once: true',
+  },
+  'other-playbook': {
+    cause: 'The last run has failed without a change, and `undo` would roll back a run of another playbook.',
+    declaration: 'to roll back that run, add it to your command',
+  },
+  'ported-role': {
+    cause: 'Ansible loads a role that has an `index.ts` and no YAML tasks, and so skips its work.',
+    declaration:
+      'restore its tasks, or run it in a typed play and remove it from the YAML; if Ansible needs only its variables or handlers, put "- meta: noop" in its tasks/main.yml',
+  },
+  'unused-extra-var': {
+    cause: 'Nothing reads a `-e` variable.',
+    declaration: 'to pass a variable that may be unused, put it in a file: -e @vars.yml',
+  },
+  'exposed-credential': {
+    cause:
+      'A file without `mode` would be world-readable, and contains a credential that code has revealed, escaped or cut.',
+    declaration: "set mode, such as '0600', or '0644' to allow it",
+  },
+} satisfies Readonly<Record<string, Rule>>;
 
 /** Warnings that stop no run, but that `allow` silences. */
 const ADVICE = {
+  'missing-source': {
+    cause: 'A source is missing, and an earlier task may create it. Otherwise its task fails.',
+    declaration: "if an earlier task creates the source, give the play or role allow: ['missing-source']",
+  },
   'traefik-changed-route': {
     cause: 'A rolling release changes the labels of a router, service or middleware of Traefik.',
     declaration:
@@ -244,9 +195,8 @@ const ADVICE = {
 
 /** Programs select warnings by their code, so a released code never changes. */
 export const WARNING_CODES = {
-  ...(Object.fromEntries(
-    Object.entries(RULES).map(([code, rule]) => [code, { level: LEVELS[code as StrictCode], ...rule }]),
-  ) as { [Code in StrictCode]: (typeof RULES)[Code] & { level: (typeof LEVELS)[Code] } }),
+  ...RULES,
+  ...FIXED_RULES,
   ...ADVICE,
   ansible: { cause: 'Ansible or one of its modules reports a warning.' },
   arguments: { cause: 'A task, role or play has an unknown key or a doubtful argument.' },
@@ -259,7 +209,6 @@ export const WARNING_CODES = {
   'host-lease': { cause: 'The run waits for another run that is changing the host.' },
   'host-order': { cause: 'A play with `serial` begins with a host that has failed in that play.' },
   'host-pattern': { cause: 'A part of a host pattern matches no host.' },
-  'ignored-config': { cause: '`run` is called without `strict` in a project that has a configuration file.' },
   'incomplete-list': { cause: 'A list omits tasks or tags that are known only during a run.' },
   'invalid-for-run': { cause: 'A listing has succeeded, but a run would be rejected.' },
   inventory: { cause: 'An inventory source has content that is ignored or doubtful.' },
@@ -302,7 +251,6 @@ export const WARNING_CODES = {
   'temporal-takeover': { cause: 'A worker continues the hosts of a worker that has stopped.' },
   'temporal-waiting': { cause: 'The run waits for a worker or for the Temporal server.' },
   'temporary-state': { cause: 'The run has stopped while a host was in a temporary state.' },
-  'unbuilt-source': { cause: 'A source is missing, and an earlier script may create it.' },
   'unchecked-step': { cause: 'A step fails before the run, but an earlier task may resolve the error.' },
   'undefined-in-text': {
     cause: 'A string contains the word `undefined`, which may come from an unset value.',
@@ -320,28 +268,26 @@ export const WARNING_CODES = {
 /** The code of any warning. */
 export type WarningCode = keyof typeof WARNING_CODES;
 
-/** The code of a warning that stops a run from some level of the option `strict`. */
-export type StrictCode = keyof typeof RULES;
+/** The code of a rule. A run that breaks a rule stops. */
+export type StrictCode = keyof typeof RULES | keyof typeof FIXED_RULES;
 
-/** Whether a warning with this code stops a run at some level. */
 export function isStrictCode(code: unknown): code is StrictCode {
-  return typeof code === 'string' && Object.hasOwn(LEVELS, code);
+  return typeof code === 'string' && (Object.hasOwn(RULES, code) || Object.hasOwn(FIXED_RULES, code));
 }
 
 /** A code that `allow` accepts. */
-export type AllowedCode = StrictCode | keyof typeof ADVICE;
+export type AllowedCode = keyof typeof RULES | keyof typeof ADVICE;
 
 export function isAllowedCode(code: unknown): code is AllowedCode {
-  return isStrictCode(code) || (typeof code === 'string' && Object.hasOwn(ADVICE, code));
+  return typeof code === 'string' && (Object.hasOwn(RULES, code) || Object.hasOwn(ADVICE, code));
 }
 
-/** Whether a rule stops a run with this setting. @param owner the step, play or gate that causes the warning */
+/** Whether a rule applies. @param owner the step, play or gate that breaks the rule */
 export function isFatal(
   code: StrictCode,
-  strict: Strictness | undefined,
   owner?: { readonly allow?: readonly AllowedCode[] | undefined },
 ): boolean {
-  return Number(strict ?? false) >= LEVELS[code] && !owner?.allow?.includes(code);
+  return !owner?.allow?.some((allowed) => allowed === code);
 }
 
 /** Whether the warning waits for the pending handlers of its task. */
@@ -349,13 +295,8 @@ export function isAfterHandlers(code: WarningCode): boolean {
   return 'isAfterHandlers' in WARNING_CODES[code];
 }
 
-/** The code that the event of a rule's warning has. */
-export function reportedCode(code: StrictCode): WarningCode {
-  const rule: Rule = RULES[code];
-  return rule.reportedAs ?? code;
-}
-
 /** The text of a warning, followed by the declaration that removes it. */
 export function withDeclaration(text: string, code: WarningCode): string {
-  return isAllowedCode(code) ? `${text}; ${WARNING_CODES[code].declaration}` : text;
+  const row = WARNING_CODES[code];
+  return 'declaration' in row ? `${text}; ${row.declaration}` : text;
 }

@@ -8,7 +8,7 @@ export function withCode(warn: CodedWarn, code: WarningCode): (text: string) => 
   return (text) => warn(text, code);
 }
 
-/** Returns the warnings of a task unchanged, and records their code, which may be a rule of strict mode. */
+/** Returns the warnings of a task unchanged, and records their code, which may be a rule. */
 export type MarkRule = (code: WarningCode, texts: readonly string[]) => readonly string[];
 
 /** The default for a caller that needs only the texts. */

@@ -4,7 +4,7 @@ import { currentStack } from '../../util/caller.ts';
 import { filePlace, type Place } from '../../util/errors.ts';
 import { ownPlace } from '../../util/stack.ts';
 import { isPlainObject } from '../mistakes/unknown-keys.ts';
-import { isFatalRead, ruleOnRead } from './read-rules.ts';
+import { ruleOnRead } from './read-rules.ts';
 import type { Schema } from './schema.ts';
 import { partOf, partsOf } from './schema-parts.ts';
 
@@ -23,8 +23,7 @@ function hasDefaultParts(schema: Schema): boolean {
 }
 
 /**
- * Raises `missing-key` when code reads a key that the default has and the value lacks, at any depth. Watching a map changes
- * its prototype, which a deep comparison notices. A run below level 2 therefore leaves the map alone, and warns at once.
+ * Raises `missing-key` when code reads a key that the default has and the value lacks, at any depth.
  * @param value a copy that belongs to one role and host
  * @param place where the value is set
  */
@@ -53,14 +52,10 @@ export function watchMissingKeys(value: unknown, { path, schema, defaults }: Par
   );
   if (missing.length === 0) return;
   const raise = ruleOnRead('missing-key');
-  const report = (problem: string): void => {
+  watchAbsentReads(value, (key) => {
+    if (!missing.includes(key)) return;
     const source = filePlace(place());
-    const text = `${problem}: the value of ${path}${source && ` (${source})`} replaces the whole default`;
+    const text = `${path}.${key} is read, but not set: the value of ${path}${source && ` (${source})`} replaces the whole default`;
     raise(text, () => ({ ...place(), ...ownPlace(currentStack()) }));
-  };
-  if (!isFatalRead('missing-key')) report(`${path} lacks ${missing.join(', ')}`);
-  else
-    watchAbsentReads(value, (key) => {
-      if (missing.includes(key)) report(`${path}.${key} is read, but not set`);
-    });
+  });
 }

@@ -34,7 +34,7 @@ function checkSudoersName({ kind, id, state }: Resource, { warn }: HostStep): vo
     warn(`sudo ignores ${id}, because its name contains a dot or ends with ~: rename the file`, 'task');
 }
 
-/** @throws PlayError `failed` if strict mode turns a warning of the task into an error */
+/** @throws PlayError `failed` if the task breaks a rule */
 export function checkRules({ rules }: Assessment, step: Pick<HostStep, 'isFatal'>): void {
   for (const [text, code] of rules ?? [])
     if (isStrictCode(code) && step.isFatal?.(code)) throw strictFailure(text, code);

@@ -52,7 +52,7 @@ function mayStart(entry: Entry, halt: Halt, isCleanup: boolean, opensBlock: bool
   halt.isExempt = isCleanup || entry.group !== undefined || Boolean(entry.assessments?.length);
   // A host that has only these tasks left may have finished.
   const mayBeIdle = !entry.isSelected || ['handler', 'flush', 'confirm'].includes(entry.kind.name);
-  return (mayBeIdle && !opensBlock) || halt.mayStart(false);
+  return (mayBeIdle && !opensBlock) || halt.mayStart();
 }
 
 async function runSingle(cursor: Cursor, entry: Entry): Promise<boolean> {

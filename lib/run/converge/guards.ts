@@ -7,7 +7,6 @@ import { declaredCodes } from '../../model/guard.ts';
 import { strictFailure } from '../../model/results/strict.ts';
 import { isStrictCode, type WarningCode } from '../../model/results/warning-codes.ts';
 import { hasTrait } from '../../model/type-traits.ts';
-import { hasLevelOf } from '../../model/vars/read-rules.ts';
 import { failed } from './failures.ts';
 import { type Part, type TracedReply, withTrace } from './guard-parts.ts';
 import { traced } from './guard-tracer.ts';
@@ -17,7 +16,7 @@ import type { Entry } from './task-list.ts';
 type Warning = [text: string, code: WarningCode];
 
 /** By the guard's exit code, the syntax in which level 3 was released to look for failed parts. */
-const SEARCHED_AT_LEVEL_3 = [/! [^-]|(?:-z|!=) /, /[|;`\n]|\$\(|sudo /];
+export const SEARCHED_AT_LEVEL_3 = [/! [^-]|(?:-z|!=) /, /[|;`\n]|\$\(|sudo /];
 
 /** Without this syntax, a guard is one command, whose exit code is known without bash. */
 const COMPOUND = /[|&;$`!(<>\n]|^(?:\.|source|eval) /;
@@ -95,15 +94,8 @@ async function judge(entry: Entry, step: HostStep): Promise<Warning | undefined>
   const lacking = (codes: readonly number[]) =>
     `${say(`failed with exit code ${codes.join(' and ')}`)}, and lacks unlessExitCodes: [${[...declared, ...codes].join(', ')}]`;
   const isUnlisted = code > 1 && !declared.includes(code) && argumentsOf(entry.task)['unlessExitCodes'];
-  // Level 4 was released with a list that is not exhaustive.
-  if (isUnlisted && !hasLevelOf('failed-guard-part')) return [lacking([code]), 'failed-probe'];
   if (faulty.length > 0) {
-    const first = parts.find(({ kind = '' }) => ['piped', 'assigned', 'missing'].includes(kind));
-    const isSearched = SEARCHED_AT_LEVEL_3[code]?.test(guardOf(entry)) ?? true;
-    const cause = code > 1 ? code : first?.code;
-    // A program at level 4 may allow either code, so there the code does not depend on the syntax.
-    const isLevel3 = hasLevelOf('failed-guard-part') || (isSearched && cause && !declared.includes(cause));
-    const rule = isLevel3 && faulty.some((part) => isOverlooked(part, reply));
+    const rule = faulty.some((part) => isOverlooked(part, reply));
     return [
       lacking([...new Set(faulty.map((part) => part.code))]),
       rule ? 'failed-probe' : 'failed-guard-part',
@@ -112,11 +104,6 @@ async function judge(entry: Entry, step: HostStep): Promise<Warning | undefined>
   if (isUnlisted) return [lacking([code]), 'task'];
   if (again && (again.code === 0) !== (code === 0))
     return [`${say('gave the other answer when bash repeated it')}; the answer of sh counts`, 'task'];
-  if (code === 0 && stderr && !hasLevelOf('failed-probe'))
-    return [
-      `${say('holds, but printed an error')}; if that is expected, add 2>/dev/null to the guard`,
-      'task',
-    ];
   return undefined;
 }
 

@@ -19,7 +19,7 @@ export interface Halt {
   /** Set when the step has stopped. */
   reason?: string;
   /** Whether the current task, or its change, may start. If not, the step stops. */
-  mayStart(isChange: boolean): boolean;
+  mayStart(): boolean;
 }
 
 export interface ConvergeOptions {
@@ -77,7 +77,7 @@ export interface ConvergeOptions {
   readonly onInsert?: (tasks: readonly Task[]) => void;
   readonly progressOf: (task: Task) => Progress;
   readonly warn: CodedWarn;
-  /** Whether this rule of strict mode fails the task that raises it. */
+  /** Whether this rule fails the task that raises it. */
   isFatal?(code: StrictCode): boolean;
   readonly signal?: AbortSignal | undefined;
 }

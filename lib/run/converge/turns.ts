@@ -2,6 +2,7 @@ import PQueue from 'p-queue';
 import type { Shell } from '../../host/session.ts';
 import { isHandlerTask } from '../../model/handler.ts';
 import type { Turn } from '../../model/handler-turns.ts';
+import { strictFailure } from '../../model/results/strict.ts';
 import type { Task } from '../../model/task.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { failed } from './failures.ts';
@@ -19,10 +20,7 @@ export interface EarlierTurns {
 export interface TurnRule {
   /** Only failures in the same scope count, so that a play that cleans up can start. */
   readonly scope: string;
-  /** Whether the rule stops tasks. */
-  isFatal(): boolean;
-  /** Throws or warns, unless the step allows the situation. */
-  raise(task: Task, cause: Failure): void;
+  readonly isAllowed: boolean;
 }
 
 type Failure = Pick<Turn, 'host' | 'title'>;
@@ -50,7 +48,7 @@ export class Turns {
   /** Runs all attempts of a task. Other hosts wait for the last attempt, because only that one can be a failure. */
   around(task: Task, step: TurnStep, work: () => Promise<Outcome>): Promise<Outcome> {
     const { oneAtATime, retry } = task.options;
-    if (oneAtATime === undefined || !retry || !step.turnRule?.isFatal()) return work();
+    if (oneAtATime === undefined || !retry || step.turnRule?.isAllowed) return work();
     return this.#queue(`retry\n${oneAtATime}`).add(async () => {
       const outcome = await work();
       // The last attempt may have needed no change, and so no turn.
@@ -95,7 +93,11 @@ export class Turns {
     if (task.blocks?.some(({ part }) => part !== 'tasks')) return change();
     const key = failureKey(task, step);
     const cause = this.#failures.get(key);
-    if (cause && cause.host !== step.host) step.turnRule?.raise(task, cause);
+    if (cause && cause.host !== step.host && !step.turnRule?.isAllowed)
+      throw strictFailure(
+        `not started, because "${cause.title}" failed on ${cause.host} with the same oneAtATime`,
+        'failed-turn',
+      );
     if (!cause && !task.options.ignoreFailure)
       this.#failures.set(key, { host: step.host, title: task.title });
     const result = await change();

@@ -3,7 +3,7 @@ import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { Progress } from '../../journal/progress.ts';
 import type { Play } from '../../model/play.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
-import { isFatal, withDeclaration } from '../../model/results/warning-codes.ts';
+import { withDeclaration } from '../../model/results/warning-codes.ts';
 import type { ScriptResult } from '../../model/task.ts';
 import { inputError } from '../../util/errors.ts';
 import { someOf } from '../../util/text/some-of.ts';
@@ -46,11 +46,7 @@ export async function readEarlierRuns(
         throw inputError(`play "${name}" cannot revert "${other}"`, {
           next: 'give the play always: true, and list only the names of earlier plays in reverts',
         });
-  for (const text of resumed?.forgetReverted(plays) ?? [])
-    warn(
-      isFatal('reverted-play', options.strict) ? text : withDeclaration(text, 'reverted-play'),
-      'reverted-play',
-    );
+  for (const text of resumed?.forgetReverted(plays) ?? []) warn(text, 'reverted-play');
   return failed || plays.every(keepsOrder)
     ? options
     : withEarlierRuns(options, {
@@ -99,7 +95,7 @@ export function inEarlierOrder(
   hosts: readonly InventoryHost[],
   play: Play,
   index: number,
-  options: Pick<RunOptions, 'strict' | 'limit'>,
+  options: Pick<RunOptions, 'limit'>,
   warn: CodedWarn,
 ): readonly InventoryHost[] {
   const { plan, resumed, failed } = earlierRuns(options);
@@ -111,9 +107,5 @@ export function inEarlierOrder(
   if (plan && !isShuffled) return reportOrder(play, hosts, kept, 'as in the plan', warn);
   if (plan || keepsOrder(play)) return kept;
   const moved = failedFirst(kept, failed?.[index] ?? []);
-  if (isFatal(RULE, options.strict)) return reportOrder(play, kept, moved, 'where it last failed', warn);
-  const late = movedAhead(kept, moved);
-  const text = `play "${play.name}" begins with other hosts than ${someOf(late, 3)}, where it last failed: set strict: 3 to begin there`;
-  if (late.length > 0) warn(withDeclaration(text, RULE), RULE);
-  return kept;
+  return reportOrder(play, kept, moved, 'where it last failed', warn);
 }

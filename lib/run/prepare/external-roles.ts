@@ -1,5 +1,4 @@
 import type { RoleUse } from '../../model/role.ts';
-import { hasLevelOf } from '../../model/vars/read-rules.ts';
 import { isSetByTask } from './vars/external-vars.ts';
 import { namesOf } from './vars/vars.ts';
 
@@ -19,7 +18,7 @@ export function checkExternalRoles(
   for (const { name, foreign: external } of uses) {
     if (external === undefined) continue;
     const unseen = (external.definitions?.(playbookFolder) ?? []).flatMap(
-      (each) => ((isSetByTask(each) || !hasLevelOf('unseen-variable')) && each.names) || [],
+      (each) => (isSetByTask(each) && each.names) || [],
     );
     const variables = [...new Set([...(external.variables?.() ?? []), ...unseen])];
     for (const use of uses) {

@@ -8,7 +8,7 @@ import { requireDecrypted } from '../../inventory/vars/vault-errors.ts';
 import { externalPlayOf, wholeRunOf } from '../../model/external.ts';
 import { type CheckedVars, type HostView, hostDefaults, type RoleHost } from '../../model/host-view.ts';
 import type { Play, Playbook } from '../../model/play.ts';
-import { checkAllow, strictly } from '../../model/results/strict.ts';
+import { checkAllow, unlessAllowed } from '../../model/results/strict.ts';
 import { type CodedWarn, withCode } from '../../model/results/warning.ts';
 import type { RoleUse } from '../../model/role.ts';
 import { asInputError, inputError, type PlayError } from '../../util/errors.ts';
@@ -151,7 +151,7 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   const locked =
     (lock && matching(lock.hosts, () => lockHosts(lock, inventory, withCode(warn, 'host-pattern')))) ?? [];
   const taken = formerParams.map(({ variable }) => variable);
-  const misspelled = withCode(strictly(warn, false, { allow }), 'misspelled-variable');
+  const misspelled = withCode(unlessAllowed(warn, { allow }), 'misspelled-variable');
   const isExternal = (name: string) =>
     playbook.plays.some((play) => externalPlayOf(play)?.mayRead?.(name)) ||
     uses.some((use) => use.foreign?.mayRead?.(name, inventory.playbookFolder));
@@ -175,11 +175,11 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
       warn(text, 'ansible');
     for (const use of hasExternalPlay ? [] : selected)
       for (const text of orUndefined(() => missingDependencies(use, uses, inventory.playbookFolder)) ?? [])
-        strictly(warn, false, use)(text, 'role-dependency');
-    if (selected.some((use) => use.foreign)) reportLateWarnings(strictly(warn, false, play.play));
+        unlessAllowed(warn, use)(text, 'role-dependency');
+    if (selected.some((use) => use.foreign)) reportLateWarnings(unlessAllowed(warn, play.play));
     for (const { use, vars, usesFacts } of play.roles)
       try {
-        const group = (name: string) => views.group(name, strictly(warn, false, use));
+        const group = (name: string) => views.group(name, unlessAllowed(warn, use));
         if (!usesFacts && vars.size > 0) use.validate(hostsOf(play, vars), { ...context, group });
       } catch (thrown) {
         mistakes.add(asInputError(thrown, { role: use.name }));

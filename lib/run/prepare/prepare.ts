@@ -8,7 +8,7 @@ import { renewed } from '../../model/flow/renewal.ts';
 import { sourceWarnings } from '../../model/mistakes/odd-texts.ts';
 import type { ParametricPlaybook, Play, Playbook } from '../../model/play.ts';
 import { withCode } from '../../model/results/warning.ts';
-import { watchReads } from '../../model/vars/read-rules.ts';
+import { ruleMode } from '../../model/vars/read-rules.ts';
 import { UnsetSecret } from '../../model/vars/unset-secret.ts';
 import { inputError } from '../../util/errors.ts';
 import { interruptible } from '../../util/interrupt.ts';
@@ -105,7 +105,7 @@ export async function prepareRun(
     requested,
     asked.drift ? { ...asked, check: true } : asked,
   );
-  watchReads(given.strict, isList);
+  ruleMode().isList = isList;
   const warnings = new Warnings();
   const warn = warnings.add;
   const own = checkPlaybookOptions(written, withCode(warn, 'arguments'), given.inventory.playbookFolder);
@@ -152,7 +152,7 @@ export async function prepareRun(
   );
   for (const secret of secretsIn([vars, options.password]))
     if (!(secret instanceof UnsetSecret)) runRedactor().add(secret);
-  if (!isList) warnings.refuseStrictCodes(options.strict);
+  if (!isList) warnings.refuseRules();
   return { ...checked, extra, warnings };
 }
 

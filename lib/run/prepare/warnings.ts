@@ -1,6 +1,6 @@
 import type { RunEvent } from '../../model/results/events.ts';
 import { strictly } from '../../model/results/strict.ts';
-import type { Strictness, WarningCode } from '../../model/results/warning-codes.ts';
+import type { WarningCode } from '../../model/results/warning-codes.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 
@@ -13,10 +13,10 @@ export class Warnings {
     if (host !== undefined) hosts.add(host);
   };
 
-  /** @throws PlayError `input` with all warnings that are errors with `strict` */
-  refuseStrictCodes(strict: Strictness | undefined): void {
+  /** @throws PlayError `input` with all broken rules */
+  refuseRules(): void {
     const mistakes = new Mistakes();
-    const raise = strictly(() => {}, strict);
+    const raise = strictly(() => {});
     for (const [text, { code }] of this.#byText) mistakes.attempt(() => raise(text, code));
     mistakes.refuse();
   }

@@ -2,7 +2,7 @@
 import type { GateMoment } from '../../model/flow/gate.ts';
 import type { Play } from '../../model/play.ts';
 import type { Listener } from '../../model/results/events.ts';
-import { isFatal, type Strictness, withDeclaration } from '../../model/results/warning-codes.ts';
+import { isFatal, withDeclaration } from '../../model/results/warning-codes.ts';
 
 /** What the rules need of a planned play. */
 export interface BatchedPlay<Host> {
@@ -71,28 +71,23 @@ export class BatchLoop<Host extends { readonly name: string }> {
   }
 
   /** @returns false if a gate did not hold or a failure is fatal: no later play may start */
-  async run(
-    strict: Strictness | undefined,
-    later: () => readonly Pick<BatchedPlay<Host>, 'hosts' | 'play'>[],
-  ): Promise<boolean> {
+  async run(later: () => readonly Pick<BatchedPlay<Host>, 'hosts' | 'play'>[]): Promise<boolean> {
     const { name, hosts, play } = this.#planned;
-    if (!(await this.#runBatches(strict))) return false;
+    if (!(await this.#runBatches())) return false;
     const hasNoHost = hosts.length > 0 && this.#remaining(hosts).length === 0;
     const isLost = this.#loss === 'batch' || (hasNoHost && (this.#loss || !play.ignoreUnreachable));
     if (!isLost || this.#planned.readsAll || play.allow?.includes('failed-play')) return true;
-    const stops = isFatal('failed-play', strict);
     // The hosts of an Ansible play may be unknown until it starts.
     const mayRun = (all: readonly Host[]) =>
-      (stops && all.length === 0) || all.some((host) => !this.#removed.has(host.name));
+      all.length === 0 || all.some((host) => !this.#removed.has(host.name));
     if (!later().some((next) => !next.play.always && mayRun(next.hosts))) return true;
     const which = this.#batches.length > 1 ? 'in a batch of' : 'of';
-    const rest = stops ? '' : ', but later plays run: set strict: 2 to stop them';
-    const text = `all hosts ${which} play "${name}" have failed or are unreachable${rest}`;
+    const text = `all hosts ${which} play "${name}" have failed or are unreachable`;
     this.#work.emit({ type: 'warning', code: 'failed-play', text: withDeclaration(text, 'failed-play') });
-    return !stops;
+    return false;
   }
 
-  async #runBatches(strict: Strictness | undefined): Promise<boolean> {
+  async #runBatches(): Promise<boolean> {
     const { name, hosts, play, maxFailed, readsAll } = this.#planned;
     const batches = this.#batches;
     const { emit, gates, wasReached } = this.#work;
@@ -133,7 +128,7 @@ export class BatchLoop<Host extends { readonly name: string }> {
           this.#stop(why, turn + 1, unfinished);
           return false;
         }
-        const halts = hasFailed && play.anyErrorsFatal && isFatal('change-after-failure', strict, play);
+        const halts = hasFailed && play.anyErrorsFatal && isFatal('change-after-failure', play);
         const halted = halts ? unfinished : [];
         if (((maxFailed === undefined || halts) && turn < batches.length - 1) || halted.length > 0) {
           this.#stop(`${failed.join(', ')} failed`, turn + 1, halted);

@@ -4,7 +4,6 @@ import { isHandlerTask, notifies } from '../../model/handler.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
 import { notePrinted } from '../../model/mistakes/odd-texts.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
-import { isFatal, withDeclaration } from '../../model/results/warning-codes.ts';
 import { withSecretStrings } from '../../model/secret-output.ts';
 import type { Layout } from '../../model/step.ts';
 import type { ScriptResult, Task } from '../../model/task.ts';
@@ -60,9 +59,8 @@ export function continuationsOf(
     if (empty) warn(empty, 'empty-result');
     for (const text of resultWarnings(source, reads, tasks)) warn(text, 'task-result');
     const unshared = unsharedResult(source, tasks);
-    const code = 'unshared-result';
     if (unshared && plannedStep.planned.hosts.filter(plannedStep.includes).length > 1)
-      warn(isFatal(code, plannedStep.options.strict) ? unshared : withDeclaration(unshared, code), code);
+      warn(unshared, 'unshared-result');
     for (const task of tasks) layouts.set(task, layout);
     return tasks;
   };

@@ -4,8 +4,6 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { isHandlerTask } from '../../model/handler.ts';
 import { type Turn, turnLine } from '../../model/handler-turns.ts';
-import { strictFailure } from '../../model/results/strict.ts';
-import { isFatal } from '../../model/results/warning-codes.ts';
 import type { Task } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
 import type { EarlierTurns, TurnRule } from '../converge/turns.ts';
@@ -16,7 +14,6 @@ import type { PlannedStep } from '../prepare/steps/planned-step.ts';
 import type { StepBuilds } from '../sources/step-builds.ts';
 import { type LaidOutStep, PlayBatch } from './play-batch.ts';
 import type { Running } from './running.ts';
-import { strictWarn } from './strict-context.ts';
 
 /** The hosts that must start before the others, because the others may wait for them. */
 export async function leadingHosts(all: readonly LaidOutStep[], batch: PlayBatch): Promise<string[]> {
@@ -38,7 +35,7 @@ export async function putFailedTurnsFirst(planned: PlannedPlay, running: Running
     ({ plannedStep, turns }) => turns.size > 0 && plannedStep.planned.hosts === planned.hosts,
   );
   const isFixed = options.check || options.refuse || keepsOrder(planned.play);
-  if (own.length === 0 || isFixed || !isFatal('failed-host-later', options.strict)) return;
+  if (own.length === 0 || isFixed) return;
   const batch = new PlayBatch(
     planned,
     planned.hosts.filter(({ name }) => !removed?.has(name)),
@@ -63,16 +60,10 @@ export async function putFailedTurnsFirst(planned: PlannedPlay, running: Running
 
 /** What a failure in this run means for the tasks of a step that have the same lock. */
 export function turnRule(plannedStep: PlannedStep, running: Running): TurnRule {
-  const { planned, options } = plannedStep;
+  const { planned, allow } = plannedStep;
   return {
     scope: planned.play.always || !running.plays.includes(planned) ? planned.name : '',
-    isFatal: () => isFatal('failed-turn', options.strict, plannedStep),
-    raise(task, { title, host }) {
-      const cause = `"${title}" failed on ${host} with the same oneAtATime`;
-      if (this.isFatal()) throw strictFailure(`not started, because ${cause}`, 'failed-turn');
-      const warn = strictWarn(running, plannedStep);
-      warn(`"${task.title}" starts although ${cause}: set strict: 3 to stop it`, 'failed-turn');
-    },
+    isAllowed: allow?.includes('failed-turn') ?? false,
   };
 }
 

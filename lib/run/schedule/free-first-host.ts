@@ -6,23 +6,19 @@ import type { Shells } from './hosts/shells.ts';
 import { stepKey } from './once-records.ts';
 import type { LaidOutStep, PlayBatch } from './play-batch.ts';
 
-/** The step, with the tasks with `once` given to the first host that has reached it. @param earlier the steps before it */
+/** The step, with the tasks with `once` given to the first host that has reached it. */
 export async function withFirstHost(
   host: InventoryHost,
   laid: LaidOutStep,
-  earlier: readonly LaidOutStep[],
   { batch, shells, builds }: { batch: PlayBatch; shells: Shells; builds: StepBuilds },
 ): Promise<LaidOutStep> {
   const { plannedStep, layout, tasks } = laid;
   const { once, plays, options } = batch.running;
-  const barrier = tasks.get(host.name)?.findIndex(isOnceBarrier) ?? -1;
-  if (barrier < 0 || laid.first === undefined || options.startAtTask !== undefined) return laid;
+  const hasBarrier = tasks.get(host.name)?.some(isOnceBarrier);
+  if (!hasBarrier || laid.first === undefined || options.startAtTask !== undefined) return laid;
   const key = stepKey(plannedStep, plays);
   for (const { name } of batch.hosts.left.filter(plannedStep.includes)) {
     if (name === host.name || key in once.hosts) break;
-    // That host may be waiting for a task that this host has before its barrier.
-    const mayDeadlock = barrier > 0 && earlier.some((each) => each.tasks.get(name)?.some(({ wait }) => wait));
-    if (mayDeadlock && Number(options.strict ?? 0) < 3) return { ...laid, first: name };
     await builds.waitFor(name, () => key in once.hosts, host.name);
   }
   once.hosts[key] ??= host.name;

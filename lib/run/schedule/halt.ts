@@ -1,15 +1,13 @@
 // With `anyErrorsFatal`, the failure of one host stops the other hosts of its batch.
-import { isFatal } from '../../model/results/warning-codes.ts';
 import type { Halt } from '../converge/options.ts';
 import type { PlannedStep } from '../prepare/steps/planned-step.ts';
 import type { PlayBatch } from './play-batch.ts';
-import { warnOnce } from './strict-context.ts';
 
 const RULE = 'change-after-failure';
 
 /** Whether the step must not start. A role that allows it may still depend on a step that has stopped. */
 export function isHalted(batch: PlayBatch, plannedStep: PlannedStep | undefined): boolean {
-  if (!plannedStep?.planned.play.anyErrorsFatal || !isFatal(RULE, plannedStep.options.strict)) return false;
+  if (!plannedStep?.planned.play.anyErrorsFatal) return false;
   return batch.unfinished.size > 0 || (!plannedStep.allow?.includes(RULE) && failedHost(batch) !== undefined);
 }
 
@@ -23,14 +21,11 @@ function failedHost({ failing, hosts, ignored, running }: PlayBatch): string | u
 export function haltOf(host: string, plannedStep: PlannedStep, batch: PlayBatch): Halt | undefined {
   if (!plannedStep.planned.play.anyErrorsFatal || plannedStep.allow?.includes(RULE)) return undefined;
   const halt: Halt = {
-    mayStart(isChange) {
+    mayStart() {
       const other = failedHost(batch) ?? host;
       if (other === host || halt.isExempt) return true;
-      const reason = `${other} has failed, and the play has anyErrorsFatal`;
-      if (isFatal(RULE, plannedStep.options.strict)) halt.reason = reason;
-      else if (isChange)
-        warnOnce(batch.running, `${reason}, but other hosts still change: set strict: 3 to stop them`, RULE);
-      return halt.reason === undefined;
+      halt.reason = `${other} has failed, and the play has anyErrorsFatal`;
+      return false;
     },
   };
   return halt;

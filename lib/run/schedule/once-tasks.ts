@@ -9,7 +9,6 @@ import { continuationTitle, isSharedOnce } from '../../model/flow/with-result.ts
 import { isHandlerTask } from '../../model/handler.ts';
 import { FINISHED_ONCE, PERFORMED_ONCE } from '../../model/results/events.ts';
 import { strictFailure } from '../../model/results/strict.ts';
-import { isFatal, withDeclaration } from '../../model/results/warning-codes.ts';
 import { maskOutput } from '../../model/secret-output.ts';
 import type { ScriptResult, Task } from '../../model/task.ts';
 import { PlayError } from '../../util/errors.ts';
@@ -23,7 +22,6 @@ import { FINISHED } from '../prepare/steps/omissions.ts';
 import type { HostSources } from '../sources/host-sources.ts';
 import { stepKey } from './once-records.ts';
 import type { LaidOutStep, PlayBatch } from './play-batch.ts';
-import { strictWarn } from './strict-context.ts';
 
 /** The tasks with `once` in one host's step. The first host records their results, and the others wait for them at barriers. */
 export function onceTasks(host: string, laid: LaidOutStep, batch: PlayBatch, sources: HostSources) {
@@ -82,12 +80,10 @@ export function onceTasks(host: string, laid: LaidOutStep, batch: PlayBatch, sou
   function beforeChange(task: Task): void {
     if (isDoneOnce(task, plannedStep)) {
       const text = `"${task.title}" runs only once, and has succeeded in the run that is resumed`;
-      if (isFatal('repeated-once', running.options.strict)) throw strictFailure(text, 'repeated-once');
-      batch.warn(withDeclaration(`${text}: it runs again`, 'repeated-once'), 'repeated-once');
+      throw strictFailure(text, 'repeated-once');
     }
     const { play, allHosts, batches } = planned;
     if (task.options.on || keepsOrder(play) || play.order === 'shuffle') return;
-    if (!isFatal('failed-host-later', running.options.strict)) return;
     const ordered = batches.flat();
     const rest = new Set(
       ordered
@@ -150,7 +146,7 @@ export function onceTasks(host: string, laid: LaidOutStep, batch: PlayBatch, sou
     for (const keys of [...open.keys(), [step]]) settle(keys, isOk);
   }
 
-  async function pass({ title, replaces }: OnceBarrier, keys: readonly string[]): Promise<Outcome> {
+  async function pass({ replaces }: OnceBarrier, keys: readonly string[]): Promise<Outcome> {
     if (first === undefined && options.lacksOnceResults) return OK;
     const isShared = isSharedOnce(replaces);
     const isKnown = () => [keys[0] ?? '', step].some((key) => (isShared ? shared.has(key) : key in results));
@@ -165,11 +161,7 @@ export function onceTasks(host: string, laid: LaidOutStep, batch: PlayBatch, sou
     const text = isAbsent
       ? 'runs only once, but the first host has not run it: give every host the task, or move it to a play for the hosts that need it'
       : 'runs only once, and has not succeeded on the first host';
-    if (isFatal('failed-once', running.options.strict, plannedStep))
-      return { status: 'failed', changes: [], error: strictFailure(`this task ${text}`, 'failed-once') };
-    const warn = strictWarn(running, plannedStep);
-    warn(`"${title}" ${text}; without strict, the other hosts continue`, 'failed-once');
-    return OK;
+    return { status: 'failed', changes: [], error: strictFailure(`this task ${text}`, 'failed-once') };
   }
 
   function settle(keys: readonly string[], isOk: boolean, result?: ScriptResult): void {

@@ -105,8 +105,7 @@ export class PlayBatch {
       const unread = new Map<string, PlayError>();
       const mode = this.mode(placeOf(plannedStep), shells, unread, plannedStep);
       const warn = strictWarn(this.running, plannedStep);
-      // Without strict, the error of each lost host is enough.
-      const lost = options.strict && plannedStep.hasContext ? this.#lostHosts(plannedStep) : [];
+      const lost = plannedStep.hasContext ? this.#lostHosts(plannedStep) : [];
       const own: StepMode = {
         ...mode,
         query: completeQuery(mode.query, unread, warn),
@@ -137,7 +136,7 @@ export class PlayBatch {
         hosts: this.hosts.left,
         step: { context, reads },
       };
-      for (const [host, error] of await taskMistakes(call, strictly(this.warn, options.strict, plannedStep)))
+      for (const [host, error] of await taskMistakes(call, strictly(this.warn, plannedStep)))
         this.hosts.drop(host, error.at(placeOf(plannedStep)));
       return { plannedStep, tasks, layout, first, awaits };
     } catch (thrown) {

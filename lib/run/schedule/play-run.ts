@@ -180,9 +180,7 @@ async function runTogether(
   const runOn = async (host: InventoryHost) => {
     for (const [at, given] of done?.has(host.name) ? [] : laidOut.entries()) {
       const laid =
-        at > 0 && hosts.has(host.name)
-          ? await withFirstHost(host, given, laidOut.slice(0, at), { batch, shells, builds })
-          : given;
+        at > 0 && hosts.has(host.name) ? await withFirstHost(host, given, { batch, shells, builds }) : given;
       // It can also fail in another branch.
       if (!hosts.has(host.name)) return;
       if (isStopped(laid.plannedStep)) unfinished.add(host.name);

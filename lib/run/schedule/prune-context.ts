@@ -1,6 +1,5 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { type PruneContext, prunedBlockOf } from '../../model/flow/pruning.ts';
-import { isFatal } from '../../model/results/warning-codes.ts';
 import type { Task } from '../../model/task.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { type PlannedStep, plannedStepsOf } from '../prepare/steps/planned-step.ts';
@@ -47,9 +46,7 @@ export function pruneContext(
       const isConfirmed = [options.confirmRemoval].flat().includes(prunedBlockOf(end)?.name);
       if (isPlanned || isConfirmed || (!exceedsLimit && plannedStep.allow?.includes(code))) return 'nothing';
       // `plan` and `drift` must show the removals.
-      return (exceedsLimit || isFatal(code, options.strict)) && !options.basis && !options.drift
-        ? 'error'
-        : 'warning';
+      return !options.basis && !options.drift ? 'error' : 'warning';
     },
     warn: (text, code = 'task') => running.emit({ type: 'warning', code, host: name, text }),
     keeps: (block, text) => reportKept(running, name, block, text, 'task'),

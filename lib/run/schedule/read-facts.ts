@@ -47,10 +47,10 @@ export async function readFact<T>(
     if (typeof reply !== 'object') throw unanswered(reply, `"${fact.name}"`, seconds);
     notePrinted(reply);
     return parseQueried(fact, reply, (text, rule) => {
+      if (!isFatal(rule, owner)) return;
       // In check mode, the script may need an earlier change that was not made.
-      const strict = running.pendingChanges(host).pending.length === 0 && running.options.strict;
-      if (isFatal(rule, strict, owner)) throw strictFailure(text, rule);
-      if (!owner?.allow?.includes(rule)) warnOnce(running, text, rule, host);
+      if (running.pendingChanges(host).pending.length === 0) throw strictFailure(text, rule);
+      warnOnce(running, text, rule, host);
     });
   } catch (thrown) {
     throw asPlayError(thrown, 'failed', { host, task: fact?.name });

@@ -91,7 +91,7 @@ async function runPlay(planned: PlannedPlay, { order, removed, ...running }: Bra
         running,
         removed,
       )
-    : await batchLoop().run(running.options.strict, later);
+    : await batchLoop().run(later);
   running.options.signal?.throwIfAborted();
   if (holds || order.isOver) return;
   order.isOver = true;

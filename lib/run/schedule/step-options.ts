@@ -41,7 +41,7 @@ export function hostOptions({ host, laid: { plannedStep }, shells, batch, builds
     originOf: (task, all) => originOf(task, all, host.name, plannedStep, running),
     earlierTurns: earlierTurns(batch, builds),
     turnRule: turnRule(plannedStep, running),
-    isFatal: (code) => isFatal(code, options.strict, plannedStep),
+    isFatal: (code) => isFatal(code, plannedStep),
     signal: options.signal,
   } satisfies Partial<ConvergeOptions>;
 }
@@ -103,7 +103,7 @@ export function approvalOptions(
     isPlanned: confirm?.isCertain !== undefined,
     async confirm(task, changes) {
       if (task.options.once) once.beforeChange(task);
-      return halt?.mayStart(true) !== false && (confirm?.(proposal(task, changes)) ?? true);
+      return halt?.mayStart() !== false && (confirm?.(proposal(task, changes)) ?? true);
     },
     isConfirmed(task, changes) {
       if (task.options.once && (options.finished || batch.planned.play.serial)) return false;

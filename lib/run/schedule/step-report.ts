@@ -32,7 +32,6 @@ export function stepReport(
   const shown = { ...of, ...placeOf(plannedStep) };
   const warn = strictly(
     (text, code) => running.emit({ type: 'warning', code, host: host.name, text }),
-    running.options.strict,
     plannedStep,
   );
   const report: StepReport = {

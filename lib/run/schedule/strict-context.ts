@@ -1,4 +1,4 @@
-// `group` and `query` for steps and gates. A result that lacks hosts is a warning, or an error with `strict`.
+// `group` and `query` for steps and gates. A result that lacks hosts breaks a rule.
 
 import { type AllowOption, isIncompleteAllowed, strictly } from '../../model/results/strict.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
@@ -13,7 +13,7 @@ const MOST_NAMES = 10;
 
 /** The function that reports the warnings of a step or a gate, each once in a run. */
 export function strictWarn(running: Running, owner?: AllowOption): CodedWarn {
-  return strictly((text, code) => warnOnce(running, text, code), running.options.strict, owner);
+  return strictly((text, code) => warnOnce(running, text, code), owner);
 }
 
 /** Shows a warning with its declaration, unless the run has already shown it. */

@@ -48,7 +48,7 @@ export function taskEvents(
   let predicted: Assessment | undefined;
   let callArguments: Readonly<Record<string, unknown>> | undefined;
   const forReview = ({ status, dependsOn }: TaskOutcome, diff = '') => {
-    const { diffScripts = Number(options.strict) >= 3, drift, basis } = options;
+    const { diffScripts = true, drift, basis } = options;
     // A command that reports no change is skipped in check mode, and a rescue runs only after a failure.
     const mayRun =
       status === 'skipped'

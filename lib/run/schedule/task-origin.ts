@@ -21,7 +21,7 @@ export function originOf(
   return {
     target: task.options.on ?? host,
     list: isAmbiguous ? undefined : JSON.stringify([playbookName, planned.name, role, index, host]),
-    isFatal: (code) => isFatal(code, options.strict, { allow }),
+    isFatal: (code) => isFatal(code, { allow }),
     others: tasks
       .filter((other) => other !== task && !isRescue(other))
       .map((other) => ({

@@ -5,21 +5,17 @@ import { perRun } from '../../util/run-scope.ts';
 
 const reportedErrors = perRun(() => new Set<string>());
 
-/** Warns, once per run, about a source that only a task that is not known yet could create. */
-export function warnOfMissingSource(error: PlayError, warn: (text: string) => void): void {
+/**
+ * Warns, once per run, about a source that only an earlier task could create.
+ * @param script the title of a script on the controller; otherwise the task is not known yet
+ */
+export function warnOfMissingSource(error: PlayError, warn: (text: string) => void, script?: string): void {
   if (reportedErrors().has(error.what)) return;
   reportedErrors().add(error.what);
   warn(
-    `${error.what}. Only earlier tasks that are not known yet may create the source. Correct the path, or create the source with a task that has on: 'localhost' and depends on no fact or result`,
-  );
-}
-
-/** Warns, once per run, about a source that only a script on the controller could create. */
-export function warnOfUnbuiltSource(error: PlayError, script: string, warn: (text: string) => void): void {
-  if (reportedErrors().has(error.what)) return;
-  reportedErrors().add(error.what);
-  warn(
-    `${error.what}. The run continues, because "${script}" runs on the controller and may create the source. Correct the path, or declare the build as a command whose creates is the source's absolute path`,
+    script === undefined
+      ? `${error.what}. Only earlier tasks that are not known yet may create the source. Correct the path, or create the source with a task that has on: 'localhost' and depends on no fact or result`
+      : `${error.what}. The run continues, because "${script}" runs on the controller and may create the source. Correct the path, or declare the build as a command whose creates is the source's absolute path`,
   );
 }
 

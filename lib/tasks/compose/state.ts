@@ -1,6 +1,5 @@
 // Turns the output of the probe into the state of a project.
 import type { Fact, Reply } from '../../model/fact.ts';
-import { currentLevel } from '../../model/vars/read-rules.ts';
 import { type Conflict, conflictsOf } from './conflicts.ts';
 import { withoutImpact } from './failure.ts';
 import { UPTIME } from './health.ts';
@@ -101,7 +100,7 @@ export function parse(reply: Reply, want: ComposeWant, isRewritten = (_path: str
     const wanted = services.find((service) => service.name === each.service)?.hash;
     const hash = (isCurrent && wanted) || each.hash;
     const setting = hash === wanted ? updatedIn(inspected.get(each.name), each.service) : undefined;
-    const isRestored = currentLevel() >= 4;
+    const isRestored = true;
     if (setting && !isRestored)
       updates.push(
         `the ${setting} of service ${each.service} differs from the Compose file, as after docker update: put the value in the file, or recreate the service. With strict: 4, a run does that`,

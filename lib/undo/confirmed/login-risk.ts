@@ -28,7 +28,7 @@ export function canAffectLogin({ task, apply, paths }: TaskChange & Footprint, u
   );
 }
 
-/** The wider test of strict level 3. It includes the user's tasks whose effects are unknown, such as commands, handlers and packages. */
+/** A wider test, which includes the user's tasks whose effects are unknown, such as commands, handlers and packages. */
 export function isGuarded(change: TaskChange & Footprint, user: string, isSelfContained: boolean): boolean {
   const { task, apply, paths } = change;
   const handlers = isHandlerTask(task) ? [task.handler] : notified(task);

@@ -3,7 +3,6 @@
 import { basename } from 'node:path';
 import { strictFailure } from '../../model/results/strict.ts';
 import type { StepContext } from '../../model/step.ts';
-import { isFatalRead } from '../../model/vars/read-rules.ts';
 import { failedError, PlayError } from '../../util/errors.ts';
 import { inventoryOption } from '../../util/inventory-option.ts';
 import { canRollbackAffectLogin } from '../confirmed/login-risk.ts';
@@ -134,7 +133,7 @@ export function runsToUndo(
   return runs;
 }
 
-/** Warns about a run that is not the last one. @throws PlayError `failed` from the level of the rule `other-playbook` */
+/** Warns about a run that is not the last one. @throws PlayError `failed` if it belongs to another playbook */
 export function announce(
   run: StoredRun,
   newest: StoredRun,
@@ -144,16 +143,14 @@ export function announce(
   const attempt = attempts.find(({ places }) => idsOf(places).includes(run.id));
   // Without a journal, only a failed run without changes leads to an earlier run. The paths differ between checkouts.
   const isForeign = attempt ? attempt.isForeign : basename(run.playbook) !== basename(newest.playbook);
-  if (isForeign && isFatalRead('other-playbook')) {
+  if (isForeign) {
     const what = `the last run has failed without a change, and the run before it belongs to ${run.playbook}`;
     const error = strictFailure(what, 'other-playbook').toTrouble();
     const target = attempt?.number ?? run.id + inventoryOption();
     throw new PlayError({ ...error, next: `${error.next}: ts-play undo ${target}` });
   }
-  if (isForeign || (attempt ? attempt !== attempts[0] : run !== newest))
-    warn(
-      `undo includes the earlier run of ${run.playbook} at ${run.since}${isForeign ? ', because the last run has failed without a change' : ''}`,
-    );
+  if (attempt ? attempt !== attempts[0] : run !== newest)
+    warn(`undo includes the earlier run of ${run.playbook} at ${run.since}`);
 }
 
 /** Whether a run changed logins, and later runs changed only other things. A presumed retry must not restore a revoked key. */

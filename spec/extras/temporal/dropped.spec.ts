@@ -29,7 +29,7 @@ describe('output that a run on Temporal drops @ci', () => {
   async function givenUp(isSent: boolean, isAway = false) {
     const { sent, attempt } = attemptAfter({ attempts: 25, isSent }, isAway);
     const loaded = { ticket: { key: publicKeyOf(KEY) }, missing: [] } as unknown as Loaded;
-    const run = { worker: 'w', withInputs: (_, __, ___, work) => work() } as OwnRun;
+    const run = { worker: 'w', withInputs: (_, work) => work() } as OwnRun;
     await assert.rejects(reported(run, loaded, PART, attempt), /25 workers were lost/);
     return { warnings: shown(sent), isSent: attempt.checkpoint.isSent };
   }

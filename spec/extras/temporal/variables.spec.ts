@@ -53,12 +53,11 @@ export default { plays: [{ name: 'p', hosts: 'all', tasks: ${tasks} }] };`,
     return digestOfEnvironment();
   }
 
-  /** Runs a playbook as a worker. @returns its warnings and errors, and whether it has changed the host */
-  async function observe(name: string, [client, first, own]: readonly Machine[], isStrict = false) {
+  /** Runs a playbook as a worker. @returns its errors, and whether it has changed the host */
+  async function observe(name: string, [client, first, own]: readonly Machine[]) {
     const inputs = { times: {}, client: become(client ?? ['']), first: become(first ?? ['']) };
     become(own ?? first ?? ['']);
     const check = new VariableCheck('w');
-    const texts: string[] = [];
     const close = watchEnvironment(
       () => false,
       (read) => check.add(read),
@@ -68,9 +67,8 @@ export default { plays: [{ name: 'p', hosts: 'all', tasks: ${tasks} }] };`,
       inventory: place.path('hosts.yml'),
       typeCheck: false,
     };
-    const audience = { inputs, isStrict, warn: (text: string) => texts.push(text) };
-    const { errors } = await check.during(audience, () => runRequest(request)).finally(close);
-    const said = [...texts, ...errors.map(({ what, why }) => `${what} ${why}`)].join('\n');
+    const { errors } = await check.during({ inputs }, () => runRequest(request)).finally(close);
+    const said = errors.map(({ what, why }) => `${what} ${why}`).join('\n');
     return { said, hasChanged: existsSync(place.path('out')) };
   }
 
@@ -79,15 +77,15 @@ export default { plays: [{ name: 'p', hosts: 'all', tasks: ${tasks} }] };`,
   const CASES: readonly (readonly [string, string, readonly Machine[], RegExp, boolean])[] = [
     ['is accepted if all agree', 'code', [['1.5'], ['1.5']], /^$/, true],
     ['is accepted if only the workers set it', 'code', [[undefined], ['1.4']], /^$/, true],
-    ['causes a warning if only the client sets it', 'code', [['1.5'], [undefined]], WITH_CLIENT, true],
-    ['causes a warning after an await', 'awaiting', [['1.5'], ['1.4']], WITH_CLIENT, true],
-    ['causes a warning in a lookup', 'lookup', [['1.5'], ['1.4']], WITH_CLIENT, true],
+    ['changes no host if only the client sets it', 'code', [['1.5'], [undefined]], WITH_CLIENT, false],
+    ['changes no host after an await', 'awaiting', [['1.5'], ['1.4']], WITH_CLIENT, false],
+    ['changes no host in a lookup', 'lookup', [['1.5'], ['1.4']], WITH_CLIENT, false],
     [
-      'causes a warning without a common key',
+      'changes no host without a common key',
       'code',
       [['1.5', 'own'], ['1.5']],
       /may differ .*TS_PLAY_HASH_KEY/,
-      true,
+      false,
     ],
     [
       'changes no host on a worker with another value',
@@ -97,7 +95,7 @@ export default { plays: [{ name: 'p', hosts: 'all', tasks: ${tasks} }] };`,
       false,
     ],
     ['changes no host in a callback', 'callback', [[undefined], [undefined], ['1.4']], WITH_FIRST, false],
-    ["causes a warning in another worker's lookup", 'lookup', [['1.5'], ['1.5'], ['1.4']], WITH_FIRST, true],
+    ["changes no host in another worker's lookup", 'lookup', [['1.5'], ['1.5'], ['1.4']], WITH_FIRST, false],
     ['may differ in a connection setting', 'connection', [['1.5'], ['1.4'], ['1.3']], /^$/, true],
   ];
   for (const [title, name, machines, expected, isChanged] of CASES)
@@ -106,12 +104,6 @@ export default { plays: [{ name: 'p', hosts: 'all', tasks: ${tasks} }] };`,
       assert.match(said, expected);
       assert.equal(hasChanged, isChanged);
     });
-
-  it("changes no host with strict if it differs from the client's", async () => {
-    const { said, hasChanged } = await observe('lookup', [['1.5'], ['1.4']], true);
-    assert.match(said, WITH_CLIENT);
-    assert.equal(hasChanged, false);
-  });
 
   it('has neither its name nor its value in the digest', () => {
     assert.doesNotMatch(JSON.stringify(become(['swordfish'])), /VERSION|swordfish/);

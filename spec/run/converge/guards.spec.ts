@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { command, type Script, type Strictness, secret, sh, type Task } from '../../../lib/index.ts';
+import { command, type Script, secret, sh, type Task } from '../../../lib/index.ts';
 import { eachWorld, rewriting } from '../../undo/world.ts';
 
 describe('the guard of a command @ci', () => {
@@ -12,7 +12,7 @@ ${guard}`,
       ...more,
     });
   /** The exit code, whether the command has run, and the messages. */
-  async function outcome(task: Task, strict: Strictness): Promise<string> {
+  async function outcome(task: Task, strict: boolean | number): Promise<string> {
     world().sh('rm -f ran');
     const { exitCode, said } = await world().play([task], { strict });
     return `${exitCode} ${world().sh('[ -e ran ] && echo ran || echo -')} ${said}`.trim();

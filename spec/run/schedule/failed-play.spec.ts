@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
 import { Progress } from '../../../lib/journal/progress.ts';
 import type { Play } from '../../../lib/model/play.ts';
-import type { Strictness } from '../../../lib/model/results/warning-codes.ts';
 import { Site } from '../site.ts';
 import { action, thing } from '../things.ts';
 
 /** What h2 has run after a play whose only host has failed, followed by the codes of the warnings. */
-async function outcome(strict: Strictness, first: Partial<Play> = {}, second: Partial<Play> = {}) {
+async function outcome(strict: boolean | number, first: Partial<Play> = {}, second: Partial<Play> = {}) {
   const site = new Site((_, { code }) => (code.includes('do migrate') ? { code: 1 } : undefined));
   const plays = [
     { hosts: 'h1', tasks: [action({ name: 'migrate' })], ...first },

@@ -51,7 +51,7 @@ async function batchedPlay({
       wasReached: (host) => !unreachable.includes(host),
     },
     gone,
-  ).run(false, () => []);
+  ).run(() => []);
   return { log: log.join(' '), goesOn, removed: [...gone].sort().join(''), events };
 }
 

@@ -183,27 +183,23 @@ describe('a handler with oneAtATime after a failed turn on b', () => {
 });
 
 describe('a host that reaches a task with once before the first host', () => {
-  it('takes over if that host fails, unless waiting for it could deadlock below level 3', async () => {
+  it('takes over if that host fails', async () => {
     const barrier = onceBarrier(set('b'));
     const plannedStep = { planned: { roles: [] }, includes: () => true, layOutReading: () => [] };
-    for (const [tasks, wait, options, expected] of [
-      [[barrier], true, {}, 'b'],
-      [[set('a'), barrier], false, {}, 'b'],
-      [[set('a'), barrier], true, { strict: 2 }, 'a'],
-      [[set('a'), barrier], true, { strict: 3 }, 'b'],
-      [[set('a')], false, {}, 'a'],
-      [[barrier], false, { startAtTask: 'a' }, 'a'],
+    for (const [tasks, options, expected] of [
+      [[barrier], {}, 'b'],
+      [[set('a'), barrier], {}, 'b'],
+      [[set('a')], {}, 'a'],
+      [[barrier], { startAtTask: 'a' }, 'a'],
     ] as const) {
       const batch = {
         reading() {},
         hosts: { left: [{ name: 'a' }, { name: 'b' }] },
         running: { once: { hosts: {} }, plays: [], options },
       };
-      const earlier = [{ tasks: new Map() }, { tasks: new Map([['a', [{}, { wait }]]]) }];
       const { first } = await withFirstHost(
         { name: 'b' } as never,
         { plannedStep, first: 'a', tasks: new Map([['b', tasks]]) } as never,
-        earlier as never,
         { batch, builds: { waitFor() {} } } as never,
       );
       assert.equal(first, expected);

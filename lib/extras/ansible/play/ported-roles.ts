@@ -1,7 +1,7 @@
 import { basename, dirname, relative } from 'node:path';
 import { strictError } from '../../../model/results/strict.ts';
 import { withDeclaration } from '../../../model/results/warning-codes.ts';
-import { isFatalRead } from '../../../model/vars/read-rules.ts';
+import { ruleMode } from '../../../model/vars/read-rules.ts';
 import { warnLater } from '../../../util/late-warnings.ts';
 import { perRun } from '../../../util/run-scope.ts';
 
@@ -11,7 +11,7 @@ const foundEarly = perRun(() => new Set<string>());
 /** Reports that Ansible loads the role with this entry file. @throws PlayError `input` if that stops a running play */
 export function reportPortedRole(entry: string, isRunning = false): void {
   const text = `Ansible loads the role ${basename(dirname(entry))}, which has no YAML tasks, and does not run its port ${relative('.', entry)}`;
-  const isFatal = isFatalRead('ported-role');
+  const isFatal = !ruleMode().isList;
   // Also before an error, because Ansible drops the reason if an include with a loop fails.
   warnLater(isFatal ? text : withDeclaration(text, 'ported-role'), 'ported-role');
   if (!isRunning) foundEarly().add(entry);

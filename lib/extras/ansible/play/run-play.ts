@@ -71,7 +71,7 @@ export async function runPlay(
   const stop = await session.play(order, answer).finally(release);
   for (const end of restarts.values()) end();
   for (const [host, names] of job.check ? [] : job.pendingHandlers) {
-    const text = `notified handlers did not run, and only resume at strict level 4 runs them: "${names.join('", "')}"`;
+    const text = `notified handlers did not run, and only resume runs them: "${names.join('", "')}"`;
     if (names.length > 0 && (stop.type === 'exit' || stop.failed?.includes(host))) job.warn(text, host);
   }
   job.signal?.throwIfAborted();

@@ -62,7 +62,6 @@ export async function setupOf(
   const { sources, varsFolders, mergesMaps, localHosts } = inventory;
   return {
     ...{ sources, varsFolders, mergesMaps, localHosts },
-    hasLevel4: Number(options.strict) >= 4,
     isLinux: isLinuxController(),
     isWholeRun: command !== undefined,
     readsInventory: inventory.isUnread,

@@ -93,10 +93,7 @@ export async function affinitiesOf(
     plannedSteps.some(({ use }) => use?.branches?.length) && 'has roles in parallel',
     roles.some(({ usesFacts }) => usesFacts) &&
       'has a role whose variables are checked with the facts of all hosts',
-    play.anyErrorsFatal &&
-      !options.check &&
-      isFatal('change-after-failure', options.strict, play) &&
-      'has anyErrorsFatal',
+    play.anyErrorsFatal && !options.check && isFatal('change-after-failure', play) && 'has anyErrorsFatal',
     play.throttle !== undefined && 'has throttle',
     isHere && 'is for localhost, which is the worker',
     options.check &&

@@ -76,7 +76,7 @@ export async function outlineOf(
     maxSlice: forks * Math.ceil(MAX_SLICE / forks),
     isCheck: options.check ?? false,
     isDrift: options.drift,
-    strict: options.strict,
+    format: 2,
     hasOnceBarriers: !options.check,
   };
 }

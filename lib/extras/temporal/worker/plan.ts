@@ -2,7 +2,6 @@ import { randomBytes } from 'node:crypto';
 import type { RunEvent } from '../../../model/results/events.ts';
 import type { RunRequest } from '../../../model/results/run-request.ts';
 import { strictError } from '../../../model/results/strict.ts';
-import { withDeclaration } from '../../../model/results/warning-codes.ts';
 import { redacting } from '../../../run/emit.ts';
 import { runEvent } from '../../../run/open-running.ts';
 import { withEarlierRuns } from '../../../run/prepare/earlier-runs.ts';
@@ -60,21 +59,10 @@ export async function plan(
     const reads =
       variables.size > 0 ? ` (the playbook reads ${someOf([...variables], 5)} from the environment)` : '';
     const text = `${difference} differs between your machine and the worker ${run.worker}${reads}`;
-    if (prepared.options.strict) throw strictError(text, 'temporal-values');
-    prepared.warnings.add(
-      withDeclaration(`${text}, and the run uses the worker's values`, 'temporal-values'),
-      'temporal-values',
-    );
+    throw strictError(text, 'temporal-values');
   }
-  // The warning about a task has named the variables already.
-  const inputs = run.recordInputs(prepared, difference ? undefined : environment);
-  const early: RunEvent[] = [];
-  await run.withInputs(
-    inputs,
-    prepared,
-    (event) => early.push(event),
-    async () => {},
-  );
+  const inputs = run.recordInputs(prepared, environment);
+  await run.withInputs(inputs, async () => {});
   const queue = defaultQueue ?? workflowQueue;
   const code = traitsOf(codeOf(job.request));
   const outline = await outlineOf(prepared, queue, code, workflowQueue);
@@ -97,7 +85,6 @@ export async function plan(
   for (const event of [
     runEvent(outline.hosts.length > MOST_NAMED ? { ...prepared, plays: [] } : prepared),
     ...prepared.warnings.events,
-    ...early,
     ...inventoryWarnings(hostCount - job.options.inventory.hosts.size, workflowQueue),
     ...(isChecked ? routeWarnings(prepared) : []),
     ...parallelismWarnings(outline, slice).map(

@@ -2,11 +2,10 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import PQueue from 'p-queue';
 import { missingHosts } from '../../../inventory/missing-hosts.ts';
-import { checkRequest } from '../../../job/check-request.ts';
+import { storedRequest } from '../../../job/check-request.ts';
 import type { Job } from '../../../job/job.ts';
 import { findPlaybook } from '../../../load/find-playbook.ts';
 import type { Playbook } from '../../../model/play.ts';
-import type { Listener } from '../../../model/results/events.ts';
 import type { RunRequest } from '../../../model/results/run-request.ts';
 import { openJob } from '../../../request/job.ts';
 import { playbookConnections } from '../../../request/own-connections.ts';
@@ -42,8 +41,7 @@ import { VariableCheck } from './variables.ts';
  * @throws PlayError `input`
  */
 async function openOwn(given: RunRequest, vault: VaultOptions = {}, playbook?: Playbook): Promise<Job> {
-  checkRequest(given);
-  const { vaultId, vaultPasswordFile, privateKey, ...rest } = confined(given);
+  const { vaultId, vaultPasswordFile, privateKey, ...rest } = confined(storedRequest(given));
   const unsupported = (['askPass', 'askBecomePass', 'askVaultPass', 'resume'] as const).find(
     (name) => rest[name],
   );
@@ -141,15 +139,9 @@ export class OwnRun {
   }
 
   /** Gives `work` the run's start time, and checks the environment variables that the project has read, or reads meanwhile. */
-  withInputs<T>(
-    inputs: Inputs | undefined,
-    { options }: PreparedRun,
-    emit: Listener,
-    work: () => Promise<T>,
-  ): Promise<T> {
+  withInputs<T>(inputs: Inputs | undefined, work: () => Promise<T>): Promise<T> {
     playbookEvaluation.epoch = inputs?.epoch;
-    const warn = (text: string) => emit({ type: 'warning', code: 'temporal-values', text });
-    return this.variables.during({ inputs, isStrict: Boolean(options.strict), warn }, work);
+    return this.variables.during({ inputs }, work);
   }
 
   /** Makes the values of this process the values of the run. */

@@ -51,7 +51,7 @@ export async function reported(
     const zone = { queue: attempt.info.queue, defaultQueue: loaded.ticket.queue, relays };
     const place = { attempt, files, name: part.number, zone, listener, late };
     const result = await run
-      .withInputs(loaded.ticket.inputs, loaded.prepared, listener, () => attemptPart(loaded, part, place))
+      .withInputs(loaded.ticket.inputs, () => attemptPart(loaded, part, place))
       .finally(() => relays.close());
     const chunk = await outbox.close();
     // The result may not arrive.

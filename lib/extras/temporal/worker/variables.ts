@@ -1,5 +1,4 @@
 import { strictError } from '../../../model/results/strict.ts';
-import { withDeclaration } from '../../../model/results/warning-codes.ts';
 import { inputError } from '../../../util/errors.ts';
 import { type Comparison, compareVariable } from '../environment-digest.ts';
 import type { Inputs } from '../protocol.ts';
@@ -8,15 +7,13 @@ import type { Inputs } from '../protocol.ts';
 export interface VariableRead {
   readonly name: string;
   readonly value: string | undefined;
-  /** Whether a template has read it. Lookups are meant to be evaluated on each worker, so a difference is only a warning. */
+  /** Whether a template has read it. It is compared with the first worker's value in any case. */
   readonly isLookup: boolean;
 }
 
 /** The run with which a process compares its variables. */
 interface Audience {
   readonly inputs: Inputs | undefined;
-  readonly isStrict: boolean | undefined;
-  readonly warn: (text: string) => void;
 }
 
 /** Compares the environment variables that the project reads with the client's and the first worker's. A task that needs facts reads them late. */
@@ -37,8 +34,7 @@ export class VariableCheck {
     const [audience] = this.#audiences;
     if (audience === undefined) return void this.#unchecked.set(key, read);
     const text = this.#problem(read, audience.inputs);
-    if (text && audience.isStrict) throw strictError(text, 'temporal-values');
-    if (text) audience.warn(withDeclaration(text, 'temporal-values'));
+    if (text) throw strictError(text, 'temporal-values');
     this.#checked.add(key);
   }
 
@@ -65,7 +61,7 @@ export class VariableCheck {
     const withClient = client && compareVariable(name, value, client);
     // A variable that the user has not set is the worker's configuration.
     if (withClient !== 'different' && withClient !== 'unknown') return undefined;
-    return `${describe(name, withClient, 'your machine and the worker')}, and the run uses the worker's value`;
+    return `${describe(name, withClient, 'your machine and the worker')}`;
   }
 }
 

@@ -80,7 +80,7 @@ async function emitRun(
   };
   const work = { kind: 'span', play: 0, end: plays.length, removed: [], reached: [], isOver: false } as const;
   const name = attempt.info.activityId.replaceAll(/\W/g, '-');
-  const result = await run.withInputs(attempt.checkpoint.inputs, prepared, emit, () =>
+  const result = await run.withInputs(attempt.checkpoint.inputs, () =>
     attemptPart(
       { prepared, forks: new PQueue(), ticket: { queue: '', code } },
       { work, drifted: [] },

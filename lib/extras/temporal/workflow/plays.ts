@@ -1,3 +1,4 @@
+import type { AllowedCode } from '../../../model/results/warning-codes.ts';
 import { BatchLoop, type BatchWork, warnOfStop } from '../../../run/schedule/batch-loop.ts';
 import {
   acrossZones,
@@ -41,6 +42,7 @@ export async function runPlays(waves: Waves): Promise<void> {
     else if (!isSkipped) {
       const batchedPlay = {
         ...play,
+        play: { ...play.play, allow: [...(play.play.allow ?? []), ...absentRules(outline)] },
         hosts,
         readsAll: outline.isDrift,
         batches: batchesOf(hosts, play.batches),
@@ -48,11 +50,17 @@ export async function runPlays(waves: Waves): Promise<void> {
       const later = () =>
         outline.plays.slice(next).map((each) => ({ ...each, hosts: hostsOf(each, outline) }));
       const batchLoop = new BatchLoop(batchedPlay, batchWork(waves, index, play), failed);
-      if ((await batchLoop.run(outline.strict, isOver ? () => [] : later)) || isOver) continue;
+      if ((await batchLoop.run(isOver ? () => [] : later)) || isOver) continue;
       isOver = true;
       warnOfStop(play.name, outline.plays.slice(next), emit);
     }
   }
+}
+
+/** The rules that a run of a release before 0.6.0 did not have. Its history replays only with the same decisions. */
+function absentRules({ format, strict = false }: Outline): readonly AllowedCode[] {
+  if (format !== undefined || Number(strict) >= 3) return [];
+  return strict === 2 ? ['change-after-failure'] : ['change-after-failure', 'failed-play'];
 }
 
 /** The span of a play whose tasks, with the facts of the hosts, turn out to tie them together. */

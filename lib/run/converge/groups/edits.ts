@@ -19,7 +19,7 @@ import { canJoinGroup } from './members.ts';
 
 interface Edit extends Pick<TaskChange, 'assessment'> {
   readonly entry: Entry;
-  /** Why strict mode stops this edit, and with it the whole validated group. */
+  /** Why a rule stops this edit, and with it the whole validated group. */
   readonly refusal?: string | undefined;
 }
 
@@ -110,7 +110,7 @@ function planEdits(first: Edit, step: HostStep): readonly Edit[] {
   return edits;
 }
 
-/** @throws PlayError `failed` if strict mode stops an edit without `validate`, on which the earlier edits do not depend */
+/** @throws PlayError `failed` if a rule stops an edit without `validate`, on which the earlier edits do not depend */
 function refusalOf(task: DeferrableTask, assessment: Edit['assessment'], step: HostStep): string | undefined {
   try {
     checkRules(assessment, step);

@@ -2,13 +2,13 @@ import { existsSync } from 'node:fs';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { argumentsOf } from '../../../model/arguments/arguments-of.ts';
 import { isRescue } from '../../../model/flow/block.ts';
-import { strictly } from '../../../model/results/strict.ts';
+import { unlessAllowed } from '../../../model/results/strict.ts';
 import { type CodedWarn, withCode } from '../../../model/results/warning.ts';
 import type { Task } from '../../../model/task.ts';
 import { hasTrait } from '../../../model/type-traits.ts';
 import { isValidationError } from '../../../model/validate-task.ts';
 import { messageOf, type PlayError } from '../../../util/errors.ts';
-import { warnOfMissingSource, warnOfUnbuiltSource } from '../../sources/missing-source.ts';
+import { warnOfMissingSource } from '../../sources/missing-source.ts';
 import { type ControllerWrite, canAffect, omittedWrites, writeOf } from '../../sources/writes.ts';
 import type { PlannedStep } from '../steps/planned-step.ts';
 import { hasCallback } from '../steps/task-cache.ts';
@@ -54,11 +54,10 @@ export class EarlierTasks {
         const script = builds.at(-1);
         const isDeclared =
           builds.some(({ paths }) => paths) || canAffect({ title: '', paths: this.#created }, sources);
-        const warn = strictly(this.#warn, false, plannedStep);
+        const warn = unlessAllowed(this.#warn, plannedStep);
         if (!(script || this.#hasUnknownTasks) || sources.paths.some(existsSync)) errors.push(sources.error);
         else if (isDeclared || this.#stopped.has(host.name)) continue;
-        else if (script) warnOfUnbuiltSource(sources.error, script.title, withCode(warn, 'unbuilt-source'));
-        else warnOfMissingSource(sources.error, withCode(warn, 'missing-source'));
+        else warnOfMissingSource(sources.error, withCode(warn, 'missing-source'), script?.title);
         continue;
       }
       const write = writeOf(task, host, plannedStep.options.inventory);

@@ -1,7 +1,7 @@
 import { externalPlayOf } from '../../../model/external.ts';
 import { playbookFiles } from '../../../model/mistakes/odd-texts.ts';
 import type { ParametricPlaybook, Playbook } from '../../../model/play.ts';
-import { strictly } from '../../../model/results/strict.ts';
+import { unlessAllowed } from '../../../model/results/strict.ts';
 import type { CodedWarn } from '../../../model/results/warning.ts';
 import type { PlannedRun } from '../plan.ts';
 import { playFiles } from '../vars/play-files.ts';
@@ -53,5 +53,5 @@ export function checkVariables(
   const known = new Set([...declared, ...plays.map(playFiles).flatMap(namesInFiles)]);
   for (const text of values) warn(text, 'variable-value');
   if (files !== undefined && !isOpen)
-    checkNames(run, files, known, strictly(warn, false, { allow: plays.flatMap(({ allow = [] }) => allow) }));
+    checkNames(run, files, known, unlessAllowed(warn, { allow: plays.flatMap(({ allow = [] }) => allow) }));
 }

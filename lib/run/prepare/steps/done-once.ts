@@ -2,7 +2,6 @@
 import { behindBarrier, onceRole } from '../../../model/flow/once.ts';
 import { isSharedOnce } from '../../../model/flow/with-result.ts';
 import { ONCE_HOST } from '../../../model/results/events.ts';
-import { isFatal } from '../../../model/results/warning-codes.ts';
 import type { Task } from '../../../model/task.ts';
 import type { PlannedStep } from './planned-step.ts';
 
@@ -15,13 +14,8 @@ export function isDoneOnce(given: Task, { options, planned, role, name, allow }:
 }
 
 /** Whether the task's result is stored or not needed, no cleanup may have reverted it, and its title identifies it. */
-export function canSkipOnce(
-  task: Task,
-  step: readonly Task[],
-  { planned, role, options }: PlannedStep,
-): boolean {
+export function canSkipOnce(task: Task, step: readonly Task[], { planned, role }: PlannedStep): boolean {
   return (
-    isFatal('repeated-once', options.strict) &&
     (!behindBarrier(task).continuation || isSharedOnce(behindBarrier(task))) &&
     step.every(({ blocks = [] }) => blocks.every(({ part }) => part === 'tasks')) &&
     step.filter(({ title }) => title === task.title).length === 1 &&

@@ -212,22 +212,19 @@ function plannedStepOf({
       } else own.push(task.options.once && !isFirst ? onceBarrier(task) : task);
     }
     const ordered = rest.isSelfContained || after ? own : withLateRemovals(own);
-    const tasks = renderTasks(
-      Number(options.strict) >= 4 ? withSelectedEnds(ordered, rest.selected) : ordered,
-      {
-        host,
-        inventory: options.inventory,
-        extra: planned.views.extra.vars,
-        layers: () => [
-          planned.views.scope(host, planned.play, use).vars,
-          use
-            ? withRestoredSecrets(declaredVars(rest.vars(host)), (name) => originalVar(host, use, name))
-            : declaredVars(rest.vars(host)),
-          runVars(planned, host, options, failedHosts),
-        ],
-        selected: rest.selected,
-      },
-    );
+    const tasks = renderTasks(withSelectedEnds(ordered, rest.selected), {
+      host,
+      inventory: options.inventory,
+      extra: planned.views.extra.vars,
+      layers: () => [
+        planned.views.scope(host, planned.play, use).vars,
+        use
+          ? withRestoredSecrets(declaredVars(rest.vars(host)), (name) => originalVar(host, use, name))
+          : declaredVars(rest.vars(host)),
+        runVars(planned, host, options, failedHosts),
+      ],
+      selected: rest.selected,
+    });
     rejectLinuxTasks(tasks, host, options, rest.selected);
     secretFiles?.add(tasks);
     const env = playEnvironment(planned, host);

@@ -16,8 +16,8 @@ import { Handoffs, handoffContext } from './handoffs.ts';
 import { hasSideEffects, type PlannedStep } from './planned-step.ts';
 
 interface Rule {
-  /** When to call a step that takes a context. Projects without `strict` may rely on the order of its side effects. */
-  readonly withContext: 'always' | 'strict' | 'never';
+  /** Does not call a step that takes a context. */
+  readonly skipsContext?: true;
   /** Loads the secrets that the tasks need, and explains their errors. */
   readonly validates?: true;
   /** Waits for asynchronous code. */
@@ -29,17 +29,17 @@ interface Rule {
 }
 
 const RULES = {
-  run: { withContext: 'strict', validates: true },
-  check: { withContext: 'always', validates: true, waits: true },
+  run: { validates: true },
+  check: { validates: true, waits: true },
   // No run follows the lists: `prepare`, `--list-hosts`, `--list-tasks` or `--list-tags`, and mere suggestions.
-  prepare: { withContext: 'always', validates: true, waits: true, lists: true },
-  hosts: { withContext: 'strict', validates: true },
-  tasks: { withContext: 'always', validates: true, waits: true, lists: true },
-  names: { withContext: 'always', waits: true, lists: true },
+  prepare: { validates: true, waits: true, lists: true },
+  hosts: { validates: true },
+  tasks: { validates: true, waits: true, lists: true },
+  names: { waits: true, lists: true },
   // An executor compares tasks between processes, divides plays into slices, and looks for builds and secret files.
-  values: { withContext: 'strict', isPerHost: true },
-  slices: { withContext: 'never', isPerHost: true },
-  files: { withContext: 'never', waits: true },
+  values: { isPerHost: true },
+  slices: { skipsContext: true, isPerHost: true },
+  files: { skipsContext: true, waits: true },
 } as const satisfies Record<string, Rule>;
 
 export type Purpose = keyof typeof RULES;
@@ -101,13 +101,7 @@ export async function previewOf(
 ): Promise<Preview> {
   const rule: Rule = RULES[purpose];
   const found: Preview = { plannedStep, titles: new Set(), firstTargets: new Map(), turns: new Set() };
-  // The step of another program's role is our own code.
-  const isPermitted = {
-    always: true,
-    strict: plannedStep.options.strict || plannedStep.use?.foreign,
-    never: false,
-  };
-  if (hasSideEffects(plannedStep) || (plannedStep.hasContext && !isPermitted[rule.withContext]))
+  if (hasSideEffects(plannedStep) || (plannedStep.hasContext && rule.skipsContext))
     return { ...found, needsRun: true, hasMore: true, unknown: 'it may have side effects' };
   const { planned } = plannedStep;
   const wanted = new Set(plannedStep.isSameForAll ? all.slice(0, 1) : all);

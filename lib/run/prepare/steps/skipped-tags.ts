@@ -1,5 +1,5 @@
-// A mistyped tag in `--skip-tags` would run the task that the operator wants to skip. Without `strict`, a step with a context is
-// not called before the run, so its tags are unknown. It gets a further call only if there is evidence of a typo.
+// A mistyped tag in `--skip-tags` would run the task that the operator wants to skip. The tags of a step that needs a run
+// are unknown before it. Such a step gets a further call only if there is evidence of a typo.
 import type { CodedWarn } from '../../../model/results/warning.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
 import { lateChecks } from '../mistakes/task-mistakes.ts';

@@ -1,7 +1,7 @@
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { isTemplateRefusal } from '../../../inventory/vars/evaluation.ts';
 import { isMistakeError } from '../../../model/mistakes/unknown-keys.ts';
-import { strictly } from '../../../model/results/strict.ts';
+import { unlessAllowed } from '../../../model/results/strict.ts';
 import type { CodedWarn } from '../../../model/results/warning.ts';
 import type { Task } from '../../../model/task.ts';
 import { asInputError, errorsIn, filePlace, PlayError } from '../../../util/errors.ts';
@@ -50,7 +50,7 @@ export class StepCheck {
     const { hosts, purpose, earlier, warn, isUndo = false } = this.#pass;
     if (plannedStep.use?.foreign) earlier.addUnknown(plannedStep);
     const found = await previewOf(plannedStep, hosts, purpose, {
-      warn: strictly(warn, false, plannedStep),
+      warn: unlessAllowed(warn, plannedStep),
       onHost: (own, step) => this.#checkHost(own, step),
       onError: (thrown, own, { needsRun }) =>
         needsRun || this.#fail(thrown, own?.host, own?.isAsync || plannedStep.hasContext),
@@ -110,16 +110,12 @@ export class StepCheck {
     else this.#doubt(error, 'early-error');
   }
 
-  /** A run needs no warning, because it reports an error that remains. With `strict`, `early-error` rejects it. */
+  /** A run needs no warning, because it reports an error that remains. The rule `early-error` rejects it. */
   #doubt(error: PlayError, code: 'early-error' | 'unchecked-step'): void {
     const { purpose, isUndo = false } = this.#pass;
     const label = stepLabel({ plannedStep: this.#plannedStep, isUndo });
     this.#excuse ??= 'it fails without the earlier tasks; see the warning';
-    if (
-      (purpose === 'run' || purpose === 'hosts') &&
-      !(this.#plannedStep.options.strict && code === 'early-error')
-    )
-      return;
+    if ((purpose === 'run' || purpose === 'hosts') && code === 'unchecked-step') return;
     for (const { what, where, why, next } of errorsIn(error)) {
       const text = [filePlace(where), what, why?.replaceAll('\n', ', '), next].filter(Boolean).join(': ');
       this.#pass.warn(`${label} fails unless an earlier task resolves this: ${text}`, code);

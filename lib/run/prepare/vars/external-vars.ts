@@ -1,4 +1,4 @@
-// The variables of another program's roles. From strict level 4, typed tasks see those in files. Reading any other raises a rule.
+// The variables of another program's roles. Typed tasks see those in files. Reading any other raises a rule.
 import type { Definitions } from '../../../model/external.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import { ruleOnRead } from '../../../model/vars/read-rules.ts';

@@ -10,7 +10,6 @@ import { mergeMaps, overridden } from '../../../inventory/vars/merge.ts';
 import { boundVars, isTemplate, writtenVar } from '../../../inventory/vars/templates.ts';
 import { type DefaultsContext, type HostView, hostDefaults } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
-import { hasLevelOf } from '../../../model/vars/read-rules.ts';
 import type { RoleSource } from '../../../model/vars/role-source.ts';
 import { withUnsetSecrets } from '../../../model/vars/unset-secret.ts';
 import { withSecrets } from '../../../model/vars/values.ts';
@@ -191,7 +190,7 @@ export class RoleScope {
   }
 
   #visibleFiles(role: RoleUse): ReturnType<typeof externalDefinitions> {
-    if (!role.foreign || this.#role?.selfContained || !hasLevelOf('unseen-variable')) return [];
+    if (!role.foreign || this.#role?.selfContained) return [];
     this.#overridden ??= new Set(this.#setByTasks().flatMap(({ names }) => names));
     return externalDefinitions(role, this.#around.inventory.playbookFolder)
       .filter((each) => !isSetByTask(each))

@@ -23,7 +23,7 @@ export function resumeHandlers({ options, emit, stop }: Running): () => void {
   const left = [...(earlierRuns(options).resumed?.pending.values() ?? [])].filter((of) => of.pending.length);
   for (const { play, host, pending } of left) {
     pendingIn(play).set(host, pending);
-    const text = `pending handlers of play "${play}", which run from strict level 4: "${pending.join('", "')}"`;
+    const text = `pending handlers of play "${play}": "${pending.join('", "')}"`;
     // With this event, the journal keeps them even if the run does not reach their play.
     emit({ type: 'warning', code: 'pending-handler', text, play, host, pending });
   }
@@ -31,6 +31,6 @@ export function resumeHandlers({ options, emit, stop }: Running): () => void {
     const lost = left.map(({ play, host }) => [host, ...(pendingIn(play).get(host) ?? [])]);
     const why = lost.flatMap(([host, ...names]) => names.map((name) => `${host}: ${name}`)).join('\n');
     const next = 'restore the handlers and their play; or run them by hand, and do not resume this run';
-    if (why && Number(options.strict) >= 4) stop(failedError("pending handlers can't run", { why, next }));
+    if (why) stop(failedError("pending handlers can't run", { why, next }));
   };
 }

@@ -19,7 +19,7 @@ export async function warnOfLockOuts(running: Running): Promise<void> {
     const fault = controllerFault(login);
     const text = fault
       ? `the login can't be tested after "${target.task}", because ${fault}`
-      : `you may be locked out: a new login fails after "${target.task}": ${login.what}; keep any open session, and repair the host there. Strict level 3 and confirmed({ tasks }) roll such a change back`;
+      : `you may be locked out: a new login fails after "${target.task}": ${login.what}; keep any open session, and repair the host there`;
     running.emit({ type: 'warning', code: 'lock-out', host: target.host.name, text });
   };
   // Only an interrupt ends one of them, and the run reports that.

@@ -93,8 +93,8 @@ export function hasTags({ tags = [], skipTags = [] }: Pick<RunOptions, 'tags' | 
 }
 
 /** Whether a resource that a block keeps counts as drift, and a run always records the origins of its blocks. */
-export function isThorough({ strict }: RunOptions): boolean {
-  return Number(strict) >= 4;
+export function isThorough(_: RunOptions): boolean {
+  return true;
 }
 
 /** Warns about resources that have left a block and stay on the host. */

@@ -1,8 +1,7 @@
 import type { Shell } from '../../../host/session.ts';
 import { isUnreported } from '../../../model/resources/reversible.ts';
-import { isFatal, type WarningCode } from '../../../model/results/warning-codes.ts';
+import type { WarningCode } from '../../../model/results/warning-codes.ts';
 import type { Task } from '../../../model/task.ts';
-import { hasTrait } from '../../../model/type-traits.ts';
 import type { HostLogin, StepDeclarations } from '../../../undo/engine.ts';
 import { StepRecords } from '../../../undo/record/step-records.ts';
 import { unfinishedRecords } from '../../../undo/record/unfinished.ts';
@@ -32,9 +31,7 @@ export async function stepRecords(
   return new StepRecords({
     ...declared,
     // Ansible's roles and playbooks have no task list whose end could be tested.
-    guardsLogins: tasks.some(
-      (task) => hasTrait(task, 'endsPrunedBlock') || isFatal('lock-out', options.strict),
-    ),
+    guardsLogins: tasks.length > 0,
     tasks,
     author,
     playbook,

@@ -31,10 +31,10 @@ def label(handler: Any) -> str:
 class Batch:
     """The hosts of a play that Ansible runs together: their pending handlers, and the tasks that have changed them."""
 
-    def begin(self, queue: Any, play: Any, has_level_4: bool) -> None:
+    def begin(self, queue: Any, play: Any) -> None:
         left = require(type='batch', pending={}, logins=[], allowed=[])['pending']
         self.resumed = defaultdict(set, {host.name: set(left.get(host.name, [])) for host in queue.get_inventory().get_hosts(play.hosts)})
-        self.queue, self.play, self._are_due = queue, play, has_level_4 and any(self.resumed.values())
+        self.queue, self.play, self._are_due = queue, play, any(self.resumed.values())
         self.changes: list[tuple[str, Any]] = []
         self._labels: dict[str, str] = {}
         self._failed: dict[str, set[str]] = defaultdict(set)
@@ -101,7 +101,7 @@ def install(setup: Setup) -> None:
 
     @wrap(task_queue_manager.TaskQueueManager, 'run')
     def run(original: Function, queue: Any, play: Any) -> Any:
-        batch.begin(queue, play, setup['hasLevel4'])
+        batch.begin(queue, play)
         try:
             return original(queue, play)
         finally:

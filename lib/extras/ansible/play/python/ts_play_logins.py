@@ -92,7 +92,7 @@ def settings_of_tasks(queue: Any, setup: Setup) -> dict[str, dict[str, Any]]:
 def changed_logins(changes: list[tuple[str, Any]], queue: Any, play: Any, setup: Setup) -> dict[str, Any]:
     """The logins that these tasks would use now, because `set_fact` may have changed the port or the user."""
     logins, allowed = {}, []
-    for name, task in changes if setup['hasLevel4'] and not context.CLIARGS['check'] else []:
+    for name, task in changes if not context.CLIARGS['check'] else []:
         try:
             variables = queue.get_variable_manager().get_vars(play=play, host=queue.get_inventory().get_host(name), task=task)
             templar = Templar(loader=queue.get_loader(), variables=variables)

@@ -14,8 +14,7 @@ import {
   type RunOptions,
   sh,
 } from '../../lib/index.ts';
-import { settingsIn } from '../../lib/load/settings.ts';
-import { isFatal, isStrictCode, WARNING_CODES } from '../../lib/model/results/warning-codes.ts';
+import { isStrictCode, WARNING_CODES } from '../../lib/model/results/warning-codes.ts';
 import { expiryProbe } from '../../lib/tasks/accounts/expiry.ts';
 import { Site } from './site.ts';
 import { thing, thingType } from './things.ts';
@@ -35,36 +34,11 @@ async function outcome(play: Partial<Play>, options: Partial<RunOptions>, earlie
   };
 }
 
-/** The summaries at levels 1 and 2. */
-async function byLevel(play: Partial<Play>, options: Partial<RunOptions> = {}): Promise<readonly string[]> {
-  const at = async (strict: 1 | 2) => (await outcome(play, { ...options, strict })).summary;
-  return [await at(1), await at(2)];
-}
+const summaryOf = async (play: Partial<Play>, options: Partial<RunOptions> = {}) =>
+  (await outcome(play, options)).summary;
 
-describe('the levels of strict', () => {
-  it('have the rules with which they were released', () => {
-    const rules = Object.keys(WARNING_CODES).filter(isStrictCode).sort();
-    assert.deepEqual(
-      rules.filter((code) => isFatal(code, false) || isFatal(code, undefined)),
-      [],
-    );
-    assert.equal(
-      rules.filter((code) => isFatal(code, true)).join(' '),
-      'early-error failed-once incomplete-query missing-source misspelled-variable temporal-values unknown-group unset-secret unused-extra-var',
-    );
-    assert.equal(
-      rules.filter((code) => isFatal(code, 2) !== isFatal(code, 1)).join(' '),
-      'edited-download failed-fact failed-play guessed-mode guessed-series missing-key unprotected-retry-queue unset-compose-variable',
-    );
-  });
-
-  it('can be set in the environment', () => {
-    const read = (value: string) => settingsIn({ TS_PLAY_STRICT: value }).strict;
-    assert.deepEqual(['true', 'false', '1', '2', '3', '4'].map(read), [true, false, 1, 2, 3, 4]);
-    assert.throws(() => read('5'), /must be true, false, 1, 2, 3 or 4/);
-  });
-
-  it('are in a table that has the code of every warning event', () => {
+describe('the table of warnings', () => {
+  it('has the code of every warning event', () => {
     const codes = readdirSync('lib', { recursive: true, encoding: 'utf8' })
       .filter((name) => name.endsWith('.ts'))
       .flatMap(
@@ -110,8 +84,8 @@ describe('a custom fact whose script fails', () => {
       tasks: [stateOf({ ...master, exitCodes: [1] }), ...write('')],
     },
   }))
-    it(`warns at level 1 and stops at level 2 ${where}`, async () => {
-      assert.deepEqual(await byLevel(play), ['0 v failed-fact', '2 unchanged']);
+    it(`stops the host ${where}`, async () => {
+      assert.deepEqual(await summaryOf(play), '2 unchanged');
     });
 
   for (const [how, play] of Object.entries({
@@ -124,17 +98,17 @@ describe('a custom fact whose script fails', () => {
     },
     'the script is built in': inTasks({ ...master, script: expiryProbe('ann') }),
   }))
-    it(`is accepted if ${how}`, async () => assert.deepEqual(await byLevel(play), ['0 v', '0 v']));
+    it(`is accepted if ${how}`, async () => assert.deepEqual(await summaryOf(play), '0 v'));
 
   it('shows its standard error, unless it is secret', async () => {
-    assert.match((await outcome(inTasks(master), { strict: 2 })).said, /exit code 3 \(no answer\)/);
-    const { said } = await outcome(inTasks(defineFact({ ...master, secret: true })), { strict: 2 });
+    assert.match((await outcome(inTasks(master), {})).said, /exit code 3 \(no answer\)/);
+    const { said } = await outcome(inTasks(defineFact({ ...master, secret: true })), {});
     assert.match(said, /exit code 3/);
     assert.doesNotMatch(said, /no answer/);
   });
 
   it('only warns in check mode if an earlier change is pending', async () => {
-    const options = { strict: 2, check: true } as const;
+    const options = { check: true } as const;
     assert.equal((await outcome(inTasks(master), options)).summary, '2 unchanged');
     assert.equal(
       (await outcome(inTasks(master), options, [{ tasks: write('') }])).summary,
@@ -171,20 +145,12 @@ describe('a map that lacks a key of its default', () => {
     'db.pool.max': reading(({ db }) => db.pool.max),
     'users.0.admin': reading(({ users }) => users[0]?.admin),
   }))
-    it(`warns at level 1 and stops at level 2 if code reads ${path}`, async () => {
-      assert.match((await byLevel(play, { inventory })).join(), /^0 vfalse( missing-key)+,1 unchanged$/);
+    it(`stops the host if code reads ${path}`, async () => {
+      assert.match(await summaryOf(play, { inventory }), /^1 unchanged$/);
       assert.match(
-        (await outcome(play, { inventory, strict: 2 })).said,
+        (await outcome(play, { inventory })).said,
         new RegExp(`${path} is read, but not set.*hosts.yml:1`),
       );
-    });
-
-  for (const strict of [false, true])
-    it(`stays a plain object with strict: ${strict}, and causes a warning`, async () => {
-      const play = reading(({ db }) => Object.getPrototypeOf(db) === Object.prototype);
-      const { summary, said } = await outcome(play, { inventory, strict });
-      assert.match(summary, /^0 vtrue missing-key/);
-      assert.match(said, /db lacks tls: .*hosts.yml:1/);
     });
 
   for (const [how, play] of Object.entries({
@@ -196,8 +162,7 @@ describe('a map that lacks a key of its default', () => {
     'only some items of the default have the key': reading(({ users }) => !users[0]?.uid),
     'the role allows it': reading(({ db }) => !db.tls, { allow: ['missing-key'] }),
   }))
-    it(`is accepted if ${how}`, async () =>
-      assert.match((await byLevel(play, { inventory })).join(), /^0 vtrue( missing-key)*,0 vtrue$/));
+    it(`is accepted if ${how}`, async () => assert.match(await summaryOf(play, { inventory }), /^0 vtrue$/));
 });
 
 describe('the option allow of a query', () => {
@@ -215,9 +180,9 @@ describe('the option allow of a query', () => {
   });
 
   it('accepts missing hosts only for that query', async () => {
-    assert.deepEqual(await byLevel(asking(allowed)), ['0 v', '0 v']);
-    assert.deepEqual(await byLevel({ ...asking(allowed), hosts: 'h1,h9' }), ['4 v', '4 v']);
-    assert.match((await outcome(asking(allowed, {}), { strict: 1 })).summary, /^[12] unchanged/);
+    assert.deepEqual(await summaryOf(asking(allowed)), '0 v');
+    assert.deepEqual(await summaryOf({ ...asking(allowed), hosts: 'h1,h9' }), '4 v');
+    assert.match((await outcome(asking(allowed, {}), {})).summary, /^[12] unchanged/);
   });
 
   it('rejects anything else', async () => {
