@@ -99,7 +99,7 @@ export const OPTIONS: { readonly [Name in OptionName]: Row<Name> } = {
     'request run',
     someFilled,
     '--confirm-removal <block>',
-    'let this pruned block exceed maxRemoved; repeatable',
+    'let this pruned block exceed maxRemoved, or remove the resources of another host; repeatable',
   ],
   extraVars: [
     'request run',

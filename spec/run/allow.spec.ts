@@ -16,7 +16,7 @@ import {
   secret,
   sh,
 } from '../../lib/index.ts';
-import { isStrictCode, WARNING_CODES } from '../../lib/model/results/warning-codes.ts';
+import { isAllowedCode, WARNING_CODES } from '../../lib/model/results/warning-codes.ts';
 import { Site } from './site.ts';
 import { thing } from './things.ts';
 
@@ -54,7 +54,7 @@ async function outcome(plays: readonly Partial<Play>[], options: Partial<RunOpti
 }
 
 describe('the option allow', () => {
-  const rules = Object.keys(WARNING_CODES).filter(isStrictCode);
+  const rules = Object.keys(WARNING_CODES).filter(isAllowedCode);
   const inventory = parseInventory('all: { hosts: { h1: { db: { a: 1 }, listen_prot: 1 } } }', 'hosts.yml');
   const withMap = defineRole({
     name: 'r',

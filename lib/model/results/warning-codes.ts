@@ -20,7 +20,8 @@ const RULES = {
       "if hosts may be missing, write query(hosts, fact, { allow: ['incomplete-query'] }), or give the play, role or gate allow: ['incomplete-query']",
   },
   'unknown-group': {
-    cause: '`group()` gets a name that the inventory does not have.',
+    cause:
+      '`group()` gets a name that the inventory does not have, or a name in the `hosts` of a play differs only by a typo from one that it has.',
     declaration: "if the group is optional, give the play, role or gate allow: ['unknown-group']",
   },
   'unset-secret': {
@@ -107,9 +108,45 @@ const RULES = {
   },
   'unconfirmed-removal': {
     cause:
-      'A `pruned` block would remove resources of another inventory host, or more resources than `maxRemoved`.',
+      'A `pruned` block would remove more resources of one kind than `maxRemoved` permits, or resources of another inventory host. `allow` does not lift a `maxRemoved` that the block sets.',
     declaration:
       "if that is intended, add --confirm-removal with the block's name, apply a plan that shows it, or give the play or role allow: ['unconfirmed-removal']",
+  },
+  'script-quoting': {
+    cause: 'A value in a script may be executed as code or quoted incorrectly.',
+    declaration: "if the value is meant as written, give the play or role allow: ['script-quoting']",
+  },
+  'resume-skips-change': {
+    cause: 'A resumed run would skip a task that needs a change.',
+    declaration:
+      "run the playbook again instead of resuming it; if the task may stay as it is, give the play or role allow: ['resume-skips-change']",
+  },
+  'daemon-reload-failed': {
+    cause: 'systemd could not be reloaded after a unit file changed.',
+    declaration:
+      "run systemctl daemon-reload on the host; if systemd may keep the old unit, give the play or role allow: ['daemon-reload-failed']",
+  },
+  'ignored-sudoers': {
+    cause: 'sudo would ignore a file in `/etc/sudoers.d` because of its name.',
+    declaration: "rename the file; if sudo must ignore it, give the play or role allow: ['ignored-sudoers']",
+  },
+  'unmatched-bounds': {
+    cause: 'The pattern `after` or `before` of a `replace` does not match.',
+    declaration:
+      "correct the pattern; if the file may lack that part, give the play or role allow: ['unmatched-bounds']",
+  },
+  'old-package-lists': {
+    cause: '`packageUpgrade` finds package lists that are missing or older than a week.',
+    declaration:
+      "add packageLists() before packageUpgrade(); to use the old lists, give the play or role allow: ['old-package-lists']",
+  },
+  'empty-volume': {
+    cause: 'A service of `compose` would get a new, empty volume in place of the one with its data.',
+    declaration: "if the service must start without its data, give the play or role allow: ['empty-volume']",
+  },
+  'unexpanded-variable': {
+    cause: 'A value in `env` refers to another environment variable, which is not expanded.',
+    declaration: "if the text is meant as written, give the play or role allow: ['unexpanded-variable']",
   },
 } satisfies Readonly<Record<string, Rule>>;
 
@@ -118,12 +155,6 @@ const FIXED_RULES = {
   'failed-once': {
     cause: 'A task with `once` fails or does not run on the first host.',
     declaration: 'if the other hosts do not depend on the task, give it ignoreFailure: true',
-  },
-  'failed-probe': {
-    cause:
-      'An `unless` guard or the fact of a custom task type fails, or a custom fact cannot run its program.',
-    declaration:
-      "if the exit code is an answer, give the command these unlessExitCodes, or list it in the fact's exitCodes",
   },
   'failed-guard-part': {
     cause: 'A part of an `unless` guard fails, although the guard succeeds or continues, as in `a || b`.',
@@ -173,6 +204,10 @@ const FIXED_RULES = {
       'A file without `mode` would be world-readable, and contains a credential that code has revealed, escaped or cut.',
     declaration: "set mode, such as '0600', or '0644' to allow it",
   },
+  'failed-probe': {
+    cause: 'The fact of a custom task type fails, or a custom fact cannot run its program.',
+    declaration: "if the exit code is an answer, list it in the fact's exitCodes",
+  },
 } satisfies Readonly<Record<string, Rule>>;
 
 /** Warnings that stop no run, but that `allow` silences. */
@@ -203,7 +238,6 @@ export const WARNING_CODES = {
   'check-before-handler': { cause: 'A check has passed before a pending handler ran.' },
   'compared-secret': { cause: 'Code compares a secret with a string.' },
   'connection-setting': { cause: 'A connection setting is unsupported or has no effect.' },
-  'daemon-reload-failed': { cause: 'systemd could not be reloaded after a unit file changed.' },
   deprecated: { cause: 'The project uses a deprecated variable or function.' },
   'gate-query': { cause: 'A failed gate could not read a fact of a host.' },
   'host-lease': { cause: 'The run waits for another run that is changing the host.' },
@@ -217,7 +251,10 @@ export const WARNING_CODES = {
   'localhost-outside-limit': { cause: 'A play runs on `localhost` although `--limit` does not select it.' },
   'login-wait': { cause: 'The run waits for the first login to a host.' },
   'missing-output': { cause: 'Some output of a run on Temporal is unavailable.' },
-  'orphaned-block': { cause: 'A host has resources of a `pruned` block that its playbook no longer has.' },
+  'orphaned-block': {
+    cause:
+      'A host has resources of a `pruned` block that its playbook no longer has. The run fails if one of them gives access and no task manages it.',
+  },
   'orphaned-handler': { cause: 'A handler is pending from an earlier run, but no task notifies it.' },
   'pending-handler': { cause: 'Handlers stay pending after an unchanged task, or in a resumed run.' },
   'plan-comparison': { cause: '`apply` cannot compare a part of the run with the plan.' },
@@ -226,13 +263,11 @@ export const WARNING_CODES = {
   'play-without-tasks': { cause: 'A play has no roles, tasks or gates.' },
   'printed-secret': { cause: 'The playbook has printed a secret.' },
   reconnect: { cause: 'A connection was lost, and the run connects again.' },
-  'resume-skips-change': { cause: 'A resumed run skips a task that needs a change.' },
   retry: { cause: 'A task has failed and is tried again.' },
   role: { cause: 'A role has called `warn`.' },
   'rollback-timer': { cause: 'The host has a rollback timer from an earlier run.' },
   'run-refused': { cause: 'A gate has rejected the run before its first change.' },
   'run-stopped': { cause: 'The run stops without starting its remaining plays.' },
-  'script-quoting': { cause: 'A value in a script may be executed as code or quoted incorrectly.' },
   'secret-as-text': { cause: 'Code converts a secret to a string, which gives `***`.' },
   'source-text': { cause: 'The source of the playbook has a likely mistake in a string.' },
   'stale-mount': {
