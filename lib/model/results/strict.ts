@@ -1,6 +1,6 @@
 import { Cause } from '../../util/cause.ts';
 import { inputError, PlayError } from '../../util/errors.ts';
-import { MISTAKE, refuseNearMiss } from '../mistakes/unknown-keys.ts';
+import { MISTAKE } from '../mistakes/unknown-keys.ts';
 import type { CodedWarn } from './warning.ts';
 import {
   type AllowedCode,
@@ -41,7 +41,6 @@ export function unlessAllowed(warn: CodedWarn, { allow }: AllowOption = {}): Cod
 /** Like {@link unlessAllowed}, but the result throws PlayError `input` for a rule. */
 export function strictly(warn: CodedWarn, owner?: AllowOption): CodedWarn {
   return unlessAllowed((text, code) => {
-    refuseNearMiss(text, 4);
     if (isStrictCode(code)) throw strictError(text, code);
     warn(text, code);
   }, owner);

@@ -61,7 +61,8 @@ const RULES = {
     declaration: "set the key, or give the play or role allow: ['missing-key'] if the key is optional",
   },
   'guessed-mode': {
-    cause: 'A task without `mode` writes a secret or an encrypted value, and the right mode is unclear.',
+    cause:
+      'A task without `mode` writes a private key, a secret or a credential to a world-readable file, or a value that may not be secret to a new file.',
     declaration: 'give the task a mode',
   },
   'lock-out': {
@@ -148,6 +149,54 @@ const RULES = {
     cause: 'A value in `env` refers to another environment variable, which is not expanded.',
     declaration: "if the text is meant as written, give the play or role allow: ['unexpanded-variable']",
   },
+  'undefined-in-text': {
+    cause: 'A task has the word `undefined`, which comes from an unset value.',
+    declaration: "if the word is intended, give the play or role allow: ['undefined-in-text']",
+  },
+  'jinja-in-text': {
+    cause: 'A TypeScript string names a variable in Jinja syntax, which is not evaluated.',
+    declaration: "if another program evaluates the braces, give the play or role allow: ['jinja-in-text']",
+  },
+  'source-text': {
+    cause: 'A string or a number in the source of the playbook is not what it looks like.',
+    declaration: "if it is intended, give a play or role allow: ['source-text']",
+  },
+  'variable-value': {
+    cause:
+      'A variable that the playbook uses is not what it looks like, such as the number `1.10` or the text `false`, or its text does not fit the type of the value that it replaces.',
+    declaration: "if the value is intended, give a play or role allow: ['variable-value']",
+  },
+  'compared-secret': {
+    cause: 'Code compares a secret with a string.',
+    declaration: "if the comparison is about another value, give the play or role allow: ['compared-secret']",
+  },
+  'unknown-key': {
+    cause: 'A task, role or play has a key that ts-play does not know.',
+    declaration: "if the key is data of your own, give the play or role allow: ['unknown-key']",
+  },
+  'ignored-vars-file': {
+    cause:
+      'A file or directory seems to be meant for `group_vars` or `host_vars`, but the inventory ignores it.',
+    declaration: "if it is not meant for this inventory, give a play allow: ['ignored-vars-file']",
+  },
+  'secret-argument': {
+    cause: 'A secret is an argument of a program, where every user of the host can read it.',
+    declaration: "if the users of the host may see it, give the play or role allow: ['secret-argument']",
+  },
+  'ignored-login': {
+    cause:
+      "Ansible's `set_fact` or `include_vars` has changed the login of a host, and a typed task would use the inventory's login.",
+    declaration:
+      "if typed tasks are to use the inventory's login, give the play or role allow: ['ignored-login']",
+  },
+  'unused-extra-var': {
+    cause: 'Nothing reads a `-e` variable, and its name is close to a known variable.',
+    declaration: "if they are different variables, give a play allow: ['unused-extra-var']",
+  },
+  'unknown-variable': {
+    cause: 'A variable that nothing reads differs only by a typo from a variable of a role.',
+    declaration: "if they are different variables, set both, or give a play allow: ['unknown-variable']",
+  },
 } satisfies Readonly<Record<string, Rule>>;
 
 /** Rules whose declaration is more precise than `allow`, which therefore rejects them. */
@@ -195,10 +244,6 @@ const FIXED_RULES = {
     declaration:
       'restore its tasks, or run it in a typed play and remove it from the YAML; if Ansible needs only its variables or handlers, put "- meta: noop" in its tasks/main.yml',
   },
-  'unused-extra-var': {
-    cause: 'Nothing reads a `-e` variable.',
-    declaration: 'to pass a variable that may be unused, put it in a file: -e @vars.yml',
-  },
   'exposed-credential': {
     cause:
       'A file without `mode` would be world-readable, and contains a credential that code has revealed, escaped or cut.',
@@ -234,9 +279,8 @@ export const WARNING_CODES = {
   ...FIXED_RULES,
   ...ADVICE,
   ansible: { cause: 'Ansible or one of its modules reports a warning.' },
-  arguments: { cause: 'A task, role or play has an unknown key or a doubtful argument.' },
+  arguments: { cause: 'A task has a doubtful argument or option.' },
   'check-before-handler': { cause: 'A check has passed before a pending handler ran.' },
-  'compared-secret': { cause: 'Code compares a secret with a string.' },
   'connection-setting': { cause: 'A connection setting is unsupported or has no effect.' },
   deprecated: { cause: 'The project uses a deprecated variable or function.' },
   'gate-query': { cause: 'A failed gate could not read a fact of a host.' },
@@ -246,7 +290,6 @@ export const WARNING_CODES = {
   'incomplete-list': { cause: 'A list omits tasks or tags that are known only during a run.' },
   'invalid-for-run': { cause: 'A listing has succeeded, but a run would be rejected.' },
   inventory: { cause: 'An inventory source has content that is ignored or doubtful.' },
-  'jinja-in-text': { cause: 'A TypeScript string contains Jinja syntax, which is not evaluated.' },
   journal: { cause: 'The journal of the run could not be written.' },
   'localhost-outside-limit': { cause: 'A play runs on `localhost` although `--limit` does not select it.' },
   'login-wait': { cause: 'The run waits for the first login to a host.' },
@@ -269,7 +312,6 @@ export const WARNING_CODES = {
   'run-refused': { cause: 'A gate has rejected the run before its first change.' },
   'run-stopped': { cause: 'The run stops without starting its remaining plays.' },
   'secret-as-text': { cause: 'Code converts a secret to a string, which gives `***`.' },
-  'source-text': { cause: 'The source of the playbook has a likely mistake in a string.' },
   'stale-mount': {
     cause: 'A container of `compose` has an old version of a mounted file.',
     isAfterHandlers: true,
@@ -287,17 +329,14 @@ export const WARNING_CODES = {
   'temporal-waiting': { cause: 'The run waits for a worker or for the Temporal server.' },
   'temporary-state': { cause: 'The run has stopped while a host was in a temporary state.' },
   'unchecked-step': { cause: 'A step fails before the run, but an earlier task may resolve the error.' },
-  'undefined-in-text': {
-    cause: 'A string contains the word `undefined`, which may come from an unset value.',
-  },
   'undo-record': { cause: 'A change cannot be recorded or protected for a rollback.' },
   'unknown-start-task': { cause: 'No task matches `--start-at-task`.' },
   'unknown-tag': { cause: 'No task has a tag that `--tags` or `--skip-tags` names.' },
   'unreachable-not-fatal': { cause: 'A play continues although a host is unreachable.' },
   'unseen-follow-up': { cause: '`--tags` has left out a `withResult` with unknown follow-up tasks.' },
-  'variable-value': { cause: 'YAML reads a value as a number that differs from its text.' },
   'waiting-for-lock': { cause: 'The run waits for a lock that another run holds.' },
   'wrong-expectation': { cause: 'The function `expects` of a task type has accepted a wrong state.' },
+  'unread-variable': { cause: 'Nothing reads a `-e` variable.' },
 } satisfies Readonly<Record<string, Warning | Rule>>;
 
 /** The code of any warning. */
