@@ -15,8 +15,6 @@ export { openConnectionVars } from './connection/known-vars.ts';
 export { connectLocal } from './connection/local.ts';
 export type { HostKeyChecking } from './connection/ssh/target.ts';
 export { VarReader } from './connection/var-reader.ts';
-export type { Host, KnownHost, Question } from './deprecated/names.ts';
-export { defineTask, type ProbeTaskType, type TaskType } from './deprecated/task-type.ts';
 export {
   type FileInfo,
   type FileStat,
@@ -51,6 +49,7 @@ export { readableVars } from './inventory/vars/templates.ts';
 export { type RunInput, run } from './job/run.ts';
 export { type LintOptions, lintPlaybook } from './lint/lint-playbook.ts';
 export { defineConfig, type ProjectConfig } from './model/config.ts';
+export { defineTask, type FactTaskType } from './model/custom-task.ts';
 export type { Environment } from './model/environment.ts';
 export {
   defineFact,
@@ -157,7 +156,7 @@ export {
   type Task,
   type TaskHandler,
   type TaskOptions,
-  type TaskType as FactTaskType,
+  type TaskType,
   type Upload,
   uploadedPath,
   type Wait,
@@ -196,9 +195,9 @@ export {
   type Kind,
   messageOf,
   type Place,
+  PlayError,
   type Trouble,
 } from './util/errors.ts';
-export { type ExtensibleError, PlayError } from './util/errors-public.ts';
 export { validateAll } from './util/mistakes.ts';
 export { DeferredSecret, type SecretSource } from './util/secrets/deferred-secret.ts';
 export { secretEnv, secretJoin, secretJson, secretYaml } from './util/secrets/formats.ts';

@@ -27,7 +27,7 @@ export function apiReference(root) {
   const entries = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).exports;
   const tasks = new Set(taskTypes(root).map(({ name }) => name));
   const sections = Object.entries(entries).flatMap(([specifier, { types }]) => {
-    if (types === undefined || types.includes('/deprecated/')) return [];
+    if (types === undefined) return [];
     const source = join(root, types.replace(/^\.\/dist\/(.*)\.d\.ts$/, '$1.ts'));
     const [folder = '', rest] = source.split('*');
     const names = rest === undefined ? [''] : readdirSync(folder).map((name) => name.replace(/\.ts$/, ''));
@@ -64,7 +64,7 @@ export function apiReference(root) {
 /** The public exports of a module, each with the first sentence of its doc comment. @param {string} path */
 function exportsOf(path) {
   return [...new Declarations(path).exports]
-    .filter(([, { doc }]) => !/@(deprecated|internal)\b/.test(doc))
+    .filter(([, { doc }]) => !/@internal\b/.test(doc))
     .sort(([a], [b]) => (a.toLowerCase() < b.toLowerCase() ? -1 : 1))
     .map(([name, found]) => {
       const text = prose(found.doc.split(/(?:^|\s)@[a-z]\w*(?=\s)/)[0] ?? '');

@@ -15,18 +15,17 @@ const ALLOWED = {
   inventory: 'template vault',
   connection: 'inventory',
   model: 'inventory connection',
-  deprecated: 'inventory model',
   host: 'connection model',
   facts: 'template inventory model',
   tasks: 'vault model',
   report: 'model html-report',
   journal: 'model',
   undo: 'model host tasks',
-  run: 'deprecated template facts vault inventory connection model host journal undo',
+  run: 'template facts vault inventory connection model host journal undo',
   lint: 'inventory model report run',
   adhoc: 'facts inventory model host tasks run undo',
   job: 'vault inventory connection model host report journal run undo',
-  index: 'job facts vault inventory connection model deprecated host tasks run lint adhoc',
+  index: 'job facts vault inventory connection model host tasks run lint adhoc',
   testing: 'job inventory connection model host tasks run index',
   load: 'vault inventory model tasks run ansible index',
   'saved-plan': 'model report journal run load',
@@ -102,10 +101,9 @@ function objection(file, target) {
     return allowed.includes(layerOf(target) ?? target) ? undefined : 'not in the table of lib/dev/layers.mjs';
   }
   const role = roleOf(file);
-  if (role === undefined || role === 'program' || role === 'deprecated' || target === 'lib/index.ts')
-    return undefined;
+  if (role === undefined || role === 'program' || target === 'lib/index.ts') return undefined;
   if (role === 'domain') return domainObjection(file, target);
-  return [role, 'domain', 'deprecated', 'operations/support'].includes(roleOf(target) ?? '')
+  return [role, 'domain', 'operations/support'].includes(roleOf(target) ?? '')
     ? undefined
     : 'a role imports only lib/index.ts and roles/domain';
 }

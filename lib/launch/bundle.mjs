@@ -96,14 +96,11 @@ function withSharedModuleKey(code) {
 const lazyShipped = {
   name: 'lazy-shipped',
   setup: ({ onLoad }) =>
-    onLoad(
-      { filter: /\/dist\/roles\/(program\/shipped|program\/optional|deprecated\/modules)\.js$/ },
-      ({ path }) => ({
-        contents: readFileSync(path, 'utf8')
-          .replace(/^import \* as (\w+) from (.+);$/gm, 'const $1 = () => require($2);')
-          .replace(/^ +('.+'): (\w+),$/gm, 'get $1() { return $2(); },'),
-      }),
-    ),
+    onLoad({ filter: /\/dist\/roles\/program\/(shipped|optional)\.js$/ }, ({ path }) => ({
+      contents: readFileSync(path, 'utf8')
+        .replace(/^import \* as (\w+) from (.+);$/gm, 'const $1 = () => require($2);')
+        .replace(/^ +('.+'): (\w+),$/gm, 'get $1() { return $2(); },'),
+    })),
 };
 
 /**

@@ -32,7 +32,7 @@ export async function loadPlaybook(
 ): Promise<LoadedPlaybook> {
   if (isAnsiblePlaybook(path))
     return { path, playbook: await wholeYamlPlaybook(path, { args: [] }), files: [] };
-  const modules = [await shipped.modules(), (await shipped.deprecatedModules?.()) ?? {}];
+  const modules = [await shipped.modules()];
   const { exported, files } = await playbookEvaluation.load(() =>
     importCode(path, 'playbook', cacheDir, modules),
   );

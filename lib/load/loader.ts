@@ -12,8 +12,6 @@ const LOAD_VARIABLE = 'TS_PLAY_LOAD_SECONDS';
 export interface ShippedModules {
   /** The modules that a playbook can import, by specifier: `ts-play/roles/NAME`. Called when a playbook is loaded. */
   modules(): Promise<Readonly<Record<string, object>>>;
-  /** Further modules that a playbook can import. Schemas and completion don't offer their variables. */
-  deprecatedModules?(): Promise<Readonly<Record<string, object>>>;
 }
 
 /** What loading needs of the process that it runs in. */

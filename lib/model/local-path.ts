@@ -3,7 +3,6 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { counterpartOf } from '../util/files/build-folders.ts';
 import { sharedValue } from '../util/shared.ts';
-import { absolutePath } from '../util/working-directory.ts';
 
 /** Shared by all copies of the library. */
 const roleFolder = sharedValue('role-folder.1', () => new AsyncLocalStorage<string>());
@@ -14,19 +13,19 @@ export function inRoleFolder<T>(folder: string, code: () => T): T {
 }
 
 /**
- * The absolute path of a file on the controller. One that exists only in the working directory is taken from there, as playbooks
- * of the first release expect.
+ * The absolute path of a file on the controller.
  * @param folder that of the file that makes the task
  * @param subfolder where Ansible keeps such sources; none for a file that the task writes
  */
 export function localPath(folder: string, path: string, subfolder?: 'templates' | 'files'): string {
-  const found = searchPaths(folder, path, subfolder).find(existsSync);
-  if (found !== undefined || subfolder === undefined) return found ?? resolve(folder, path);
+  if (subfolder === undefined) return resolve(folder, path);
   return (
+    searchPaths(folder, path, subfolder).find(existsSync) ??
     [roleFolder.getStore() ?? folder, folder]
       .flatMap((each) => counterpartOf(each) ?? [])
       .flatMap((each) => [resolve(each, subfolder, path), resolve(each, path)])
-      .find(existsSync) ?? resolve(folder, path)
+      .find(existsSync) ??
+    resolve(folder, path)
   );
 }
 
@@ -34,11 +33,9 @@ export function localPath(folder: string, path: string, subfolder?: 'templates' 
 export function searchPaths(
   folder: string,
   path: string,
-  subfolder?: 'templates' | 'files',
+  subfolder: 'templates' | 'files',
 ): readonly string[] {
-  const usual = [resolve(folder, path), absolutePath(path)];
-  if (subfolder === undefined) return usual;
   const role = roleFolder.getStore();
   const ofRole = role === undefined ? [] : [resolve(role, subfolder, path), resolve(role, path)];
-  return [...ofRole, ...usual, resolve(folder, subfolder, path)];
+  return [...ofRole, resolve(folder, path), resolve(folder, subfolder, path)];
 }

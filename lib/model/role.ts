@@ -141,8 +141,6 @@ export interface RoleUse extends RoleRules<CheckedVars>, Omit<RoleSettings<VarsS
   readonly tags: readonly string[];
   /** Where it runs: a function of each host, or a Jinja expression as in Ansible's `when`. Default: everywhere. */
   readonly when?: boolean | string | ((host: Omit<RoleTaskHost<HostVars>, 'inventoryVars'>) => boolean);
-  /** @internal @deprecated Has no effect. Use `selfContained`. */
-  readonly definedAt?: Pick<Error, 'stack'>;
   /** @internal The program that runs it in place of the engine. */
   readonly foreign?: External;
   /** Warnings about unknown keys. */

@@ -6,7 +6,7 @@ import type { HandoffContext } from './flow/handoff.ts';
 import type { OptionalTasks, TaskFunction, TaskList } from './flow/task-list.ts';
 import type { HostView, RoleHost } from './host-view.ts';
 import type { AllowOption } from './results/strict.ts';
-import type { Change, Pending, Task } from './task.ts';
+import type { Pending, Task } from './task.ts';
 import type { HostVars } from './vars/role-types.ts';
 
 /** What a step can see and do before it returns tasks. */
@@ -16,8 +16,6 @@ export interface StepContext<V, Hosts = readonly HostView[]> extends HandoffCont
   /** All hosts that the play's pattern matches, in the inventory's order, also those that a limit, a batch or a failure excludes. */
   readonly playHosts: Hosts;
   readonly check: boolean;
-  /** @deprecated Set only by the option `earlierPlan` of a run. A step wants the same with every plan. */
-  readonly earlierPlan?: ReadonlyMap<string, readonly Change[]> | undefined;
   /** The earlier tasks that check mode did not apply on a host. In a run there are none. */
   pending(host: string): readonly Pending[];
   /** Whether this run has started a change on any host so far. Always false in check mode. Missing if no host is contacted. */

@@ -420,8 +420,6 @@ export interface Task {
   readonly sources?: TaskSources | undefined;
   /** @internal For a task with `once`: the code that has created it, which identifies it on all hosts. */
   readonly callSite?: string | undefined;
-  /** @internal @deprecated The engine neither sets nor reads it. */
-  readonly onceTasksBefore?: number;
   /** Warnings about unknown keys. */
   readonly warnings?: readonly string[];
   /** @internal The arguments and the default title, to search them for unset variables. */

@@ -4,6 +4,7 @@ import { asInputError, PlayError } from '../util/errors.ts';
 import { perRun } from '../util/run-scope.ts';
 import { runSources } from '../util/run-sources.ts';
 import { callerFolder, ownPlace } from '../util/stack.ts';
+import { absolutePath } from '../util/working-directory.ts';
 import { redacted } from './arguments/argument-error.ts';
 import type { Checked } from './arguments/check.ts';
 import { localPath, searchPaths } from './local-path.ts';
@@ -40,6 +41,7 @@ export function validateTask<Want, State>(
 ): Validated<Want> {
   const searches = new Map<string, readonly string[]>();
   let want = given;
+  const advice: string[] = [];
   try {
     want =
       type.localPaths?.(given, (path) => {
@@ -49,6 +51,10 @@ export function validateTask<Want, State>(
         const subfolder = hasTrait({ type: type.name }, 'isTemplate') ? 'templates' : 'files';
         const paths = folder ? searchPaths(folder, path, subfolder) : (earlier?.searches.get(path) ?? [path]);
         const absolute = folder ? localPath(folder, path, subfolder) : (paths.find(existsSync) ?? path);
+        if (folder && !existsSync(absolute) && existsSync(absolutePath(path)))
+          advice.push(
+            `a source is relative to the task's file: for the one in the working directory, write resolve(workingDirectory(), ${JSON.stringify(path)})`,
+          );
         for (const sources of [localSources, runSources]) sources().add(absolute);
         searches.set(absolute, existsSync(absolute) ? [absolute] : paths);
         return absolute;
@@ -61,7 +67,7 @@ export function validateTask<Want, State>(
     const thrown = caught instanceof UnreadSource ? caught.cause : caught;
     if (!(thrown instanceof Error)) throw thrown;
     // An unknown key is the likely cause, as with `dest` for `path`.
-    const message = redacted([thrown.message, ...warnings].join('; '), revealed);
+    const message = redacted([thrown.message, ...advice, ...warnings].join('; '), revealed);
     const cause = revealed.length === 0 ? thrown : undefined;
     const error = thrown instanceof PlayError ? thrown : new Error(message, { cause });
     Error.captureStackTrace(error, call);

@@ -17,10 +17,9 @@ import {
   unplanned,
 } from './compare.ts';
 import { refuseDependants, withPlannedOnce } from './once.ts';
-import { withComparableSecrets } from './secrets.ts';
-import { hasOtherVariables } from './versions/origin.ts';
-import { OtherVersion } from './versions/other-version.ts';
-import { basisOfUnknown } from './versions/want.ts';
+import { buildHash, hasOtherVariables } from './origin.ts';
+import { needsOtherKey, withComparableSecrets } from './secrets.ts';
+import { basisOfUnknown } from './want.ts';
 
 const NEXT = 'make a new plan';
 
@@ -38,16 +37,15 @@ export function runOfPlan(
   const planned = plan.events.map(({ event }) => event);
   return async (playbook, given) => {
     const limited = isLimited && plan.start.limit !== undefined ? withinPlan(given, hostsOf(planned)) : given;
-    const other = OtherVersion.of(plan, limited);
-    const options = withPlannedOnce(other?.withoutAddedTasks(limited) ?? limited, planned, applied);
+    const options = withPlannedOnce(limited, planned, applied);
     const now: RunEvent[] = [];
     const check = { check: true, write: false, basis: true, diff: true, scripts: false, diffScripts: false };
-    const predict = (events: RunEvent[], orPlanned = other?.orPlanned()) =>
+    const predict = (events: RunEvent[]) =>
       execute(playbook, {
         ...withInputs(options),
         ...check,
-        basisOf: withGoal(other?.basisOf(), options.hashKey?.()),
-        onEvent: (event) => events.push(orPlanned?.(event) ?? event),
+        basisOf: withGoal(options.hashKey?.()),
+        onEvent: (event) => events.push(event),
       });
     const checked = await predict(now);
     const hosts = hostsOf(now);
@@ -57,7 +55,7 @@ export function runOfPlan(
         next: `${NEXT}, or choose hosts with --limit`,
       });
     if (isLimited && hosts.size > 0 && missing.length === hostsOf(planned).size) throw noPlannedHost(options);
-    const before = predictedBy(other?.events(now) ?? planned);
+    const before = predictedBy(planned);
     const { predicted, warnings } = await withComparableSecrets(before, predictedBy(now), async () => {
       const again: RunEvent[] = [];
       await predict(again);
@@ -71,8 +69,7 @@ export function runOfPlan(
       const isUnplanned = event.type === 'task' && isBeyondPlan(before.get(event.host) ?? [], event);
       options.onEvent?.(isUnplanned ? { ...event, unplanned: true } : event);
       if (event.type === 'run')
-        for (const text of [...(other?.warnings ?? []), ...warnings])
-          options.onEvent?.({ type: 'warning', code: 'plan-comparison', text });
+        for (const text of warnings) options.onEvent?.({ type: 'warning', code: 'plan-comparison', text });
     };
     const isEdited = hasOtherVariables(plan.start, options);
     const refused = refusals(
@@ -81,7 +78,7 @@ export function runOfPlan(
       now,
       (host, difference) =>
         otherCause(host, difference, [planned, now], isEdited) ?? {
-          what: `the host is not as it was when the plan was made${other ? `, or ${other.name}, which made it, wanted other changes` : ''}`,
+          what: 'the host is not as it was when the plan was made',
           why: difference.why,
           next: applied.includes(host)
             ? `the plan was already applied to this host: exclude it with --limit, or ${NEXT}`
@@ -95,6 +92,8 @@ export function runOfPlan(
         now.filter((event) => event.type === 'task' && !finished.has(event.host)),
       );
     refuseDependants(refused, now);
+    const unusable = whyUnusable(plan, remaining, refused, options);
+    if (unusable) for (const host of hosts) refused.set(host, unusable);
     const isDone = refused.size === 0 && predicted.size === 0;
     if (!isDone && !options.signal?.aborted)
       return execute(playbook, {
@@ -108,11 +107,31 @@ export function runOfPlan(
   };
 }
 
+/** Why no host may be changed: the plan can't be compared, or it is of another ts-play and does not match. */
+function whyUnusable(
+  { start }: RecordedRun,
+  planned: Predicted,
+  refused: ReadonlyMap<string, PlayError>,
+  { hashKey }: RunOptions,
+): PlayError | undefined {
+  if (needsOtherKey(planned, hashKey?.()))
+    return failedError('the plan was made with another hash key, or with none', {
+      why: 'its secrets and unknown tasks cannot be compared',
+      next: `set TS_PLAY_HASH_KEY to the same value for plan and apply, or ${NEXT} on this machine`,
+    });
+  const [host, error] = [...refused].find(([, { kind }]) => kind === 'failed') ?? [];
+  if (error === undefined || start.build === buildHash()) return undefined;
+  return failedError(`the plan does not match, and another version of ts-play (${start.program}) made it`, {
+    why: `${host}: ${error.why ?? error.what}`,
+    next: NEXT,
+  });
+}
+
 /** Adds the goal to the basis of each change, unless the task is unknown or says that it depends on earlier tasks. */
-function withGoal(basisOf: RunOptions['basisOf'], key: string | undefined): RunOptions['basisOf'] {
+function withGoal(key: string | undefined): RunOptions['basisOf'] {
   return (change) =>
     basisOfUnknown(change, key) ?? {
-      ...(basisOf?.(change) ?? change.basis),
+      ...change.basis,
       goal: change.assessment.dependsOn?.length ? undefined : goalOf(change.task),
     };
 }

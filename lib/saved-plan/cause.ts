@@ -4,12 +4,12 @@ import type { RunEvent } from '../model/results/events.ts';
 import type { Task } from '../model/task.ts';
 import { UNKNOWN_RESULT } from '../run/converge/continuation.ts';
 import type { RunOptions } from '../run/options.ts';
-import { INPUTS, keyedHash, UNASSESSED } from '../run/predict/basis.ts';
+import { INPUTS, keyedHash } from '../run/predict/basis.ts';
 import { failedError, type PlayError, type Trouble } from '../util/errors.ts';
 import { groupBy } from '../util/group-by.ts';
 import { orUndefined } from '../util/or-undefined.ts';
 import { type Difference, isSameTask } from './compare.ts';
-import { wantOf } from './versions/want.ts';
+import { wantOf } from './want.ts';
 
 const NEW_PLAN = 'make a new plan';
 
@@ -17,11 +17,7 @@ const NEW_PLAN = 'make a new plan';
 export function withInputs(options: RunOptions): RunOptions {
   const key = options.hashKey?.();
   const hash = (task: Task) =>
-    key &&
-    orUndefined(
-      () =>
-        `${keyedHash(key, '').slice(0, 4)} ${wantOf({ task, assessment: UNASSESSED, user: undefined }, key).hash}`,
-    );
+    key && orUndefined(() => `${keyedHash(key, '').slice(0, 4)} ${wantOf(task, undefined, key)}`);
   return Object.assign({ [INPUTS]: hash }, options);
 }
 

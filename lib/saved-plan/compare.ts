@@ -10,7 +10,6 @@ import { isMaskOf } from '../util/secrets/masked-diff.ts';
 import { withoutSecrets } from '../util/secrets/redact.ts';
 import { unifiedDiff } from '../util/text/diff.ts';
 
-/** `want` and `rendered` count only where the script of another ts-play differs. */
 type Part = Exclude<keyof Basis, 'want' | 'rendered' | 'goal'>;
 
 /** What a prediction rests on, for people. */

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { dirname, relative } from 'node:path';
 import { runAsJson } from '../journal/format.ts';
 import { readRun } from '../journal/read.ts';
 import type { LoadedPlaybook } from '../load/load-playbook.ts';
@@ -9,19 +9,14 @@ import type { RunDocument } from '../report/documents.ts';
 import type { RunOptions } from '../run/options.ts';
 import { execute } from '../run/run.ts';
 import { inputError } from '../util/errors.ts';
-import { packageRoot } from '../util/package.ts';
 import { sha256Of } from '../util/sha256.ts';
 import { absolutePath } from '../util/working-directory.ts';
 import { withInputs } from './cause.ts';
-import { buildHash, variablesHash } from './versions/origin.ts';
-import { basisOfUnknown, wantOf } from './versions/want.ts';
+import { buildHash, variablesHash } from './origin.ts';
+import { basisOfUnknown } from './want.ts';
 
-/**
- * Increases when a release hashes predicted changes differently. `versions/` compares plans with a lower one.
- * Version 1 has no hashes of secrets, and version 2 has none of variables or of arguments that the plan does not show.
- * No version can compare functions or the scripts of shipped roles once an upgrade has changed a task's script.
- */
-const BASIS_VERSION = 3;
+/** Increases when a release hashes predicted changes differently. */
+const BASIS_VERSION = 4;
 
 /** A plan: the journal of a run in check mode. Its first entry also has hashes of what it was made from. */
 export function planAt(
@@ -34,12 +29,7 @@ export function planAt(
     execute(playbook, options) {
       variables = variablesHash(options);
       const key = options.hashKey?.();
-      const basisOf: RunOptions['basisOf'] = (change) => {
-        const unknown = basisOfUnknown(change, key);
-        if (unknown) return unknown;
-        const { hash, rendered } = wantOf(change, key);
-        return { ...change.basis, want: hash, rendered };
-      };
+      const basisOf: RunOptions['basisOf'] = (change) => basisOfUnknown(change, key) ?? change.basis;
       return execute(playbook, { ...withInputs(options), basis: true, diff: true, basisOf });
     },
     document: {
@@ -68,11 +58,7 @@ export function refuseOtherSources({ start }: RecordedRun, playbook: LoadedPlayb
   const planned = start.sources ?? {};
   const now = sourcesOf(playbook);
   const names = new Set([...Object.keys(planned), ...Object.keys(now)]);
-  // The shipped playbooks change with ts-play, like its roles. Their changes are still compared with the plan.
-  const isUpgraded = (name: string) =>
-    dirname(join(dirname(absolutePath(playbook.path)), name)) === join(packageRoot, 'playbooks') &&
-    start.build !== buildHash();
-  const changed = [...names].filter((name) => planned[name] !== now[name] && !isUpgraded(name));
+  const changed = [...names].filter((name) => planned[name] !== now[name]);
   if (changed.length === 0) return;
   throw inputError('the playbook has changed since the plan was made', {
     why: `different: ${changed.join(', ')}`,

@@ -1,12 +1,17 @@
 import type { TaskEvent } from '../report/state.ts';
+import { keyedHash } from '../run/predict/basis.ts';
 import { isSameTask, type Predicted } from './compare.ts';
 
-const OTHER_KEY =
-  'the plan was made with another key, so secrets, the strings that contain them and unknown tasks are not compared: give plan and apply the same TS_PLAY_HASH_KEY';
+/** Whether the plan has hashes of secrets that this key can't check. */
+export function needsOtherKey(planned: Predicted, key: string | undefined): boolean {
+  const own = key && keyedHash(key, '');
+  return [...planned.values()]
+    .flat()
+    .some(({ basis }) => basis?.secrets !== undefined && (own === undefined || basis.secrets.key !== own));
+}
 
 /**
- * Today's prediction, with the plan's hashes of secrets wherever they can't be compared: if the plan has another key, or if each
- * run generates a new secret.
+ * Today's prediction, with the plan's hash of a secret that each run generates anew.
  * @param predictAgain called at most once, and only if a secret differs
  */
 export async function withComparableSecrets(
@@ -25,10 +30,6 @@ export async function withComparableSecrets(
     const is = basis?.secrets;
     const was = is && secretsIn(planned, task);
     if (!basis || !is || !was) return task;
-    if (was.key === undefined || was.key !== is.key) {
-      warnings.add(OTHER_KEY);
-      return { ...task, basis: { ...basis, goal: undefined, secrets: was } };
-    }
     if (was.script === undefined || was.script === is.script) return task;
     again ??= predictAgain();
     const next = secretsIn(await again, task);

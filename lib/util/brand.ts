@@ -37,20 +37,12 @@ export function brand<T extends object>(target: T, kind: Kind): T {
   return Object.defineProperty(target, KEYS[kind], { value: ours });
 }
 
-/**
- * Makes `instanceof` true for instances of any compatible copy of the class. A subclass has instances of its own alone.
- * @param accepts whether a string counts as an instance; it gets the function that `instanceof` has called
- */
-export function brandClass(
-  type: { readonly prototype: object },
-  kind: Kind,
-  accepts?: (value: string, called: (value: unknown) => boolean) => boolean,
-): void {
+/** Makes `instanceof` true for instances of any compatible copy of the class. A subclass has instances of its own alone. */
+export function brandClass(type: { readonly prototype: object }, kind: Kind): void {
   brand(type.prototype, kind);
   const key = KEYS[kind];
   function hasInstance(this: unknown, value: unknown): boolean {
     if (this !== type) return Function.prototype[Symbol.hasInstance].call(this, value);
-    if (typeof value === 'string') return accepts?.(value, hasInstance) === true;
     return (value as Readonly<Record<symbol, Brand | undefined>> | null)?.[key]?.contract === CONTRACT;
   }
   Object.defineProperty(type, Symbol.hasInstance, { value: hasInstance });

@@ -23,7 +23,7 @@ interface SimpleSchema {
 const KEYWORDS = new Set([
   ...['type', 'enum', 'pattern', 'minLength', 'maxLength', 'minimum', 'maximum', 'minItems', 'maxItems'],
   ...['uniqueItems', 'items', 'properties', 'additionalProperties', '$ref', 'definitions'],
-  ...['$schema', 'title', 'description', 'examples', 'default', 'format', 'formerly'],
+  ...['$schema', 'title', 'description', 'examples', 'default', 'format', 'formerly', 'replaces'],
 ]);
 
 /** True only if Ajv, without checks of formats, would accept the value and add no default. False decides nothing. */

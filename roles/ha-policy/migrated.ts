@@ -34,7 +34,7 @@ function ownedAfter(vars: Vars, nodes: number, live: Live): readonly Policy[] {
 
 /**
  * Tells a migration in place which policies this role sets afterwards, so that the next run of the role changes nothing.
- * @deprecated An inner part of `ts-play/playbooks/migrate-queues`: use that.
+ * @internal A part of `ts-play/playbooks/migrate-queues`.
  */
 export function policiesAfterMigration(): RoleUse {
   return selfContainedSteps('policies of the inventory', [

@@ -24,7 +24,6 @@ import { configTask } from './tasks.ts';
 import { keepsNamesInSwitch } from './tls-switch.ts';
 import { validateHaproxy } from './validate.ts';
 
-export { sessionsQuestion } from '../deprecated/sessions.ts';
 export type { AdminState } from '../domain/haproxy/facts/servers.ts';
 export { serverState, sessionsFact } from '../domain/haproxy/tasks/server-state.ts';
 
@@ -91,7 +90,7 @@ export const haproxyUpdate = defineRole({
 /**
  * Only haproxy.cfg, for the operation rabbit-blue-green: it names the group of the backends, and reloads the proxies when all of them
  * have the file.
- * @deprecated An inner part of `ts-play/playbooks/blue-green`: use that.
+ * @internal A part of `ts-play/playbooks/blue-green`.
  */
 export const haproxySwitch = defineRole({
   ...haproxySettings,

@@ -9,8 +9,4 @@ export const lazyModules: ShippedModules = {
     const [shipped, optional] = [shippedModules, optionalModules].map(Object.getOwnPropertyDescriptors);
     return Object.defineProperties({}, { ...shipped, ...optional });
   },
-  async deprecatedModules() {
-    const { deprecatedModules } = await import('../deprecated/modules.ts');
-    return deprecatedModules;
-  },
 };

@@ -1,4 +1,5 @@
-import { defineFact, directory, file, sh, type Task } from '../../lib/index.ts';
+import { resolve } from 'node:path';
+import { defineFact, directory, file, sh, type Task, workingDirectory } from '../../lib/index.ts';
 import { keepUnmanaged } from '../domain/own-files.ts';
 import { withoutPasswords } from '../domain/passwords.ts';
 import {
@@ -66,14 +67,15 @@ function tlsTasks(own: Vars): readonly Task[] {
   } = own;
   if (certificate === undefined || key === undefined) return [];
   const notify = { notify: certificatesReloaded() };
+  const local = (path: string) => resolve(workingDirectory(), path);
   const paths = ['ca', 'key', 'certificate'].map((name) => `${TLS}/${name}.pem`);
   return keepingCertificates(paths, [
     directory({ path: TLS, ...OWNED, mode: '0750' }),
     ...(ca === undefined
       ? []
-      : [file({ path: `${TLS}/ca.pem`, source: ca, ...OWNED, mode: '0640' }, notify)]),
+      : [file({ path: `${TLS}/ca.pem`, source: local(ca), ...OWNED, mode: '0640' }, notify)]),
     // A broker that starts between these two tasks finds a key and a certificate that don't match, in either order.
-    file({ path: `${TLS}/key.pem`, source: key, secret: true, ...OWNED, mode: '0640' }, notify),
-    file({ path: `${TLS}/certificate.pem`, source: certificate, ...OWNED, mode: '0640' }, notify),
+    file({ path: `${TLS}/key.pem`, source: local(key), secret: true, ...OWNED, mode: '0640' }, notify),
+    file({ path: `${TLS}/certificate.pem`, source: local(certificate), ...OWNED, mode: '0640' }, notify),
   ]);
 }

@@ -66,11 +66,14 @@ describe('the identity of a change @full', () => {
     assert.ok(!existsSync(place.path('log')));
   });
 
-  it('applies a plan with a warning if it has another key', async () => {
+  it('changes nothing if the plan has another key @ci', async () => {
     await plan();
     rmSync(place.path('state/hash-key.v1'));
-    assert.match(await apply(0), /warning.*another key/);
-    assert.match(read('conf'), /staging/);
+    assert.match(await apply(2), /another hash key.*TS_PLAY_HASH_KEY/s);
+    assert.deepEqual(
+      ['conf', 'log'].filter((name) => existsSync(place.path(name))),
+      [],
+    );
   });
 
   it('applies a plan with a warning if each run generates a secret', async () => {

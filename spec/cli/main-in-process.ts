@@ -111,7 +111,6 @@ function processWith(fields: object): EventEmitter {
 /** Sets what playbooks and child processes see too. @returns a function that restores the process */
 function enter({ cwd, env }: Surroundings, ownConsole: Console): () => void {
   const before = { cwd: process.cwd(), env: { ...process.env }, console, maps: process.sourceMapsEnabled };
-  const stringMethods = Reflect.ownKeys(String.prototype);
   process.chdir(cwd);
   setEnvironment(env);
   globalThis.console = ownConsole;
@@ -121,9 +120,6 @@ function enter({ cwd, env }: Surroundings, ownConsole: Console): () => void {
     globalThis.console = before.console;
     setEnvironment(before.env);
     process.chdir(before.cwd);
-    // lib/deprecated/secret-strings.ts adds methods.
-    for (const key of Reflect.ownKeys(String.prototype))
-      if (!stringMethods.includes(key)) Reflect.deleteProperty(String.prototype, key);
     for (const file of Object.keys(requireFromBundle.cache))
       if (file.startsWith(`${cwd}/`)) delete requireFromBundle.cache[file];
   };

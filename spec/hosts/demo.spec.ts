@@ -46,9 +46,8 @@ describe('npm run demo @full', function () {
     );
   });
 
-  it('leaves nothing to change, with one inventory or two', async () => {
-    for (const more of [[], ['-i', 'inventory/demo.yml']])
-      assertUnchanged(succeeded(await play(SITE, more, { inventory: 'inventory/lab.yml' })));
+  it('leaves nothing to change', async () => {
+    assertUnchanged(succeeded(await play(SITE, [], { inventory: 'inventory/lab.yml' })));
   });
 
   it('forwards no port of a host that the lab lacks', async () => {

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { debug, encryptVault, type RunEvent, run, secret } from '../../lib/index.ts';
-import type { Executor } from '../../lib/job/check-request.ts';
 import {
   applyPlan,
   loadPlaybook,
@@ -78,17 +77,6 @@ export default { plays: [{ name: 'p', hosts: 'all', tasks: [template({ source: '
     await run(hello, { cwd, inventory, report: 'run.html', junit: 'run.xml' });
     assert.match(read('run.html'), /^<!doctype html>/i);
     assert.match(read('run.xml'), /<testcase/);
-  });
-
-  it('passes a setting that no request has to the engine', async () => {
-    place.write({ 'ts-play.config.json': '{ "secretStringMethods": false }' });
-    const seen: unknown[] = [];
-    const executor: Executor = (playbook, options) => {
-      seen.push(options.secretStringMethods);
-      return run(playbook, options);
-    };
-    await runRequest({ playbook: 'hello', journal: false }, { cwd, playbook: hello, executor });
-    assert.deepEqual(seen, [false]);
   });
 
   it('runs its inventory script there', async () => {

@@ -12,7 +12,7 @@ import type { RunOptions } from '../../lib/run/options.ts';
 import { PlayError } from '../../lib/util/errors.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 
-const INTERNAL = ['basis', 'basisOf', 'earlierPlan', 'finished', 'hashKey', 'made', 'refuse'];
+const INTERNAL = ['basis', 'basisOf', 'finished', 'hashKey', 'made', 'refuse'];
 
 function optionsFor(line: string, settings: object = {}): Partial<RunOptions> {
   const flags = runProgram([])
@@ -27,7 +27,7 @@ function optionsFor(line: string, settings: object = {}): Partial<RunOptions> {
 describe('the options of a run', () => {
   it('reach the engine from flags and from settings', () => {
     const line = '-l web --role a --role b -t x,y -C -f 3 -b --become-user app --no-write -i hosts -e a=1';
-    assert.deepEqual(optionsFor(line, { forks: 9, user: 'me', secretStringMethods: false, output: 'json' }), {
+    assert.deepEqual(optionsFor(line, { forks: 9, user: 'me', output: 'json' }), {
       playbookName: 'site.ts',
       limit: 'web',
       roles: ['a', 'b'],
@@ -38,7 +38,6 @@ describe('the options of a run', () => {
       write: false,
       diff: false,
       user: 'me',
-      secretStringMethods: false,
     });
   });
 

@@ -6,7 +6,7 @@ import type { Play } from '../../lib/model/play.ts';
 import type { RunEvent } from '../../lib/model/results/events.ts';
 import type { Connect } from '../../lib/run/options.ts';
 import { runOfPlan } from '../../lib/saved-plan/apply.ts';
-import { buildHash } from '../../lib/saved-plan/versions/origin.ts';
+import { buildHash } from '../../lib/saved-plan/origin.ts';
 import { PlayError } from '../../lib/util/errors.ts';
 import { type Override, Site } from '../run/site.ts';
 import { action, thing } from '../run/things.ts';

@@ -328,7 +328,7 @@ describe('a vault with words and credentials @ci', () => {
   });
 
   /** Runs a program in a new process, because other specs in this process may have patched the global objects. */
-  function outputOf(tasks: string, options: Partial<RunOptions> = {}): string {
+  function outputOf(tasks: string): string {
     write(
       'program.mjs',
       `import { file, loadInventory, run, Secret } from '${new URL('../../lib/index.js', import.meta.url)}';
@@ -336,7 +336,7 @@ const { log } = console;
 const inventory = await loadInventory('hosts.ini', ${JSON.stringify({ vault })});
 await run(
   { plays: [{ name: 'p', hosts: 'all', tasks({ vars }) { ${tasks} } }] },
-  { ...${JSON.stringify(options)}, inventory, limit: 'staging', onEvent: (event) => log(JSON.stringify(event)) },
+  { inventory, limit: 'staging', onEvent: (event) => log(JSON.stringify(event)) },
 );
 log('patched:', console.log !== log, 'reveal' in String.prototype);`,
     );
@@ -348,17 +348,16 @@ log('patched:', console.log !== log, 'reveal' in String.prototype);`,
       console.log('log', vars.db_password);
       console.warn('warn', vars.db_password);
       console.dir([vars.db_password], { depth: null });
-      return [file({ path: '${path()}', content: vars.db_user.reveal() })];`);
+      return [file({ path: '${path()}', content: vars.db_user })];`);
     assert.ok(output.includes("log ***\nwarn ***\n[ '***' ]\n"), output);
     assert.doesNotMatch(output, /k7-example/);
-    assert.match(output, /\.reveal\(\) is deprecated/);
     assert.match(output, /^patched: false false$/m);
     assert.equal(world().sh('cat f'), 'shop');
   });
 
-  it('does not patch strings with secretStringMethods: false', () => {
+  it('does not patch strings', () => {
     const content = "[vars.db_user instanceof Secret, 'reveal' in String.prototype].join(' ')";
-    outputOf(`return [file({ path: '${path()}', content: ${content} })];`, { secretStringMethods: false });
+    outputOf(`return [file({ path: '${path()}', content: ${content} })];`);
     assert.equal(world().sh('cat f'), 'false false');
   });
 });

@@ -93,43 +93,9 @@ describe('an encrypted file of variables @ci', () => {
     },
   });
 
-  const AS_SECRET = [
-    'password.reveal()',
-    'password instanceof Secret ? password : ""',
-    'password.matches(/^k7/) && password.fingerprint() === secret("k7-example").fingerprint() ? password : ""',
-    'sh`${password}`.secrets[0]',
-  ];
-  for (const content of AS_SECRET)
-    it(`still works as a Secret in ${content}`, async () => {
-      const { host } = await deploy(projectWith(`content: ${content}`), 'encrypted');
-      assert.deepEqual(host, [{ name: 'out', text: 'k7-example', mode: '600' }]);
-    });
-
-  it('still works as a Secret on the command line, also after ts-play types', async () => {
-    place.write({
-      key: 'example',
-      'hosts.yml': HOSTS,
-      'ts-play.config.json': '{ "publicVars": ["name"] }',
-      'group_vars/all.yml': await encryptVault('password: k7-example\nname: shop', vault),
-      'site.ts': `import { definePlaybook, file, Secret, secret, secretJoin, sh } from 'ts-play';
-        export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: ({ vars: { password, name } }) =>
-          [file({ path: '${place.path('out-')}' + name, content: secretJoin([${AS_SECRET.join().replace('password instanceof', '(password as unknown) instanceof')} ?? '']) })] }] });`,
-    });
-    const options = ['site.ts', '-i', 'hosts.yml', '--vault-password-file', 'key'];
-    await place.run('types', ...options);
-    const { code, stdout, stderr } = await place.run(...options);
-    assert.equal(code, 0, stdout + stderr);
-    assert.match(stdout, /out-shop/);
-    assert.match(stdout + stderr, /site\.ts:3: instanceof Secret is deprecated/);
-    assert.equal(readFileSync(place.path('out-shop'), 'utf8'), 'k7-example'.repeat(AS_SECRET.length));
-  });
-
-  it('makes no other string a Secret', async () => {
-    const { host } = await deploy(
-      projectWith('content: `${typeof "a".reveal === "function"} ${"a" instanceof Secret}`'),
-      'encrypted',
-    );
-    assert.equal(host[0]?.text, 'false false');
+  it('is a secret again in a script', async () => {
+    const { host } = await deploy(projectWith('content: sh`${password}`.secrets[0]'), 'encrypted');
+    assert.deepEqual(host, [{ name: 'out', text: 'k7-example', mode: '600' }]);
   });
 
   it('allows no public mode for a template that also uses a marked secret', async () => {

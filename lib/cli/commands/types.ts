@@ -13,13 +13,11 @@ import { readTypes, sourcesFor, staleTypes } from '../../run/prepare/vars/types/
 import {
   inventoryPartOf,
   inventoryText,
-  SECRET_STRING_TYPES,
   typesText,
   withPlayFiles,
 } from '../../run/prepare/vars/types/type-text.ts';
 import { TYPES_FILE } from '../../run/prepare/vars/types/types-file.ts';
 import { inputError } from '../../util/errors.ts';
-import { hasDecryptedSecrets } from '../../util/secrets/decrypted-secret.ts';
 import type { CommandContext } from '../context.ts';
 import { requestFields } from '../options/request.ts';
 import { writeOut } from '../process/terminal.ts';
@@ -57,12 +55,9 @@ export function typesCommand({ exit }: CommandContext): Command {
           ),
         );
         const name = relative('.', file);
-        const hasMethods =
-          inventory && hasDecryptedSecrets() && settled.settings.secretStringMethods !== false;
-        const whole = hasMethods ? text + SECRET_STRING_TYPES : text;
-        if (whole === before || (check && text === before)) return writeOut(`${name} is up to date\n`);
+        if (text === before) return writeOut(`${name} is up to date\n`);
         if (!check) {
-          writeFileSync(file, whole);
+          writeFileSync(file, text);
           return writeOut(`wrote ${name}${inventory ? '' : '; add -i for the variables of an inventory'}\n`);
         }
         const stale = before === undefined ? undefined : staleTypes(file, roles, inventory);

@@ -1,6 +1,5 @@
 // The one place where arguments and options are validated: the result has the declared type, or the call throws.
 import { currentStack } from '../../util/caller.ts';
-import { filePlace } from '../../util/errors.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import { ownPlace } from '../../util/stack.ts';
 import { type CheckContext, checkKeys } from '../mistakes/unknown-keys.ts';
@@ -25,20 +24,15 @@ export interface Checked<T> {
 export function checkShape<T>(given: T, shape: ObjectShape, context: CheckContext): Checked<T> {
   const findings = noFindings();
   const value = convert(given, [shape], '', findings) as T;
-  const { mismatches, revealed, looseBooleans, hasUnknownKeys } = findings;
+  const { mismatches, revealed, hasUnknownKeys } = findings;
   const ofModes = findings.modes.flatMap(([path, mode]) =>
     checkNumericMode(path, mode, () => ownPlace(context.origin ?? currentStack())),
   );
-  if (mismatches.length + looseBooleans.length === 0 && !hasUnknownKeys)
-    return { value, warnings: ofModes, revealed };
+  if (mismatches.length === 0 && !hasUnknownKeys) return { value, warnings: ofModes, revealed };
   const { subject, origin = currentStack() } = context;
   const warnings = checkKeys(given, { ...context, keys: keysOfShapes(shape), origin });
   // Unset values come first: the search for their variable replaces other unset variables with a placeholder.
   const mismatch = mismatches.find((each) => (each.value ?? null) === null) ?? mismatches[0];
   if (mismatch) throw mismatchError(mismatch, subject, ownPlace(origin), warnings);
-  const loose = looseBooleans.map(([path, meaning]) => {
-    const place = ownPlace(origin);
-    return `${path} of ${subject}${place ? ` (${filePlace(place)})` : ''} is ${meaning ? 'a' : 'an empty'} string, which counts as ${meaning}: write true or false`;
-  });
-  return { value, warnings: [...warnings, ...loose, ...ofModes], revealed };
+  return { value, warnings: [...warnings, ...ofModes], revealed };
 }

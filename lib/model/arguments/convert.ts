@@ -20,8 +20,6 @@ export interface Findings {
   readonly mismatches: Mismatch[];
   /** The secrets that were replaced with their values. */
   readonly revealed: Secret[];
-  /** The paths of the strings that count as a boolean only for compatibility, with their meaning. */
-  readonly looseBooleans: (readonly [path: string, meaning: boolean])[];
   /** The file modes that were given as numbers. */
   readonly modes: [path: string, value: number][];
   hasUnknownKeys: boolean;
@@ -32,11 +30,8 @@ type Fields = Readonly<Record<string, unknown>>;
 const TRUE = /^(?:true|yes|on|y|t|1)$/i;
 const FALSE = /^(?:false|no|off|n|f|0)$/i;
 const DECIMAL = /^[-+]?(?:\d+(?:_\d+)*(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?$/i;
-/** For these keys, `false` changes a host or its result, so an empty string is too ambiguous. */
-const NEEDS_BOOLEAN = /^(?:enabled|hold|masked|become|changedWhen)$/;
-
 export function noFindings(): Findings {
-  return { mismatches: [], revealed: [], looseBooleans: [], modes: [], hasUnknownKeys: false };
+  return { mismatches: [], revealed: [], modes: [], hasUnknownKeys: false };
 }
 
 /** The result has the shape unless a mismatch was added to `findings`. */
@@ -151,13 +146,6 @@ function convertFields(value: Fields, member: ObjectShape, prefix: string, findi
       continue;
     }
     const given = value[key];
-    const loose = isField && !required.includes(key) ? looseBoolean(key, given, shape) : undefined;
-    if (loose !== undefined) {
-      findings.looseBooleans.push([prefix + key, loose]);
-      // An empty string must not declare that a content is public.
-      changes.push([key, key === 'secret' ? undefined : loose]);
-      continue;
-    }
     const isOmitted = isField && !required.includes(key) && meansUnset(given, shape);
     // The key stays: some task types reject an unset value where omitting the key is allowed, as for a checksum.
     const converted = isOmitted ? undefined : convert(given, shape, prefix + key, findings);
@@ -166,13 +154,6 @@ function convertFields(value: Fields, member: ObjectShape, prefix: string, findi
   if (changes.length === 0) return value;
   const inherited = isPlain ? [] : keys.map((key) => [key, value[key]] as const);
   return { ...value, ...Object.fromEntries([...inherited, ...changes]) };
-}
-
-/** Before 0.2.0, `''` turned an option off, and a reason such as `'flaky'` turned `ignoreFailure` on. */
-function looseBoolean(key: string, value: unknown, shape: Shape): boolean | undefined {
-  if (typeof value !== 'string' || !shape.includes('boolean') || NEEDS_BOOLEAN.test(key)) return undefined;
-  if (value === '') return shape.some((member) => isExactly(value, member)) ? undefined : false;
-  return key === 'ignoreFailure' && parseBoolean(value.trim()) === undefined ? true : undefined;
 }
 
 /** True for null, as from an empty YAML value; for `[]` as a map; and for a falsy `condition && …` as code or a map. */

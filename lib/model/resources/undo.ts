@@ -10,8 +10,6 @@ export interface Undo {
    * before and after the change, with `before` or `after` as `$1`.
    */
   readonly unmanaged?: Script | undefined;
-  /** @deprecated Not needed: the records keep a private copy of every file. */
-  readonly copyOf?: string | undefined;
   /** All else that it changes. They are restored in this order, after the paths. */
   readonly values?: readonly Restorable[] | undefined;
   /** The change has further effects that nothing restores, so `undo` lists it as not covered. */

@@ -5,6 +5,8 @@ import type { Secret } from '../../util/secrets/secret.ts';
 interface Described {
   /** Former names. They still work in the inventory, in the playbook and with `-e`, with a warning. */
   readonly formerly?: readonly string[];
+  /** For a parameter of an operation: variables that no longer exist. Setting one is an error that names the parameter. */
+  readonly replaces?: readonly string[];
   /** One sentence for the reference and the editor. */
   readonly description?: string;
   /** Valid values, as in JSON Schema. */

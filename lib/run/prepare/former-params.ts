@@ -1,4 +1,3 @@
-// Some parameters of playbooks were variables in the first release. Their `formerly` has these names.
 import { isDeepStrictEqual } from 'node:util';
 import { noExtraVars } from '../../inventory/vars/extra-vars.ts';
 import type { VarsSchema } from '../../model/vars/schema.ts';

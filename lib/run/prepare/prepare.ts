@@ -1,4 +1,3 @@
-import { enableSecretStrings } from '../../deprecated/secret-strings.ts';
 import type { Vars } from '../../inventory/inventory.ts';
 import { maskLoadedValues } from '../../inventory/vars/decrypted-strings.ts';
 import { type ExtraVars, noExtraVars, withExtraVars } from '../../inventory/vars/extra-vars.ts';
@@ -94,10 +93,7 @@ export async function prepareRun(
     });
   if (asked.vault) await useRunPasswords(asked.vault);
   inheritPasswords(asked.inventory.groups);
-  plainValues().beforeUse = () => {
-    redactConsole();
-    if (asked.secretStringMethods !== false) enableSecretStrings();
-  };
+  plainValues().beforeUse = redactConsole;
   maskLoadedValues(asked.inventory.groups);
   runRedactor().openText = () => openText(requested, asked.inventory);
   await loadSecrets([asked.password, asked.becomePassword]);

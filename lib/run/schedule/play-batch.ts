@@ -180,7 +180,6 @@ export class PlayBatch {
     const { options } = this.running;
     return {
       check: options.check ?? false,
-      earlierPlan: options.earlierPlan,
       hasChanged: () => !options.check && this.running.pool.hasChanged,
       cacheDir: options.cacheDir ?? defaultCacheDir(),
       hosts: () =>

@@ -1,6 +1,5 @@
 // What `download`, `archive` and `compose` remember on a host. Records are looked up by content, so they stay valid after a rollback.
 import { defineOwn } from '../../model/host-state.ts';
-import { addition } from '../../model/new-path.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { sha256Of } from '../files/support/checksum.ts';
 
@@ -41,7 +40,7 @@ export function recordFile(path: string): Script {
  * exist. It keeps records for a day, because a parallel task may be about to create its path. A failure does not fail the change.
  */
 export function writeRecord(store: Store, path: string, file: Script, print: Script): Script {
-  return addition(sh`
+  return sh`
 (
 ${openRecords(store)}
 find "$records" -type f -mtime +0 | while IFS= read -r record; do
@@ -49,5 +48,5 @@ find "$records" -type f -mtime +0 | while IFS= read -r record; do
 done
 record=${file}
 { printf '%s\n' ${path.replaceAll('\n', ' ')}; ${print}; } >"$record.new" && mv -f -- "$record.new" "$record"
-) || :`);
+) || :`;
 }

@@ -14,8 +14,6 @@ interface PlainValues {
   readonly untyped: Set<unknown>;
   /** Called before code can get a value. */
   beforeUse?: () => void;
-  /** Decides `instanceof Secret` for a string: see lib/deprecated/secret-strings.ts. */
-  isInstance?: (text: string, called: (value: unknown) => boolean) => boolean;
 }
 
 /** The secrets that code has received as strings in the current run. */

@@ -5,7 +5,6 @@ import { isInRun } from '../run-scope.ts';
 import { UnsetValue } from '../unset-value.ts';
 import { isBundled, isCalledByUser } from '../user-caller.ts';
 import { MASK, recordConversion } from './conversions.ts';
-import { plainValues } from './plain-values.ts';
 import { checkNotPrinted } from './printed-output.ts';
 import { publicLines, runRedactor } from './redact.ts';
 
@@ -66,7 +65,7 @@ export class Secret {
   }
 }
 
-brandClass(Secret, 'secret', (text, called) => plainValues().isInstance?.(text, called) === true);
+brandClass(Secret, 'secret');
 
 /** Marks a value as secret; a Secret is returned unchanged. */
 export function secret(value: string | Secret): Secret;

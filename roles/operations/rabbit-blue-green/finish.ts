@@ -150,7 +150,7 @@ const forgotten = (name: string, hosts: string): Play => ({
 
 /**
  * For a run whose inventory describes the new cluster already.
- * @deprecated An inner part of `ts-play/playbooks/blue-green`: use that.
+ * @internal A part of `ts-play/playbooks/blue-green`.
  */
 export const lastPlay = (): Play => forgotten('old cluster', OLD);
 

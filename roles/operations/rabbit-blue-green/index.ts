@@ -47,7 +47,7 @@ const toNew = selfContainedSteps('migration-switch', [
 
 /**
  * What the playbook contributes to {@link blueGreenPlays}.
- * @deprecated An inner part of `ts-play/playbooks/blue-green`: use that.
+ * @internal A part of `ts-play/playbooks/blue-green`.
  */
 export interface SiteRoles {
   /** Build the new cluster, with {@link definitionsCopied} among them. */
@@ -60,7 +60,7 @@ export interface SiteRoles {
 
 /**
  * All plays of the migration, for the inventory of the replacement.
- * @deprecated An inner part of `ts-play/playbooks/blue-green`: use that.
+ * @internal A part of `ts-play/playbooks/blue-green`.
  */
 export function blueGreenPlays(
   given: Params & { readonly write: boolean },

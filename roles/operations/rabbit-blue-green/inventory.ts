@@ -17,7 +17,7 @@ const GIVEN = 'green';
 
 /**
  * The change of the inventory, and the inventory for the run.
- * @deprecated An inner part of `ts-play/playbooks/blue-green`: use that.
+ * @internal A part of `ts-play/playbooks/blue-green`.
  */
 export interface Replacement {
   readonly edit: InventoryEdit;
@@ -29,7 +29,7 @@ export interface Replacement {
  * variables from there.
  * @returns undefined if the inventory describes the new cluster already
  * @throws PlayError `input` if the groups don't allow it
- * @deprecated An inner part of `ts-play/playbooks/blue-green`: use that.
+ * @internal A part of `ts-play/playbooks/blue-green`.
  */
 export function replaceBrokers(inventory: Inventory): Replacement | undefined {
   const of = (group: string) => inventory.groups.get(group) ?? [];

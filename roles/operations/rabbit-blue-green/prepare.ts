@@ -75,7 +75,7 @@ export function beginPlay({ classic }: Params): Play {
 
 /**
  * Copies the definitions to the new cluster. For its play, after the role rabbit-join and before the policy of the inventory.
- * @deprecated An inner part of `ts-play/playbooks/blue-green`: use that.
+ * @internal A part of `ts-play/playbooks/blue-green`.
  */
 export function definitionsCopied(params: Params): RoleUse {
   return selfContainedSteps('migration-definitions', [

@@ -74,7 +74,7 @@ export const rabbitForget = defineOperation({
 /**
  * Finds a node by its name or its host name, also without the domain; undefined if no cluster knows it any more.
  * @throws Error if several nodes have this host name
- * @deprecated An inner part of `rabbitForget`: use that.
+ * @internal A part of `rabbitForget`.
  */
 export function findNode(
   name: string,

@@ -8,7 +8,7 @@ export const params = {
     node: {
       type: 'string',
       minLength: 1,
-      formerly: ['rabbit_leave_host'],
+      replaces: ['rabbit_leave_host'],
       description:
         'The host to remove, by its name in the inventory. The play must run on the remaining hosts only.',
     },

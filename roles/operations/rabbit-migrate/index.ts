@@ -19,7 +19,7 @@ export const rabbitMigrate = defineOperation({
 /**
  * The plays of a migration in place: the rest of an earlier run, the report, and the migration.
  * @param beforeReport roles that say which policies the inventory sets afterwards
- * @deprecated An inner part of `ts-play/playbooks/migrate-queues`: use that.
+ * @internal A part of `ts-play/playbooks/migrate-queues`.
  */
 export function migrationPlays(
   given: VarsOf<typeof params>,

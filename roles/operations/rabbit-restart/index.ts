@@ -49,7 +49,7 @@ export const rabbitRolled = defineOperation({
       anew: {
         type: 'boolean',
         default: false,
-        formerly: ['rabbit_restart_anew', 'restart_anew'],
+        replaces: ['rabbit_restart_anew', 'restart_anew'],
         description: 'Start again with the first host, even if an interrupted run could be continued.',
       },
     },

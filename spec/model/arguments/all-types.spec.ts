@@ -93,14 +93,7 @@ describe('every argument and option of every task type @ci', function () {
   });
 
   forAll('rejects other words for a boolean', BOOLEAN, (argument) => {
-    assert.match(outcome(argument, 2), /must be true or false/);
-    if (argument.name !== 'ignoreFailure') assert.match(outcome(argument, 'never'), /must be true or false/);
-  });
-
-  forAll('reads an empty string as false, unless false changes a state', BOOLEAN, (argument) => {
-    if (/^(?:enabled|hold|masked|become|changedWhen)$/.test(argument.name))
-      assert.match(outcome(argument, ''), /must be true or false/);
-    else assertSame(argument, argument.name === 'secret' ? undefined : false, ['']);
+    for (const value of [2, 'never', '']) assert.match(outcome(argument, value), /must be true or false/);
   });
 
   forAll('reads a number from a text or a secret', NUMBER, (argument) => {

@@ -20,11 +20,12 @@ describe('arguments without a static type', () => {
     assert.deepEqual(readdirSync(`${root}/d`), ['kept']);
   });
 
-  it("accept backup: '' and ignoreFailure: 'flaky' with warnings", () => {
-    const task = file({ path: '/a', content: '', backup: '' as never }, { ignoreFailure: 'flaky' as never });
-    assert.equal(task.options.ignoreFailure, true);
-    assert.match(String(task.warnings), /backup of task file.* is an empty string, which counts as false/);
-    assert.match(String(task.warnings), /ignoreFailure of .* is a string, which counts as true/);
+  it("reject backup: '' and ignoreFailure: 'flaky'", () => {
+    assert.throws(() => file({ path: '/a', content: '', backup: '' as never }), /backup .* true or false/);
+    assert.throws(
+      () => file({ path: '/a', content: '' }, { ignoreFailure: 'flaky' as never }),
+      /true or false/,
+    );
   });
 
   for (const [vars, what] of [

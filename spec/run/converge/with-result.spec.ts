@@ -29,7 +29,7 @@ import {
 import { resultOf } from '../../../lib/run/converge/continuation.ts';
 import type { execute } from '../../../lib/run/run.ts';
 import { runOfPlan } from '../../../lib/saved-plan/apply.ts';
-import { buildHash } from '../../../lib/saved-plan/versions/origin.ts';
+import { buildHash } from '../../../lib/saved-plan/origin.ts';
 
 const inventory = parseInventory('all: {hosts: {here: {ansible_connection: local, leaf: a}}}', 'hosts.yml');
 let folder: string;

@@ -17,7 +17,7 @@ import type { Support } from '../../../lib/model/kinds/support.ts';
 import { asRun } from '../../../lib/run/as-run.ts';
 import { prepareRun } from '../../../lib/run/prepare/prepare.ts';
 import { runOfPlan } from '../../../lib/saved-plan/apply.ts';
-import { buildHash } from '../../../lib/saved-plan/versions/origin.ts';
+import { buildHash } from '../../../lib/saved-plan/origin.ts';
 import { attempted } from '../../extras/temporal/support/attempts.ts';
 import { driftReport } from '../../support/drift-report.ts';
 import { type Played, rewriting, type World } from '../../undo/world.ts';

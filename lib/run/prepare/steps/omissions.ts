@@ -17,12 +17,7 @@ export const FINISHED = 'an earlier run finished the role';
 /** Why a task does not run on a host; undefined if it does. */
 export type WhyOmitted = (host: string, task: Task) => string | undefined;
 
-/** The key of an internal option of a run: a function that returns the reason to omit a task. */
-export const OMIT = Symbol('omit');
-
-interface Options extends OmitOptions, Pick<RunOptions, 'drift'> {
-  readonly [OMIT]?: (role: string, task: Task) => string | undefined;
-}
+type Options = OmitOptions & Pick<RunOptions, 'drift'>;
 
 /**
  * Omits tasks that the user does not want or that an earlier run finished. Their steps still run: others may need the values
@@ -70,7 +65,7 @@ export class Omissions {
           if (isDoneOnce(task, plannedStep) && canSkipOnce(task, tasks.get(host) ?? [], plannedStep))
             return PERFORMED_ONCE;
         }
-        return this.#options[OMIT]?.(plannedStep.role, task);
+        return undefined;
       };
     };
   }

@@ -1,7 +1,7 @@
 import type { CheckedVars, RoleHost } from '../../../model/host-view.ts';
 import type { StepContext } from '../../../model/step.ts';
 
-type Visible = 'check' | 'cacheDir' | 'playHosts' | 'pending' | 'group' | 'earlierPlan' | 'hasChanged';
+type Visible = 'check' | 'cacheDir' | 'playHosts' | 'pending' | 'group' | 'hasChanged';
 
 /** What a step can see. It is the same in all modes. */
 export interface StepView extends Pick<StepContext<unknown>, Visible> {

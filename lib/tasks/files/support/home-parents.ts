@@ -1,16 +1,16 @@
 import { posix } from 'node:path';
-import { labelling, newPath } from '../../../model/new-path.ts';
+import { newPath } from '../../../model/new-path.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
 
 /** Like `newPath`, but new parents in a home directory belong to its user. */
 export function newPathWithParents(path: string, make = sh`mkdir -p -- ${path}`): Script {
-  return labelling(make, newPath(path, lines(homeParents(path), make)));
+  return newPath(path, lines(homeParents(path), make));
 }
 
 /** Creates only the missing parents of a path, in the same way. */
 export function newParents(path: string): Script {
   const make = sh`mkdir -p -- ${posix.dirname(path)}`;
-  return labelling(make, newPath(posix.dirname(path), lines(homeParents(path), make)));
+  return newPath(posix.dirname(path), lines(homeParents(path), make));
 }
 
 /**

@@ -15,19 +15,6 @@ const NUMBER_FACT = /_mb$|^processor_|_[ug]id$|_(?:user|group)_id$|_seconds$/;
 const OTHER_FACT =
   /^(?:all_|default_|system_capabilities$|(?:apparmor|date_time|dns|env|fips|interfaces|local|lsb|memory_mb|mounts|selinux)$)/;
 
-/** Declares the methods of lib/deprecated/secret-strings.ts. An intersection type would reject code such as `vars.names.includes('a')`. */
-export const SECRET_STRING_TYPES = `
-// Only for strings from encrypted files. The setting secretStringMethods: false removes these methods.
-interface String {
-  /** @deprecated Use the string itself. */
-  reveal(): string;
-  /** @deprecated Use secret(value).fingerprint(). */
-  fingerprint(): string;
-  /** @deprecated Use pattern.test(value). */
-  matches(pattern: RegExp): boolean;
-}
-`;
-
 /** The whole file. @param hostVars from {@link withPlayFiles} or {@link hostVarsPartOf} */
 export function typesText(roles: readonly RoleSource[], hostVars: string): string {
   const own = [...new Map(roles.map((role) => [role.name, role])).values()].map(roleText).sort();

@@ -1,4 +1,0 @@
-import { sessionsFact } from '../domain/haproxy/tasks/server-state.ts';
-
-/** @deprecated Use `sessionsFact`. */
-export const sessionsQuestion = sessionsFact;
