@@ -4,7 +4,6 @@ import type { Job } from '../job/job.ts';
 import { perform, type RequestResult } from '../job/perform.ts';
 import { expectedDurations } from '../journal/expected.ts';
 import { isAnsiblePlaybook } from '../load/find-playbook.ts';
-import type { RunEvent } from '../model/results/events.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import type { Output, Verbosity } from '../report/options.ts';
 import type { Opening } from '../request/job.ts';
@@ -29,8 +28,6 @@ export interface RunCommand
   readonly passwords?: Pick<RequestContext, 'password' | 'becomePassword'>;
   /** Shows the run on a terminal or in a log, instead of the usual reporter. */
   readonly reporter?: ReportedOptions['reporter'];
-  /** Replaces each event before it is shown or recorded. */
-  mapEvent?(event: RunEvent): RunEvent;
   /** Default: `openJob`. */
   open?(request: RunRequest, opening: Opening): Promise<Job>;
 }
@@ -49,7 +46,7 @@ export async function runJob(
   given: Job,
   flags: RunFlags,
   output: Output,
-  { args, reporter, executor, mapEvent, passwords: known }: RunCommand,
+  { args, reporter, executor, passwords: known }: RunCommand,
 ): Promise<number> {
   const { request, playbook, options } = given;
   // With questions, hosts take turns: the output of others would be between them.
@@ -71,7 +68,7 @@ export async function runJob(
     expected: expectedDurations(request.journal, request.playbook),
   };
   return reported(shown, async (view, signal) => {
-    const result = await perform(job, { ...passwords, executor, reporters: [view], signal }, args, mapEvent);
+    const result = await perform(job, { ...passwords, executor, reporters: [view], signal }, args);
     printRecords(job, result);
     return result.exitCode;
   });

@@ -47,14 +47,12 @@ export async function performOpened(
 /**
  * Runs a job within the current run, and records it.
  * @param args the command line, if the run has one
- * @param mapEvent replaces each event before it is shown or recorded
  * @throws PlayError `input` for mistakes that are found before any host is contacted
  */
 export async function perform(
   job: Job,
   context: RequestContext,
   args: readonly string[] = [],
-  mapEvent = (event: RunEvent): RunEvent => event,
 ): Promise<RequestResult> {
   // The job has the playbook and the inventory, and the run has the vault passwords.
   const {
@@ -89,7 +87,7 @@ export async function perform(
         // The command line prints this warning after the recap.
         const text = event.type === 'recap' && args.length === 0 && records.warning();
         if (text) emit({ type: 'warning', code: 'journal', text });
-        emit(mapEvent(event));
+        emit(event);
       };
       // Only plans and journals have hashes.
       const hasHashes = job.execute !== undefined || job.request.journal !== false;

@@ -1,10 +1,11 @@
 import {
-  AFTER_FAILURE,
   type EventError,
   isRecordsUpdate,
+  isUnchecked,
   NOT_CHECKED,
   type RunEvent,
 } from '../model/results/events.ts';
+import { EXIT } from '../model/results/exit-code.ts';
 import { groupBy } from '../util/group-by.ts';
 import { FollowUps } from './follow-ups.ts';
 import type { Reporter, ReporterOptions } from './options.ts';
@@ -111,11 +112,6 @@ function listed(hosts: ReadonlyMap<string, readonly Line[]>, paint: Paint): read
   });
 }
 
-/** Whether `drift` could not compare the task with its host. */
-export function isUnchecked(event: TaskEvent): boolean {
-  return whyUnchecked(event) !== undefined || event.reason === AFTER_FAILURE;
-}
-
 /** Explains why the state of a task is not known, although its host has not failed. */
 function whyUnchecked(event: TaskEvent): string | undefined {
   if (event.status === 'ignored' || event.status === 'rescued') return NOT_CHECKED + taskError(event).what;
@@ -160,7 +156,8 @@ function closingLine({ hosts, durationMs, exitCode }: RecapEvent, coverage: Cove
   const omitted = Object.entries(hosts).filter(
     ([name, own]) => !begun.has(name) && own.failed + own.unreachable === 0,
   ).length;
-  const verdict = unchecked === 0 ? paint('green', 'no drift') : '0 with drift';
+  const isOnlyUnchecked = exitCode === EXIT.failed && unchecked > 0 && !hasFailedGate;
+  const verdict = isOnlyUnchecked ? '0 with drift' : paint('red', 'check incomplete');
   return [
     plural(all.length, 'host'),
     drifted > 0 && paint('yellow', `${drifted} with drift`),
@@ -168,7 +165,7 @@ function closingLine({ hosts, durationMs, exitCode }: RecapEvent, coverage: Cove
     failed > 0 && paint('red', `${failed} failed`),
     unreachable > 0 && paint('red', `${unreachable} unreachable`),
     // A gate, an error or an interrupt can end the run without a finding.
-    (!hasFindings || hasFailedGate) && (exitCode === 0 ? verdict : paint('red', 'check incomplete')),
+    (!hasFindings || hasFailedGate) && (exitCode === 0 ? paint('green', 'no drift') : verdict),
     failed + unreachable > 0 && omitted > 0 && paint('magenta', `${plural(omitted, 'host')} not checked`),
     unchecked > 0 && paint('magenta', `${plural(unchecked, 'task')} not checked`),
     duration(durationMs),

@@ -41,12 +41,17 @@ export function runEvent(prepared: PreparedRun): RunEvent {
   };
 }
 
-/** Ends the connections of a run. Before that, it warns about orphaned handlers and blocks, and if the run has locked the user out. */
+/** Ends the connections of a run. Before that, it reports orphaned handlers and blocks, and warns if the run has locked the user out. */
 export async function closeRunning(running: Running, isComplete = false): Promise<void> {
-  const { drift, roles = [], tags = [], skipTags = [] } = running.options;
+  const { drift, limit, roles = [], tags = [], skipTags = [] } = running.options;
   const hasSeenAll = isComplete && roles.length + tags.length + skipTags.length === 0;
   try {
-    running.pool.orphans.warn(running.emit, drift, hasSeenAll ? runName(running) : undefined);
+    running.pool.orphans.report(running.emit, {
+      playbook: runName(running),
+      hasSeenAll,
+      isLimited: limit !== undefined,
+      isDrift: drift === true,
+    });
     running.pool.blocks.warn(running, hasSeenAll);
     const unseen = unseenFollowUps();
     if (unseen) running.emit({ type: 'warning', code: 'unseen-follow-up', text: unseen });

@@ -85,7 +85,7 @@ async function runPrepared(
   const stop = stopOf(options.signal);
   if (stop) emit({ type: 'error', error: eventError(stop) });
   const external = wholeRunOf(prepared.playbook)?.result;
-  const hasDrift = options.drift === true && tally.hasDrift;
+  const hasDrift = options.drift === true && tally.drifted.length > 0;
   const found = { foreign: external, exitCode: tally.exitCode, hasDrift, tags, mistake: omissions.mistake };
   const exitCode = aborted ? EXIT.aborted : conclude(found, emit);
   const result = {

@@ -37,6 +37,6 @@ export function errorsFor(
     return [...reported, { kind: 'aborted', code: 'aborted', what: 'interrupted' }];
   if (reported.length > 0) return reported;
   if (exitCode === EXIT.input) return [{ kind: 'input', code: 'input', what: lastWarning }];
-  const what = 'hosts are not in their wanted state';
+  const what = 'hosts are not in their wanted state, or tasks could not be checked';
   return exitCode === EXIT.failed ? [{ kind: 'failed', code: 'drift', what }] : [];
 }

@@ -1,6 +1,7 @@
 import {
   countTask,
   type HostRecap,
+  isUnchecked,
   type Listener,
   type RunEvent,
   type TaskRef,
@@ -14,6 +15,7 @@ type Counts = { -readonly [K in Exclude<keyof HostRecap, 'roundTrips'>]: number 
 export class Tally {
   readonly #hosts = new Map<string, Counts>();
   #gateFailed = false;
+  readonly #unchecked = new Set<string>();
   readonly #inProgress = new Map<string, TaskRef>();
 
   readonly listen: Listener = (event: RunEvent) => {
@@ -31,6 +33,7 @@ export class Tally {
         break;
       case 'task':
         countTask(this.#of(event.host), event);
+        if (isUnchecked(event)) this.#unchecked.add(event.host);
         this.#inProgress.delete(event.id);
         break;
       case 'unreachable':
@@ -73,9 +76,11 @@ export class Tally {
     return this.#gateFailed || all.some(({ failed }) => failed > 0) ? EXIT.failed : EXIT.ok;
   }
 
-  /** Whether check mode found a task whose state is not the wanted one, or can't be predicted. */
-  get hasDrift(): boolean {
-    return [...this.#hosts.values()].some(({ changed, unknown }) => changed + unknown > 0);
+  /** The hosts on which check mode has found a task whose state is not the wanted one, or is not known. */
+  get drifted(): readonly string[] {
+    return [...this.#hosts].flatMap(([host, { changed, unknown }]) =>
+      changed + unknown > 0 || this.#unchecked.has(host) ? host : [],
+    );
   }
 
   #of(host: string): Counts {

@@ -46,6 +46,7 @@ export type ErrorCode =
   | 'task-timeout'
   | 'gate-failed'
   | 'drift'
+  | 'orphaned-handler'
   | 'outdated-module'
   | 'no-worker';
 

@@ -34,9 +34,9 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: [
     assert.deepEqual([applied.code, readFileSync(conf, 'utf8')], [0, 'wanted']);
   });
 
-  it('fail drift --strict if they could not be checked', async () => {
-    assert.equal((await place.run('drift', ...site)).code, 0);
-    const { code, stdout } = await place.run('drift', ...site, '--strict', '--output', 'json');
+  it('fail drift if they could not be checked', async () => {
+    assert.equal((await place.run('drift', ...site, '--strict')).code, 2);
+    const { code, stdout } = await place.run('drift', ...site, '--output', 'json');
     assert.deepEqual([code, JSON.parse(stdout.trim().split('\n').at(-1) ?? '').exitCode], [2, 2]);
   });
 });

@@ -44,7 +44,7 @@ describe('the tally of a run', () => {
     ['tasks that are ok or skipped', [task('ok'), task('skipped'), gate()], 0, false],
     ['a predicted change', [task('would change')], 0, true],
     ['an unknown task', [task('unknown')], 0, true],
-    ['ignored and rescued failures', [task('ignored'), task('rescued')], 0, false],
+    ['ignored and rescued failures', [task('ignored'), task('rescued')], 0, true],
     ['a failed task', [task('failed'), task('ok')], 2, false],
     ['a failed step', [hostFailed('failed')], 2, false],
     ['an interrupted step', [hostFailed('aborted')], 0, false],
@@ -53,7 +53,7 @@ describe('the tally of a run', () => {
   ] as const)
     it(`gives ${exitCode} and ${hasDrift ? '' : 'no '}drift for ${title}`, () => {
       const tally = tallied(events);
-      assert.deepEqual([tally.exitCode, tally.hasDrift], [exitCode, hasDrift]);
+      assert.deepEqual([tally.exitCode, tally.drifted.length > 0], [exitCode, hasDrift]);
     });
 
   it('counts for every host of the run', () => {

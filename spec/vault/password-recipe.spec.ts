@@ -16,7 +16,7 @@ export default { plays: [{ name: 'shop', hosts: 'web1', roles: [shopPassword()] 
       'hosts.yml': 'all: { hosts: { db1: , web1: }, vars: { ansible_connection: local } }',
       'ts-play.config.json': '{ "strict": 2, "inventory": "hosts.yml" }',
     });
-    for (const args of ['site.mjs --check', 'site.mjs -vvv', 'drift site.mjs --strict']) {
+    for (const args of ['site.mjs --check', 'site.mjs -vvv', 'drift site.mjs']) {
       const { code, stdout, stderr } = await place.run(...args.split(' '));
       assert.equal(code, 0, stdout + stderr);
       assert.doesNotMatch(stdout + stderr, /^warning:|\b[0-9a-f]{48}\b/m);

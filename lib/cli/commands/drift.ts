@@ -1,7 +1,5 @@
 import { Command, Option } from 'commander';
-import type { RunEvent } from '../../model/results/events.ts';
-import { EXIT } from '../../model/results/exit-code.ts';
-import { driftReporter, isUnchecked } from '../../report/drift.ts';
+import { driftReporter } from '../../report/drift.ts';
 import { quote } from '../../util/sh.ts';
 import type { CommandContext, RunFlags } from '../context.ts';
 import { NOT_IN_CHECKS, withOptionsOfRun, withUnused } from '../options/run-options.ts';
@@ -10,35 +8,19 @@ import { withYamlArguments } from '../options/yaml-arguments.ts';
 import { runCommand } from '../run-command.ts';
 
 const HELP = `
-Changes nothing. Exit codes: 0 no drift, 2 drift or failed hosts, 4 unreachable hosts.
+Changes nothing. Exit codes: 0 no drift, 2 drift, unchecked tasks or failed hosts, 4 unreachable hosts.
 Parameters of the playbook are given with -e name=value.`;
 
 /** `ts-play drift`. */
 export function driftCommand({ args, exit }: CommandContext): Command {
   const command = new Command('drift')
     .argument('<playbook>', 'the playbook that describes the desired state')
-    .addOption(new Option('--strict', 'also exit with 2 if a task could not be checked').conflicts('detach'))
+    .addOption(new Option('--strict', 'has no effect').hideHelp())
     .addHelpText('after', HELP)
-    .action(async (given: string, { strict, ...flags }: RunFlags & { readonly strict?: boolean }) => {
-      const how = {
-        args,
-        usage: `ts-play drift ${quote(given)}`,
-        reporter: driftReporter,
-        ...(strict && { mapEvent: failIfUnchecked() }),
-      };
+    .action(async (given: string, { strict: _, ...flags }: RunFlags & { readonly strict?: boolean }) => {
+      const how = { args, usage: `ts-play drift ${quote(given)}`, reporter: driftReporter };
       exit(await runCommand(given, { ...flags, drift: true, journal: false }, how));
     });
   withOptionsOfRun(withYamlArguments(command), (long) => NOT_IN_CHECKS.includes(long));
   return addTemporalOptions(withUnused(command, ['--step', '--resume', '--confirm-removal']), args);
-}
-
-/** Sets the exit code in the recap, so that the output, the reports and the process agree. */
-function failIfUnchecked(): (event: RunEvent) => RunEvent {
-  let hasUnchecked = false;
-  return (event) => {
-    hasUnchecked ||= event.type === 'task' && isUnchecked(event);
-    return event.type === 'recap' && event.exitCode === EXIT.ok && hasUnchecked
-      ? { ...event, exitCode: EXIT.failed }
-      : event;
-  };
 }

@@ -49,6 +49,19 @@ export const ONCE_HOST = '';
 /** Begins the reason of a task that `drift` skips, although the host may differ. */
 export const NOT_CHECKED = 'not checked: ';
 
+/** Whether `drift` could not compare the task with its host. */
+export function isUnchecked({
+  status,
+  reason = '',
+}: {
+  status: Status;
+  reason?: string | undefined;
+}): boolean {
+  return (
+    ['ignored', 'rescued'].includes(status) || reason === AFTER_FAILURE || reason.startsWith(NOT_CHECKED)
+  );
+}
+
 /** Counts for one host over the whole run. `roundTrips` counts the commands sent to it after connecting. */
 export interface HostRecap {
   readonly ok: number;

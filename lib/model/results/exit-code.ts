@@ -6,7 +6,7 @@ export const EXIT = {
   ok: 0,
   /** A usage error, a mistake in the input, or no task with the requested tags. */
   input: 1,
-  /** A host failed, a gate did not hold, the linter found an error, or `ts-play drift` found a difference. */
+  /** A host failed, a gate did not hold, the linter found an error, or `ts-play drift` found a difference or could not check a task. */
   failed: 2,
   /** A host was unreachable, or its connection was lost. */
   unreachable: 4,

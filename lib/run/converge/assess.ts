@@ -2,13 +2,12 @@ import type { Answer } from '../../host/probe-set.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Resource } from '../../model/resources/resource.ts';
 import { strictFailure } from '../../model/results/strict.ts';
-import { isAfterHandlers, isStrictCode, withDeclaration } from '../../model/results/warning-codes.ts';
+import { isStrictCode, withDeclaration } from '../../model/results/warning-codes.ts';
 import type { Assessment, Predicted } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { resourcesBeside } from '../predict/claims.ts';
 import { refuseWithoutUser, unanswered } from './failures.ts';
 import { checkGuard } from './guards.ts';
-import { awaitsHandlers } from './pending-handlers.ts';
 import type { HostStep } from './step.ts';
 import type { Entry } from './task-list.ts';
 
@@ -21,7 +20,7 @@ export async function assess(entry: Entry, step: HostStep): Promise<Assessment> 
   for (const text of assessment.warnings ?? []) {
     const code = assessment.rules?.get(text) ?? 'task';
     if (code === 'failed-probe') step.warn(withDeclaration(text, code), code);
-    else if (!awaitsHandlers(entry, step) || !isAfterHandlers(code)) step.warn(text, code);
+    else step.warn(text, code);
   }
   for (const each of entry.task.resources ?? [])
     if (each.id.startsWith('/etc/sudoers.d/')) checkSudoersName(each, step);

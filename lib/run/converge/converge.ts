@@ -6,7 +6,9 @@ import { Answers } from './answers.ts';
 import { runBlocks } from './blocks.ts';
 import { insertContinuation } from './continuation.ts';
 import type { ConvergeOptions } from './options.ts';
-import { awaitsHandlers, runHandlersBefore, warnOfEarlyCheck } from './pending-handlers.ts';
+import { skipped } from './outcome.ts';
+import { awaitsHandlers, pendingBefore, runHandlersBefore } from './pending-handlers.ts';
+import { repeatAfterHandlers } from './repeated-checks.ts';
 import { report, reportHeld } from './results.ts';
 import { runTask } from './run-task.ts';
 import type { HostStep, StepHook } from './step.ts';
@@ -58,11 +60,16 @@ async function runEntry(entry: Entry, step: HostStep): Promise<boolean> {
   // A handler that already ran before a wait.
   if (entry.reported === 'final') return true;
   if (entry.isSelected && !(await runHandlersBefore(entry, step))) return false;
+  if (entry.repetition === 'dropped')
+    return report(entry, { ...skipped('later tasks have ended its condition'), durationMs: 0 }, step.list);
+  // A handler on another host leaves the answers of this one valid.
+  if (entry.repetition) step.answers.outdate(entry);
   const refusal = step.hook?.beforeTask(entry, step);
   const own = (refusal && (await refusal)) ?? (await runTask(entry, step));
   const outcome = (await step.hook?.afterTask(entry, own, step)) ?? own;
   if (!report(entry, outcome, step.list)) return false;
-  if (outcome.status === 'ok' && hasTrait(task, 'isCheck')) warnOfEarlyCheck(entry, step);
+  if (outcome.status === 'ok' && !step.check && hasTrait(task, 'isCheck'))
+    repeatAfterHandlers(entry, pendingBefore(entry, step.list), step);
   const hasSucceeded = outcome.status === 'ok' || outcome.status === 'changed';
   if (hasSucceeded) step.onSuccess?.(task, outcome.changes);
   const isContinued = task.continuation && (entry.isSelected || step.once?.restored.has(task));

@@ -24,7 +24,8 @@ export function failureOf(thrown: unknown, { title }: Task): Outcome {
 }
 
 /** The error with one more line of explanation. @param next the advice, unless it has one */
-function explained(error: PlayError, line: string, next?: string): PlayError {
+/** Adds a line to the reason of an error, and advice if it has none. */
+export function explained(error: PlayError, line: string, next?: string): PlayError {
   const why = error.why ? `${error.why}\n${line}` : line;
   return new PlayError({ ...error.toTrouble(), why, next: error.next ?? next });
 }

@@ -1,33 +1,13 @@
 // Runs pending handlers before the end of their step: for a flush, and before a wait. If a task waited for something that a later
 // handler does, it would always time out, and the handler would never run.
 
-import { argumentsOf } from '../../model/arguments/arguments-of.ts';
 import { notifies, tasksOfHandler } from '../../model/handler.ts';
 import type { Task } from '../../model/task.ts';
-import { Script } from '../../util/sh.ts';
-import { callerFile } from '../../util/stack.ts';
 import { hasFailed, type TaskOutcome } from './outcome.ts';
+import { dropPreconditions } from './repeated-checks.ts';
 import { hold, report } from './results.ts';
 import type { HostStep } from './step.ts';
 import type { Entry, TaskList } from './task-list.ts';
-
-/** Probes that validate a configuration, which belongs before the restart. */
-const VALIDATES =
-  /\b(?:nginx|sshd|httpd|apache2?(?:ctl)?|keepalived|php-fpm\S*)\s[^\n;|]*-[tT]\b|\b(?:haproxy|visudo|nft)\s[^\n;|]*-c|config-?test|check[ -]?conf|\bvalidate\b|systemd-analyze|testparm|postfix check/;
-
-/** Warns if a `check` of the user has passed while a handler is pending, because it may have tested the old process. */
-export function warnOfEarlyCheck(entry: Entry, { list, warn, check }: HostStep): void {
-  const pending = check ? undefined : pendingBefore(entry, list).find((name) => name !== 'require a reboot');
-  if (pending === undefined) return;
-  const { probe } = argumentsOf(entry.task);
-  if (!(probe instanceof Script) || VALIDATES.test(String(probe))) return;
-  const place = probe.source?.place;
-  if (place !== undefined && callerFile(place) === undefined) return;
-  warn(
-    `"${entry.task.title}" passed before the pending handler "${pending}" ran: put flushHandlers() before the check, or move the check before the tasks that notify the handler`,
-    'check-before-handler',
-  );
-}
 
 /** Call it when a task may change something. */
 export function notifyHandlers(task: Task, list: TaskList): void {
@@ -35,7 +15,7 @@ export function notifyHandlers(task: Task, list: TaskList): void {
   for (const handler of list.handlers) if (notifies(task, handler.task.title)) handler.isDue = true;
 }
 
-/** The pending handlers that a failed task may have needed, as far as known without another round trip. */
+/** The pending handlers that a task may have needed, as far as known without another round trip. */
 export function pendingBefore(entry: Entry, list: TaskList): readonly string[] {
   if (entry.kind.name === 'handler' || entry.kind.name === 'wait') return [];
   // The handlers of such a task need its result, so it would be wrong to advise running them first.
@@ -44,9 +24,8 @@ export function pendingBefore(entry: Entry, list: TaskList): readonly string[] {
 }
 
 /** Whether the task's result must be checked again after pending handlers. */
-export function awaitsHandlers(entry: Entry, { list, prediction }: HostStep): boolean {
-  const isDue = (handler: Entry) => isPending(handler) || prediction.wouldNotify.has(handler.task.title);
-  return entry.task.afterHandlers !== undefined && handlersBefore(entry, list).some(isDue);
+export function awaitsHandlers(entry: Entry, { list }: HostStep): boolean {
+  return handlersBefore(entry, list).some(isPending);
 }
 
 /** Runs the handlers that must precede a task. @returns false if one of them failed */
@@ -105,6 +84,7 @@ async function runIfPending(handler: Entry, before: Entry, step: HostStep): Prom
   // If nothing was read yet, reading the task's state usually reads the markers, too.
   for (const entry of [before, handler]) if (!handler.isDue && !handler.firstAnswer) await answers.of(entry);
   if (!isPending(handler)) return undefined;
+  await dropPreconditions(step);
   const outcome = await step.run(handler);
   if (hasFailed(outcome)) return outcome;
   handler.isDue = false;

@@ -26,6 +26,8 @@ export interface Entry<Name extends Kind['name'] = Kind['name']> extends Member 
   failedWrite?: Reply;
   /** For a handler: true from a notification until it has run. Undefined while only its markers can tell. */
   isDue?: boolean;
+  /** For a check that is repeated after handlers. Until one of them runs, it has the host's change counter from when it held. */
+  repetition?: { readonly heldAt: number } | 'due' | 'dropped';
   /** Whether it has a result. After an `interim` result, a handler may run again. */
   reported?: 'interim' | 'final';
   /** A handler's result that waits to be combined with a later run's. */

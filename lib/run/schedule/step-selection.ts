@@ -86,7 +86,7 @@ export class StepSelection {
     const { batch, of } = this.#step;
     const all = [...this.tasks, ...this.selected];
     this.once.end(isOk);
-    batch.running.pool.orphans.addStep(of, all);
+    batch.running.pool.orphans.addStep(of, all, this.selected, isOk);
     batch.running.pool.blocks.addStep(of.host, all);
   }
 

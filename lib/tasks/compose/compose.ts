@@ -11,7 +11,7 @@ import { type Project, projectFact } from './state.ts';
 import { awaitRestoredProject } from './undo/check.ts';
 import { undo } from './undo/undo.ts';
 import { type ComposeWant, mayFetch, validate } from './want.ts';
-import { mountWarnings, warnings } from './warnings.ts';
+import { warnings } from './warnings.ts';
 
 export type { ComposeWant, RegistryLogin } from './want.ts';
 
@@ -58,7 +58,6 @@ const health = defineTask<ComposeWant, Project>({
   title: ({ path }) => `health of ${path} after the handlers`,
   always: true,
   fact: projectFact,
-  warnings: mountWarnings,
   diff: () => [{ what: 'health' }],
   judge: () => ({ failure, hasChanged: false }),
   apply: (want, _changes, project) => lines(prepareWait(want, project), sh`await`),

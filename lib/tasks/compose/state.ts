@@ -90,26 +90,17 @@ export function parse(reply: Reply, want: ComposeWant, isRewritten = (_path: str
   const staleMounts = running.flatMap((each) => staleMountsOf(each, rows, isRewritten));
   const changedIn = changedDefinitions(rows);
   const updatedIn = updatedSettings(rows);
-  const updates: string[] = [];
   const compared = ({ origin: _, ...each }: (typeof all)[number]): Container => {
     const isCurrent = traits[each.service]?.labels.includes(labelOf(inspected.get(each.name), 'config-hash'));
-    const stale =
-      want.staleMounts === 'recreate'
-        ? staleMounts.find(({ service }) => service === each.service)
-        : undefined;
+    const stale = staleMounts.find(({ service }) => service === each.service);
     const wanted = services.find((service) => service.name === each.service)?.hash;
     const hash = (isCurrent && wanted) || each.hash;
     const setting = hash === wanted ? updatedIn(inspected.get(each.name), each.service) : undefined;
-    const isRestored = true;
-    if (setting && !isRestored)
-      updates.push(
-        `the ${setting} of service ${each.service} differs from the Compose file, as after docker update: put the value in the file, or recreate the service. With strict: 4, a run does that`,
-      );
     const changed = changedIn(each.name, each.service) ?? (stale && `mounted file ${stale.source}`);
-    return { ...each, hash, changedDefinition: changed ?? (isRestored ? setting : undefined) };
+    return { ...each, hash, changedDefinition: changed ?? setting };
   };
   const containers = all.filter((each) => !unmanaged.includes(each)).map(compared);
-  const notices = [...new Set([...updates, ...emptyVolumes(rows, inspected.values())])];
+  const notices = [...new Set(emptyVolumes(rows, inspected.values()))];
   const remarks = [
     ...(isIgnoringOrphans(variables) ? [] : unmanaged).map(
       ({ service, origin }) =>

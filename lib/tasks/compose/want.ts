@@ -42,8 +42,8 @@ export interface ComposeWant {
   readonly build?: 'missing' | 'always' | undefined;
   /** Registry credentials, as in `[{ registry: 'ghcr.io', user, password }]`. They are deleted from the host after the change. */
   readonly logins?: readonly RegistryLogin[] | undefined;
-  /** What to do if a container has an old version of a file that it mounts with `volumes`. Default `'warn'`. */
-  readonly staleMounts?: 'warn' | 'recreate' | undefined;
+  /** A service is always recreated if its container has an old version of a file that it mounts with `volumes`. Default `'recreate'`. */
+  readonly staleMounts?: 'recreate' | undefined;
   /** How many seconds the services may take to become healthy after they have started. If set, it also limits the wait for `depends_on`. Default 120. */
   readonly within?: PositiveInteger | undefined;
   /** With `state: 'absent'`: also delete the project's volumes. `undo` cannot roll this back. */

@@ -12,7 +12,6 @@ export function warnings(project: Project, want: ComposeWant, rule: MarkRule = u
     ...conflicts.map((each) => describeConflict(each, each.minor, project.name)),
     ...(project.details.notices ?? []),
     ...project.details.remarks,
-    ...mountWarnings(project, want, rule),
     ...rollingWarnings(project, want, rule),
     ...rule('unset-compose-variable', project.details.unsetVariables),
   ];
@@ -49,24 +48,6 @@ function rollingWarnings(project: Project, want: ComposeWant, rule: MarkRule): r
         ),
     ),
   ];
-}
-
-/** A container that starts again mounts the current file. */
-export function mountWarnings(
-  project: Project,
-  want: ComposeWant,
-  rule: MarkRule = unmarked,
-): readonly string[] {
-  const renewed = planOf(project, want).filter(({ action }) =>
-    ['recreated', 'restarted', 'removed'].includes(action),
-  );
-  const texts = project.details.staleMounts
-    .filter(({ service }) => !renewed.some((step) => step.service === service))
-    .map(
-      ({ service, source }) =>
-        `service ${service} keeps an old version of the mounted file ${source}: set staleMounts: 'recreate', or restart the service`,
-    );
-  return rule('stale-mount', [...new Set(texts)]);
 }
 
 /** Asks for a declaration where a service may change in a way that the probe can't see. */

@@ -39,16 +39,14 @@ export function fileTests(): void {
       assert.deepEqual([said, exitCode], ['', 0]);
     }
     for (const check of [true, false])
-      assert.deepEqual(await changesOf(tasks(serve('c'), { staleMounts: 'recreate' }), check), [
+      assert.deepEqual(await changesOf(tasks(serve('c')), check), [
         `service app recreated: its mounted file ${path}/start has changed`,
       ]);
     assert.equal(await page(8081), 'c');
     await rollBack();
     assert.equal(await page(8081), 'b');
-    assert.match(
-      (await play(tasks(serve('d')))).said,
-      /service app keeps an old version of the mounted file/,
-    );
+    await changesOf(tasks(serve('d')));
+    assert.equal(await page(8081), 'd');
     assert.match(
       (await play(tasks('echo oops; exit 1', {}, { notify }))).said,
       /app has exited with code 1.*oops/s,

@@ -109,9 +109,7 @@ export async function runPart(
   return {
     ...{ failed: [], unfinished: [], ...found, tie: found.tie ?? peerAffinity },
     unreached: names.filter((host) => pool.roundTrips(host) === 0 && !reached.has(host)),
-    drifted: Object.entries(options.check ? hosts : {}).flatMap(([host, { changed, unknown }]) =>
-      changed + unknown > 0 ? host : [],
-    ),
+    drifted: options.check ? tally.drifted : [],
     exitCode: work.kind === 'survey' ? 0 : tally.exitCode,
     tags: { known: tags.known, hasSeenTasks: tags.hasSeenTasks },
     mistake: omissions.mistake,

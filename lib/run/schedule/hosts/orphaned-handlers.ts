@@ -6,7 +6,7 @@ import { handlersCommand, type Marker, namesOf, readMarkers } from '../../../mod
 import { playbookNote } from '../../../model/handler-notes.ts';
 import type { FailedTurns } from '../../../model/handler-turns.ts';
 import { inMarkerFolders } from '../../../model/host-state.ts';
-import type { Listener } from '../../../model/results/events.ts';
+import type { Listener, RunEvent } from '../../../model/results/events.ts';
 import type { Task } from '../../../model/task.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { groupBy } from '../../../util/group-by.ts';
@@ -19,15 +19,31 @@ const reportMarkers = sh`(${inMarkerFolders(sh`for marker in "$folder"/*@2.*; do
 interface Pending extends Marker {
   /** The title of the task of this run that notified the handler in an earlier run. */
   notifier?: string | undefined;
+  /** Whether the run has selected that task. */
+  isSelected?: boolean;
   hasHandler?: boolean;
+}
+
+type StepOfHost = Readonly<Record<'host' | 'play' | 'role', string>>;
+
+/** What a run has covered. */
+export interface Coverage {
+  readonly playbook: string;
+  /** Whether it has seen all steps of the playbook. */
+  readonly hasSeenAll: boolean;
+  /** Whether it has left out hosts, whose delegated tasks may notify a handler. */
+  readonly isLimited: boolean;
+  readonly isDrift: boolean;
 }
 
 /** Finds the pending handlers that a task of this playbook has notified, and that were renamed or removed since. */
 export class OrphanedHandlers {
   /** By host and path. */
   readonly #pending = new Map<string, Map<string, Pending>>();
-  /** The hosts that have run a step. The run may only have queried the others. */
-  readonly #played = new Set<string>();
+  /** The roles that each host has run. The run may only have queried the other hosts. */
+  readonly #roles = new Map<string, Set<string>>();
+  /** The hosts that did not reach their later steps. */
+  readonly #failed = new Set<string>();
 
   /** Adds the search for markers to the notices of a session, so that it costs no round trip. */
   withMarkers(host: string, turns: FailedTurns, others: Notices): Notices {
@@ -45,19 +61,21 @@ export class OrphanedHandlers {
   }
 
   /** Compares the markers of a host with the tasks and handlers of a step that has run. */
-  addStep(step: Readonly<Record<'host' | 'play' | 'role', string>>, tasks: readonly Task[]): void {
-    this.#played.add(step.host);
+  addStep(step: StepOfHost, tasks: readonly Task[], selected: readonly Task[], isOk: boolean): void {
+    getOrInsert(this.#roles, step.host, () => new Set<string>()).add(step.role);
+    if (!isOk) this.#failed.add(step.host);
     if (this.#pending.size === 0) return;
     for (const [host, own] of groupBy(tasks, ({ options }) => options.on ?? step.host))
-      this.#compare({ ...step, host }, own);
+      this.#compare({ ...step, host }, own, selected);
   }
 
-  #compare(step: Readonly<Record<'host' | 'play' | 'role', string>>, tasks: readonly Task[]): void {
+  #compare(step: StepOfHost, tasks: readonly Task[], selected: readonly Task[]): void {
     for (const marker of this.#pending.get(step.host)?.values() ?? []) {
       const { role, name } = namesOf(marker);
       const hasNotified = (task: Task) =>
         ['', step.play].some((play) => marker.notifiers.includes(notifierId(role, name, play, task)));
       marker.notifier ??= tasks.find(hasNotified)?.title;
+      marker.isSelected ||= tasks.some((task) => hasNotified(task) && selected.includes(task));
       marker.hasHandler ||= tasks
         .filter(isHandlerTask)
         .some((task) => marker.path.includes(`/${task.markerPrefix.split('@')[0]}@`) && task.owns(marker));
@@ -65,31 +83,43 @@ export class OrphanedHandlers {
   }
 
   /**
-   * Call it at the end of the run, because a later step may still have the handler.
-   * @param playbook its name, if the run has seen all of its steps
+   * Fails the hosts whose pending handler this run should have run, and warns if that is not certain. Call it at the end of the
+   * run, because a later step may still have the handler.
    */
-  warn(emit: Listener, isDrift = false, playbook?: string): void {
+  report(emit: Listener, run: Coverage): void {
     for (const [host, markers] of this.#pending)
-      for (const marker of markers.values())
-        if (!marker.hasHandler)
-          report(marker, host, emit, isDrift, this.#played.has(host) ? playbook : undefined);
+      for (const marker of markers.values().filter(({ hasHandler }) => !hasHandler)) {
+        const roles = this.#roles.get(host);
+        const isOwn = marker.notifiers.includes(playbookNote(run.playbook));
+        const isLost = isOwn && run.hasSeenAll && roles !== undefined;
+        if (marker.notifier === undefined && !isLost) continue;
+        const isForeign = !isOwn && marker.notifiers.some((note) => note.startsWith(playbookNote('')));
+        // Another project may have a playbook with the same name.
+        const isDue = marker.isSelected || (isLost && !run.isLimited && roles.has(namesOf(marker).role));
+        const isCertain = isDue && !isForeign && !this.#failed.has(host);
+        for (const event of eventsOf(marker, host, isCertain, run.isDrift)) emit(event);
+      }
   }
 }
 
-function report(marker: Pending, host: string, emit: Listener, isDrift: boolean, playbook?: string): void {
-  const { notifier, notifiers, path } = marker;
-  if (notifier === undefined && !(playbook && notifiers.includes(playbookNote(playbook)))) return;
+function eventsOf(marker: Pending, host: string, isCertain: boolean, isDrift: boolean): readonly RunEvent[] {
+  const { notifier, path } = marker;
   const { role, name } = namesOf(marker);
   const cause = notifier === undefined ? 'no task notifies it' : `"${notifier}" no longer notifies it`;
-  const text = `the handler "${name}" (role ${role}) is pending from an earlier run, but did not run because ${cause}. Run it with ${handlersCommand(host, 'run', marker)}, or use --drop instead of --run`;
-  emit({ type: 'warning', code: 'orphaned-handler', host, text });
-  if (!isDrift) return;
+  const what = `the handler "${name}" (role ${role}) is pending from an earlier run, but did not run because ${cause}`;
+  const next = `run it with ${handlersCommand(host, 'run', marker)}, or use --drop instead of --run`;
+  const warning: RunEvent = { type: 'warning', code: 'pending-handler', host, text: `${what}; ${next}` };
+  if (!isCertain) return [warning];
   const ref = { id: `${host}:${path}`, play: 'pending handlers', role, host, task: name };
-  emit({
-    type: 'task',
-    ...ref,
-    status: 'would change',
-    changes: [{ what: 'pending', to: 'run' }],
-    durationMs: 0,
-  });
+  const task = { type: 'task', ...ref, durationMs: 0 } as const;
+  if (isDrift)
+    return [warning, { ...task, status: 'would change', changes: [{ what: 'pending', to: 'run' }] }];
+  return [
+    {
+      ...task,
+      status: 'failed',
+      changes: [],
+      error: { kind: 'failed', code: 'orphaned-handler', what, next },
+    },
+  ];
 }

@@ -29,9 +29,18 @@ describe('a pending handler of an earlier run', () => {
     onNotice(`marker ${path} ${notifierId('web', 'reload', play, config)},${playbookNote('site')}`);
     onNotice('timer');
     assert.deepEqual(others, ['timer']);
-    for (const tasks of steps) orphans.addStep({ host: 'h', play: 'p', role: 'web' }, tasks);
-    orphans.warn((event) => void events.push(event), isDrift, playbook);
-    return events.map((event) => (event.type === 'warning' ? `${event.code} ${event.text}` : event));
+    for (const tasks of steps) orphans.addStep({ host: 'h', play: 'p', role: 'web' }, tasks, tasks, true);
+    orphans.report((event) => void events.push(event), {
+      playbook: playbook ?? 'site',
+      hasSeenAll: playbook !== undefined,
+      isLimited: false,
+      isDrift: isDrift ?? false,
+    });
+    return events.map((event) =>
+      event.type === 'task' && event.error
+        ? `${event.error.code} ${event.error.what} ${event.error.next}`
+        : event,
+    );
   }
 
   it('is reported if its task no longer notifies it', () => {
