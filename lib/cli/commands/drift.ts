@@ -2,10 +2,12 @@ import { Command, Option } from 'commander';
 import { driftReporter } from '../../report/drift.ts';
 import { quote } from '../../util/sh.ts';
 import type { CommandContext, RunFlags } from '../context.ts';
-import { NOT_IN_CHECKS, withOptionsOfRun, withUnused } from '../options/run-options.ts';
+import { NOT_IN_CHECKS, withOptionsOfRun } from '../options/run-options.ts';
 import { addTemporalOptions } from '../options/temporal-options.ts';
 import { withYamlArguments } from '../options/yaml-arguments.ts';
 import { runCommand } from '../run-command.ts';
+
+const LEFT_OUT = [...NOT_IN_CHECKS, '--step', '--resume', '--confirm-removal'];
 
 const HELP = `
 Changes nothing. Exit codes: 0 no drift, 2 drift, unchecked tasks or failed hosts, 4 unreachable hosts.
@@ -21,6 +23,6 @@ export function driftCommand({ args, exit }: CommandContext): Command {
       const how = { args, usage: `ts-play drift ${quote(given)}`, reporter: driftReporter };
       exit(await runCommand(given, { ...flags, drift: true, journal: false }, how));
     });
-  withOptionsOfRun(withYamlArguments(command), (long) => NOT_IN_CHECKS.includes(long));
-  return addTemporalOptions(withUnused(command, ['--step', '--resume', '--confirm-removal']), args);
+  withOptionsOfRun(withYamlArguments(command), (long) => LEFT_OUT.includes(long));
+  return addTemporalOptions(command, args);
 }

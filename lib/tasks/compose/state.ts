@@ -38,7 +38,6 @@ export interface Project {
   readonly origin: Location | undefined;
   /** Only with `removeVolumes`. */
   readonly volumes: readonly string[];
-  /** The plans of 0.2.2 have a hash of the other fields. */
   readonly details: Details;
 }
 
@@ -61,7 +60,7 @@ interface Details {
   readonly notices?: readonly string[];
   /** Only with the option `rolling`. */
   readonly rolling?: readonly RollingService[];
-  /** Likewise. The plans of 0.4.0 have a hash without this field. */
+  /** Likewise. */
   readonly rollout?: Rollout;
 }
 

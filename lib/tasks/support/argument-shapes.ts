@@ -173,7 +173,7 @@ export const SHAPES: Readonly<Record<Name, ObjectShape>> = {
             ],
           },
         ],
-        staleMounts: [{ literal: 'warn' }, { literal: 'recreate' }],
+        staleMounts: [{ literal: 'recreate' }],
         within: ['PositiveInteger'],
         removeVolumes: ['boolean'],
       },
