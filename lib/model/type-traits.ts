@@ -24,6 +24,8 @@ const TRAITS = {
   writesLine: ['line'],
   /** It must not restore the members that a script of its step removes. */
   unpacks: ['archive'],
+  /** Without changes, its script records what the probe has found out. The script is empty if there is nothing to record. */
+  recordsState: ['download'],
   /** It is the last task of a `pruned` block, which the removals follow. */
   endsPrunedBlock: ['pruned'],
   /** It has no arguments or scripts that a reviewer of a plan needs. */

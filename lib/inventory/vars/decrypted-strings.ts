@@ -15,7 +15,7 @@ export const publicVars: () => Set<string> = perRun(() => new Set());
 
 /** The scalars of the encrypted files that the current run has loaded. */
 const loaded = perRun(() => new Map<string | number, Origin>());
-const loadedWith = new WeakMap<object, ReturnType<typeof loaded>>();
+const loadedWith = new WeakMap<object, { values: ReturnType<typeof loaded>; names: ReadonlySet<string> }>();
 
 /** Whether `publicVars` lists a variable or its part. @param keys the variable's name, then the keys of nested maps */
 export function isPublicVar(keys: readonly string[]): boolean {
@@ -31,13 +31,15 @@ export function decryptedScalar(value: Value, keys: readonly string[]): Value {
   return typeof value === 'number' ? value : decryptedSecret(value, origin);
 }
 
-/** Remembers the values that were decrypted for an inventory, for {@link maskLoadedValues} in later runs. */
+/** Remembers the values that were decrypted for an inventory, and its `publicVars`, for {@link maskLoadedValues} in later runs. */
 export function keepLoadedValues(owner: object): void {
-  loadedWith.set(owner, loaded());
+  loadedWith.set(owner, { values: loaded(), names: publicVars() });
 }
 
 export function maskLoadedValues(owner: object): void {
-  loadedWith.get(owner)?.forEach(register);
+  const { values, names = [] } = loadedWith.get(owner) ?? {};
+  values?.forEach(register);
+  for (const name of names) publicVars().add(name);
 }
 
 /** A host may print a value that the run does not read, so likely secrets are masked from the start. */

@@ -21,6 +21,7 @@ import { decryptedSecret, isDecrypted, originOf } from '../../util/secrets/decry
 import { Secret } from '../../util/secrets/secret.ts';
 import { factBook } from '../facts/book.ts';
 import type { Value, Vars } from '../inventory.ts';
+import { recordCredentials, withCredentialSecrets } from './credentials.ts';
 import { withDecryptedStrings } from './decrypted-strings.ts';
 import { specialNumber } from './special-numbers.ts';
 import { type HostScope, orUndefined, scopeOf } from './template-scope.ts';
@@ -61,7 +62,7 @@ export function asRefusal(error: PlayError): PlayError {
 /** The names that a template file can use. @param vars an object that only this file uses */
 export function scopeWith(vars: Vars, host: HostScope): (where: Place) => Scope {
   hosts.set(vars, host);
-  return scopeOf(vars, host, readInTemplate);
+  return scopeOf(vars, host, (own, name) => withCredentialSecrets(name, readInTemplate(own, name)));
 }
 
 /** The variables that are being evaluated, the outermost first. */
@@ -95,6 +96,7 @@ export function read(vars: Vars, name: string, raw: unknown, where: Place): Eval
         version: facts.reads > reads ? version : undefined,
       };
       values.set(name, result);
+      recordCredentials(name, result.value);
       return result;
     } finally {
       open.pop();

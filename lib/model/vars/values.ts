@@ -1,4 +1,5 @@
 import type { ValidateFunction } from 'ajv';
+import { recordCredentials } from '../../inventory/vars/credentials.ts';
 import { quickAjv } from '../../util/ajv.ts';
 import { isMap } from '../../util/kinds.ts';
 import { isPlainlyValid } from '../../util/plainly-valid.ts';
@@ -68,6 +69,7 @@ export function checkValues(
       continue;
     }
     const isSet = written !== undefined;
+    recordCredentials(name, isSet ? written : property.default);
     const value = plain(isSet ? written : property.default, property, name);
     if (value === undefined) continue;
     const error = isSet || needsDefaults(value, property) ? firstError(value, property) : undefined;

@@ -60,8 +60,7 @@ export class Prediction {
   /** Predicts the result of a task that failed in check mode. It is unknown if an earlier change could be the reason. */
   failed(task: Task, error: PlayError): Outcome {
     const awaited = isLacking(error.what) ? this.#of(task).installer : this.awaited(task);
-    const cause = causeOf(error);
-    const isCertain = cause?.subject === 'exposed-credential' || cause?.name === 'written-text';
+    const isCertain = causeOf(error)?.name === 'written-text';
     if (awaited === undefined || isCertain) return { status: 'failed', changes: [], error };
     const providers = this.#of(task).providers(task, error.what);
     const isProvided = providers.length > 0 || this.#of(task).installer !== undefined;

@@ -20,7 +20,7 @@ import { type BackupLocation, backupWarnings, validateBackup } from '../files/su
 import { exists, newEntry } from '../files/support/entry.ts';
 import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import type { Validate } from '../files/support/replace.ts';
-import { credentialWarnings, modeWarnings, secretMode } from '../files/support/secret-mode.ts';
+import { fragmentOrigin, modeWarnings, secretMode } from '../files/support/secret-mode.ts';
 import { expectedText } from '../support/expected.ts';
 import { losses, MOST_NAMED } from '../support/losses.ts';
 import { editedResource, leftText, textAfter } from '../support/path-resource.ts';
@@ -82,6 +82,8 @@ const deferred = new WeakMap<HostText, { readonly onHost: HostText; readonly mod
 /** The last edit of each state. Several functions of a task type need the result, which is slow to compute for a large file. */
 const lastEdits = new WeakMap<HostText, { readonly want: unknown; readonly next: string }>();
 
+const SECRET: Origin = { name: '', isCredential: true, description: 'a secret' };
+
 /** The task type for a kind of edit. */
 export function editType<Want>(
   own: Pick<BuiltInType<Want, HostText>, 'name' | 'argumentShape' | 'title' | 'validate' | 'builtInRemoval'>,
@@ -90,8 +92,8 @@ export function editType<Want>(
   // The edits of shipped roles contain no secrets, but may contain a word that an encrypted file has, too.
   const ofUser = new WeakSet<object>();
   const originIn = (want: Want, text: string): Origin | undefined => {
-    if (containsRevealedSecret(text, want)) return { name: '', isCredential: true };
-    return ofUser.has(Object(want)) ? findOrigin(text) : undefined;
+    if (containsRevealedSecret(text, want)) return SECRET;
+    return (ofUser.has(Object(want)) ? findOrigin(text) : undefined) ?? fragmentOrigin(text);
   };
   const editFor = (want: Want, state: HostText): FileEdit => {
     const edit = editOf(want);
@@ -121,14 +123,7 @@ export function editType<Want>(
     const added = addedLines(text, edit.edit(text)).join('\n');
     if (added === '') return [];
     const origin = originIn(want, added);
-    if (!origin && !edit.hasSecret)
-      return rule('exposed-credential', credentialWarnings(edit.file.path, entry, added));
-    if (isCreated || !(edit.hasSecret || origin?.isCredential))
-      return rule('guessed-mode', modeWarnings(edit.file, entry, origin));
-    // An edit keeps the mode, because other users may need the rest of the file.
-    return rule('guessed-mode', [
-      `all users can read ${edit.file.path}, which gets a secret: set mode, such as '0640', or '0644' to allow it`,
-    ]);
+    return rule('guessed-mode', modeWarnings(edit.file, entry, edit.hasSecret ? SECRET : origin));
   };
   const deferral: Deferral<Want, HostText> = {
     isValidated: (want) => Boolean(editOf(want).file.validate),

@@ -31,8 +31,7 @@ import { type Content, isLarge, localContent, textContent } from './support/cont
 import { type Entry, exists, isPrivate } from './support/entry.ts';
 import { modeAfter } from './support/mode.ts';
 import { type Backup, keepOld, replaceFile, type Validate } from './support/replace.ts';
-import { credentialWarnings, modeWarnings, secretMode } from './support/secret-mode.ts';
-import { exposureWarnings } from './support/source-file.ts';
+import { fragmentOrigin, isCertain, modeWarnings, secretMode } from './support/secret-mode.ts';
 import { jointWrite } from './support/write-many.ts';
 
 export type { Attributes } from './support/attributes.ts';
@@ -63,7 +62,7 @@ export interface FileOptions extends Attributes, BackupLocation {
 
 /**
  * A new file gets mode 0644 and belongs to the user who runs the task. An existing file keeps its owner and mode unless
- * you set them. Secret content gets a [more restrictive mode](../../../docs/guide/secrets.md#file-modes).
+ * you set them. A private key or other secret content gets a [more restrictive mode](../../../docs/guide/secrets.md#file-modes).
  */
 export type FileWant = FileOptions &
   (
@@ -111,7 +110,6 @@ export const fileType: BuiltInType<FileWant, FileState> = {
   diff,
   warnings: (state, want, rule = unmarked) => [
     ...rule('guessed-mode', warnings(state, want)),
-    ...(want.mode === undefined ? rule('exposed-credential', exposure(state, want)) : []),
     ...backupWarnings(want, [want.path]),
   ],
   apply,
@@ -272,29 +270,20 @@ function maskedTextOf({ content, secret }: FileWant): MaskedText | undefined {
 
 function secrecyOf(want: FileWant): Origin | undefined {
   const content = contentOf(want);
-  if (content?.isDecrypted && !want.secret) return UNKNOWN_ORIGIN;
   if (content?.secret) {
-    const origin = content.inline instanceof Secret ? secretOrigin(content.inline) : UNKNOWN_ORIGIN;
-    return want.secret ? { name: origin.name, isCredential: true, isMarked: true } : origin;
+    const origin =
+      content.inline instanceof Secret && !want.source ? secretOrigin(content.inline) : UNKNOWN_ORIGIN;
+    if (want.secret) return { name: origin.name, isCredential: true, isMarked: true };
+    return origin.isMarked ? origin : (content.secrecy ?? origin);
   }
-  return typeof want.content === 'string' && !rendered.has(want) ? findOrigin(want.content) : undefined;
+  if (content?.secrecy || typeof want.content !== 'string' || !content) return content?.secrecy;
+  return (rendered.has(want) ? undefined : findOrigin(want.content)) ?? fragmentOrigin(want.content);
 }
 
 function warnings({ entry, sha256 }: FileState, want: FileWant): readonly string[] {
-  if (contentOf(want)?.isDecrypted && !want.secret)
-    return want.update === false ? [] : exposureWarnings(want.path, entry, want.mode);
-  const isConverged = sha256 === contentOf(want)?.sha256 && wantedAttributes(want, entry).mode === undefined;
-  return exists(entry) && (isConverged || want.update === false)
-    ? []
-    : modeWarnings(want, entry, secrecyOf(want));
-}
-
-function exposure({ entry, sha256 }: FileState, want: FileWant): readonly string[] {
-  const { content, path, state, update } = want;
-  const isKept =
-    state === 'absent' || sha256 === contentOf(want)?.sha256 || (exists(entry) && update === false);
-  if (isKept || typeof content !== 'string' || secrecyOf(want)) return [];
-  return credentialWarnings(path, entry, content);
+  if (want.mode !== undefined || (exists(entry) && want.update === false)) return [];
+  const origin = secrecyOf(want);
+  return sha256 === contentOf(want)?.sha256 && !isCertain(origin) ? [] : modeWarnings(want, entry, origin);
 }
 
 /** The attributes that were given, and the defaults for the others. */

@@ -11,11 +11,11 @@ import {
   validateAttributes,
   withOctalMode,
 } from '../files/support/attributes.ts';
-import { type Entry, entryProbe, exists, parseEntry } from '../files/support/entry.ts';
+import { type Entry, entryProbe, exists, isPrivate, parseEntry } from '../files/support/entry.ts';
 import { newParents } from '../files/support/home-parents.ts';
 import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import { replaceFile } from '../files/support/replace.ts';
-import { exposureWarnings } from '../files/support/source-file.ts';
+import { exposure, modeWarnings, PRIVATE_KEY, privateKeyTest } from '../files/support/secret-mode.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { fetchedResource, fileResource, pathAfter, pathResource } from '../support/path-resource.ts';
@@ -45,8 +45,9 @@ import {
 } from './source.ts';
 
 /**
- * A new file gets mode 0644, but a copy of an `onHost` file gets the original's mode. Without `sha256`, a URL is
- * downloaded if the file does not exist, or if ts-play downloaded it from another URL and it has not been modified since.
+ * A new file gets mode 0644, or 0600 if it is a private key. Any other copy of an `onHost` file gets the original's mode. Without
+ * `sha256`, a file is downloaded again when its URL changes; the task fails instead if the file was modified after its
+ * download. A file that ts-play has not downloaded is compared with the URL once, and replaced if it differs.
  */
 export interface DownloadWant extends Sourced, Attributes {
   /** Absolute path on the host; missing parents are created. */
@@ -74,7 +75,12 @@ interface DownloadState {
   readonly isUnrecorded?: true;
   /** Set in addition if the path has no record at all, so nothing suggests that the file was modified. */
   readonly hasNoRecord?: true;
+  /** Set if the source is a private key. For a URL that was not asked, the existing file stands for it. */
+  readonly hasPrivateKey?: true;
 }
+
+/** The last row of a probe that has found a private key. */
+const KEY_ROW = 'private key';
 
 export const downloadType: TaskType<DownloadWant, DownloadState> = {
   name: 'download',
@@ -86,14 +92,14 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
       claim: `download ${knownSum(want) ?? fingerprint(JSON.stringify(want.source))}`,
     },
   ],
-  leaves: ({ source, served }, want) => [
+  leaves: (state, want) => [
     pathResource(
       want.to,
       {
-        sha256: knownSum(want) ?? source?.sha256 ?? served,
+        sha256: knownSum(want) ?? state.source?.sha256 ?? state.served,
         ...(want.update === false && { content: 'download' }),
       },
-      want,
+      attributesAfter(want, state),
     ),
   ],
   predict(now, { to }, pending) {
@@ -118,9 +124,10 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
         sh`if [ -f "$p" ]; then sum=$(sha256sum <"$p"); echo "$sum"; fi`,
         want.update === undefined &&
           ('url' in want.source && want.sha256 === undefined
-            ? originProbe(hostPath(want.to), want.source.url)
+            ? originProbe(hostPath(want.to), want.source.url, servedProbe(want))
             : contentProbe(hostPath(want.to))),
         isAskedAgain(want) && servedProbe(want),
+        mayGetKey(want) && keyProbe('onHost' in want.source ? sh`${hostPath(want.source.onHost)}` : sh`"$p"`),
       ),
       parse: (reply) => parse(reply, want),
     }),
@@ -139,24 +146,39 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
 export const download = defineTask(downloadType);
 
 function warnings(
-  { entry, isModified, isUnrecorded, hasNoRecord }: DownloadState,
+  { entry, isUnrecorded, hasNoRecord, hasPrivateKey }: DownloadState,
   want: DownloadWant,
   rule = unmarked,
 ): readonly string[] {
-  if (isModified && exists(entry))
-    return rule('edited-download', [
-      `${want.to} is not downloaded from its new URL, because the file was modified after its download: delete it to download it again, set update: true to replace it whenever it differs, or set update: false to keep it`,
-    ]);
-  const isDecrypted = want.update !== false && localSource(want)?.decrypted;
+  if (want.update === false) return [];
+  const secrecy = hasPrivateKey ? PRIVATE_KEY : localSource(want)?.secrecy;
   const loss = `${want.to} is replaced, although it may have been modified: its content matches no recorded download. Set update: true to always replace it, or update: false to keep it`;
   return [
     ...(isUnrecorded && !hasNoRecord && exists(entry) ? [loss] : []),
-    ...(isDecrypted ? rule('guessed-mode', exposureWarnings(want.to, entry, want.mode)) : []),
+    ...rule('guessed-mode', modeWarnings({ path: want.to, mode: want.mode }, entry, secrecy)),
   ];
 }
 
 function isAskedAgain({ update, source, sha256 }: DownloadWant): boolean {
   return update === true && 'url' in source && sha256 === undefined;
+}
+
+/** Whether only the host can tell that the content needs a private mode. */
+function mayGetKey({ mode, source, update }: DownloadWant): boolean {
+  return mode === undefined && update !== false && !('path' in source);
+}
+
+/** Prints {@link KEY_ROW} if the file is a private key. */
+function keyProbe(file: Script): Script {
+  return sh`if [ -f ${file} ] && [ -r ${file} ] && ${privateKeyTest(file)}; then echo ${KEY_ROW}; fi`;
+}
+
+/** Makes a new private key private, and refuses to put one into a world-readable file. */
+function protectKey({ to }: DownloadWant, entry: Entry): Script {
+  const action = exists(entry)
+    ? sh`printf '%s\n' ${exposure(to, PRIVATE_KEY)} >&2; exit 1`
+    : sh`chmod 600 "$candidate"`;
+  return sh`if ${privateKeyTest(sh`"$candidate"`)}; then ${action}; fi`;
 }
 
 /** Prints the checksum of the URL's content, if there is a file to compare it with. */
@@ -166,38 +188,51 @@ set -e
 copy=$(mktemp /var/tmp/ts-play.XXXXXX); trap 'rm -f -- "$copy"' EXIT; trap 'exit 143' HUP INT TERM
 ${obtain(want, undefined, sh`"$copy"`).script}
 sha256sum <"$copy"
+${mayGetKey(want) ? keyProbe(sh`"$copy"`) : sh`:`}
 ); [ $? = 0 ] || echo failed; fi`;
 }
 
 function parse({ stdout, stderr }: Reply, want: DownloadWant): DownloadState {
   const { to } = want;
-  const {
-    rows: [first, sum = '', served],
-    ...source
-  } = parseSource(stdout);
+  const { rows, ...source } = parseSource(stdout);
+  const [first, sum = '', served] = rows.filter((row) => row !== KEY_ROW);
   const entry = parseEntry(first, to);
   if (entry.kind === 'directory') throw new Error(`${to} is a directory: add the name of the file`);
   if (entry.kind === 'other') throw new Error(`${to} is not a regular file`);
   if (entry.kind === 'broken') throw new Error(`${to} is a dangling symbolic link`);
-  if (served === 'failed') throw new Error(`can't download the source of ${to}: ${stderr}`);
-  if (served === MODIFIED) return { entry, sha256: sum.slice(0, 64), isModified: true };
+  if (served === 'failed') {
+    const advice = want.update
+      ? ''
+      : '; to keep the existing file without a comparison, set sha256 or update: false';
+    throw new Error(`can't download the source of ${to}: ${stderr.trim()}${advice}`);
+  }
+  const state: DownloadState = {
+    entry,
+    sha256: sum.slice(0, 64),
+    ...source,
+    ...(rows.includes(KEY_ROW) && { hasPrivateKey: true }),
+  };
+  if (served === MODIFIED) return { ...state, isModified: true };
   if (served === UNRECORDED || served === NO_RECORD) {
-    const state = { entry, sha256: sum.slice(0, 64), ...source };
     const wanted = knownSum(want) ?? state.source?.sha256;
     return wanted === undefined || wanted === state.sha256
       ? state
       : { ...state, isUnrecorded: true, ...(served === NO_RECORD && { hasNoRecord: true }) };
   }
-  if (served === OTHER_URL) return { entry, sha256: sum.slice(0, 64), isFromOtherUrl: true };
-  return { entry, sha256: sum.slice(0, 64), ...source, ...(served && { served: served.slice(0, 64) }) };
+  if (served === OTHER_URL) return { ...state, isFromOtherUrl: true };
+  return served ? { ...state, served: served.slice(0, 64) } : state;
 }
 
 function diff(
-  { entry, sha256, source, served, isFromOtherUrl }: DownloadState,
+  { entry, sha256, source, served, isFromOtherUrl, isModified }: DownloadState,
   want: DownloadWant,
   pending: readonly Pending[],
 ): readonly Change[] {
   if (want.update === false && exists(entry)) return [];
+  if (isModified && exists(entry))
+    throw new Error(
+      `${want.to} has a new URL, but was modified after its download: delete it to download it again, set update: true to replace it whenever it differs, or set update: false to keep it`,
+    );
   const wanted = served ?? (sha256 === knownSum(want) ? sha256 : sourceSum(want, source, pending));
   // The checksum of a guessable secret would reveal it.
   const isSecret = localSource(want)?.decrypted !== undefined;
@@ -210,22 +245,33 @@ function diff(
   return [...content, ...attributeChanges(entry, want)];
 }
 
-function apply(want: DownloadWant, changes: readonly Change[], { entry, source }: DownloadState): Apply {
+function apply(want: DownloadWant, changes: readonly Change[], state: DownloadState): Apply {
+  const { entry, source, sha256 } = state;
   const path = hostPath(want.to);
-  if (!changes.some(({ what }) => what === 'file')) return { script: setChanged(sh`${path}`, want, changes) };
+  const url = 'url' in want.source ? want.source.url : undefined;
+  const isFirstComparison = state.served !== undefined && !isAskedAgain(want);
+  if (!changes.some(({ what }) => what === 'file')) {
+    const attributes = changes.length > 0 ? setChanged(sh`${path}`, want, changes) : sh``;
+    return { script: isFirstComparison ? sh`${attributes}${recordOrigin(path, url)}` : attributes };
+  }
   const { script, uploads } = obtain(want, sourceSum(want, source, []), sh`"$candidate"`);
-  const content = lines(script, sh`[ "$from" = "$candidate" ] || cat <"$from" >"$candidate"`);
-  const attributes = exists(entry) ? want : newAttributes(want, source);
+  const content = lines(
+    script,
+    sh`[ "$from" = "$candidate" ] || cat <"$from" >"$candidate"`,
+    url !== undefined && mayGetKey(want) && !isPrivate(entry) && protectKey(want, entry),
+  );
+  const attributes = attributesAfter(want, state);
   const write = lines(newParents(path), replaceFile({ path, content, attributes }));
   return {
-    script: sh`${write}${recordOrigin(path, 'url' in want.source ? want.source.url : undefined)}`,
+    script: sh`${write}${recordOrigin(path, url, isFirstComparison && exists(entry) ? sha256 : undefined)}`,
     uploads,
     // Some URLs return something else each time.
-    ...(isAskedAgain(want) && { probe: downloadType.fact({ ...want, update: undefined }).script }),
+    ...(isAskedAgain(want) && { probe: downloadType.fact({ ...want, update: false }).script }),
   };
 }
 
-function newAttributes(want: DownloadWant, source: SourceState | undefined): Attributes {
-  if (localSource(want)?.decrypted) return withOctalMode(want, 0o600);
+function attributesAfter(want: DownloadWant, { entry, source, hasPrivateKey }: DownloadState): Attributes {
+  if (exists(entry)) return want;
+  if (hasPrivateKey || localSource(want)?.secrecy) return withOctalMode(want, 0o600);
   return source ? withOctalMode(want, source.mode & 0o777) : want;
 }

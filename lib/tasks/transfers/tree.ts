@@ -6,7 +6,7 @@ import { getOrInsert } from '../../util/get-or-insert.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { accountsOf, validateAttributes } from '../files/support/attributes.ts';
 import { backupWarnings, validateBackup } from '../files/support/backup.ts';
-import { exposureWarnings } from '../files/support/source-file.ts';
+import { modeWarnings } from '../files/support/secret-mode.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { hostPath } from '../support/paths.ts';
 import { FIND } from '../support/programs.ts';
@@ -35,14 +35,15 @@ const treeType: TaskType<TreeWant, TreeState> = {
   fact: (want) => treeFact(want, sourceOf(want)),
   warnings: ({ found }, want, rule = unmarked) => [
     ...backupWarnings(want, want.backup ? sourceOf(want).map(({ name }) => posix.join(want.path, name)) : []),
-    ...sourceOf(want).flatMap(({ name, decrypted }) =>
-      decrypted
-        ? rule(
-            'guessed-mode',
-            exposureWarnings(posix.join(want.path, name), found.get(name)?.entry, want.mode),
-          )
-        : [],
-    ),
+    ...sourceOf(want).flatMap(({ name, secrecy }) => {
+      const now = found.get(name);
+      if (!secrecy || want.mode !== undefined || now?.type !== 'file') return [];
+      const texts = modeWarnings({ path: posix.join(want.path, name) }, now.entry, secrecy);
+      return rule(
+        'guessed-mode',
+        texts.map((text) => `${text}; for this file alone, add a permissions task before the tree`),
+      );
+    }),
   ],
   diff: (state, want) => changesOf(compare(state, want, sourceOf(want)), want),
   apply: (want, _changes, state) => treeApply(compare(state, want, sourceOf(want)), want, state.hasTar),

@@ -14,8 +14,8 @@ const names = sharedValue('secret-names.1', () => new WeakMap<object, string>())
  * A string that is secret only because its whole file is encrypted, or the result of a template that uses no other secrets. Nobody
  * has marked it as a secret, so it must have the same effect on a host as the string in a plain file.
  */
-export function decryptedSecret(value: string, origin?: Origin): Secret {
-  const made = new Secret(value);
+export function decryptedSecret(value: string | Secret, origin?: Origin): Secret {
+  const made = typeof value === 'string' ? new Secret(value) : value;
   decrypted.secrets.add(made);
   origins.set(made, origin);
   decrypted.hasAny = true;

@@ -15,6 +15,7 @@ const ENV_VALUE =
 /** A password in a command's arguments, or the path of a webhook URL. */
 const SECRET_ARGUMENT =
   /(\b(?:mysql|mariadb)[^|;&]*? -p(?=\S)|\bsshpass -p ?|\bcurl .*?(?:-u|--user) [^\s:]+:|--(?:password|token) |:\/\/hooks\.[^\s/]+\/|\/api\/webhooks\/).+/s;
+const INLINE_KEY = /(?<=BEGIN [A-Z\d ]*PRIVATE KEY-----).*[A-Za-z\d+/]{16}.*/;
 
 /**
  * A unified diff with `***` for old text that may be secret. It has as many lines as the plain one.
@@ -31,6 +32,8 @@ export function maskedDiff(text: ChangedText, isSecretFile: boolean): string {
   const hasKey = `${text.before}${text.after}`.includes('PRIVATE KEY-----');
   const masked = lines.slice(2).map((line) => {
     if (hasKey && /^[-+ ]\s*[A-Za-z\d+/]{16,}=*\r?$/.test(line)) return `${line[0]}***`;
+    // A key in a JSON string has only one line.
+    if (hasKey && INLINE_KEY.test(line)) return line.replace(INLINE_KEY, '***');
     const content = line.slice(1).replace(/\r$/, '');
     if (!/^[-+ ]./s.test(line) || !old.has(content)) return line;
     if (text.isMasked) return line.includes('***') ? line : maskedLine(line);

@@ -16,6 +16,10 @@ export interface Origin {
   readonly isMarked?: boolean;
   /** Whether the evidence is weak: the name is ambiguous, or a search found a word that may be a coincidence. */
   readonly isUncertain?: boolean;
+  /** Whether the variable is not encrypted, and is secret only because of its name. */
+  readonly isPlain?: boolean;
+  /** For messages, if the secret comes from no variable: `a private key`. */
+  readonly description?: string;
 }
 
 export const UNKNOWN_ORIGIN: Origin = { name: '', isCredential: false };
@@ -34,6 +38,8 @@ export function variableOrigin(keys: readonly string[], value: string): Origin {
 
 /** The origin of a text in which a search has found the value. */
 export function searchedOrigin(origin: Origin, value: string): Origin {
+  // Such a value is recorded only if the project has no name like it.
+  if (origin.isPlain) return origin;
   const mayBeCoincidence =
     isPlainWord(value) || (origin.isCredential ? !isDistinctive(value) : isIdentifier(origin.name, value));
   return mayBeCoincidence ? { ...origin, isUncertain: true } : origin;

@@ -58,7 +58,7 @@ inEveryShell('download @ci', (box) => {
     await assert.rejects(look(box(), download({ ...want, update: true })), /can't download/);
   });
 
-  it('downloads again after the URL changes, but keeps a modified file and a file of unknown origin', async () => {
+  it('downloads again after the URL changes, but keeps a modified file', async () => {
     const to = box().path('file');
     const fetch = async (version: string, update?: boolean): Promise<string> => {
       box().standIn('curl', `while [ "$1" != -o ]; do shift; done; printf ${version} >"$2"`);
@@ -66,18 +66,20 @@ inEveryShell('download @ci', (box) => {
       return readFileSync(to, 'utf8');
     };
     writeFileSync(to, 'manual');
+    assert.equal(await fetch('1'), '1');
+    // As after a rollback.
+    writeFileSync(to, 'manual');
     assert.deepEqual(
       [await fetch('1'), await fetch('1', true), await fetch('2'), await fetch('3', false)],
-      ['manual', '1', '2', '2'],
+      ['1', '1', '2', '2'],
     );
     // As after a rollback.
     writeFileSync(to, '1');
     assert.equal(await fetch('2'), '2');
     writeFileSync(to, 'edited');
-    assert.deepEqual([await fetch('2'), await fetch('1')], ['edited', 'edited']);
-    const { warnings, rules } = await look(box(), download({ source: { url: 'http://127.0.0.1/1' }, to }));
-    assert.match(String(warnings), /modified after its download: .*set update: true/);
-    assert.equal(rules?.get(String(warnings)), 'edited-download');
+    assert.equal(await fetch('2'), 'edited');
+    await assert.rejects(fetch('1'), /modified after its download: .*set update: true/);
+    assert.equal(await fetch('1', false), 'edited');
     assert.equal(await fetch('1', true), '1');
   });
 

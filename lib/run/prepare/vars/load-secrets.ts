@@ -1,6 +1,7 @@
 import { factBook } from '../../../inventory/facts/book.ts';
-import type { InventoryHost } from '../../../inventory/inventory.ts';
-import { hasTemplates, withoutTemplates } from '../../../inventory/vars/templates.ts';
+import type { InventoryHost, Vars } from '../../../inventory/inventory.ts';
+import { recordCredentials } from '../../../inventory/vars/credentials.ts';
+import { hasTemplates, withoutTemplates, writtenVar } from '../../../inventory/vars/templates.ts';
 import { renewed } from '../../../model/flow/renewal.ts';
 import { flatTasks } from '../../../model/flow/task-list.ts';
 import type { Playbook } from '../../../model/play.ts';
@@ -20,8 +21,9 @@ import { acceptedNames } from './vars.ts';
  * also work, but it would take longer: decrypting one takes milliseconds, and a command may take seconds.
  */
 export async function loadUsedSecrets(playbook: Playbook, options: RunOptions): Promise<void> {
-  if (!hasDeferredSecrets()) return;
   refuseMalformed(playbook);
+  recordPlainCredentials(playbook, options);
+  if (!hasDeferredSecrets()) return;
   const reads: (() => unknown)[] = staticTasks(playbook).map((task) => () => renewed(task));
   const used: unknown[] = [];
   for (const play of playbook.plays) {
@@ -41,6 +43,13 @@ export async function loadUsedSecrets(playbook: Playbook, options: RunOptions): 
   }
   await Promise.all([...deferredSecrets(used)].map((secret) => secret.load()));
   await loadSecretsOf(reads);
+}
+
+/** A host may print a credential that the run does not read, so all are masked from the start. */
+function recordPlainCredentials({ plays }: Playbook, { inventory, extraVars }: RunOptions): void {
+  const given = plays.flatMap(({ roles = [] }) => roles.map((use) => use.given as Vars));
+  for (const vars of [extraVars?.vars ?? {}, ...given, ...inventory.hosts.values().map((host) => host.vars)])
+    for (const name of Object.keys(vars)) recordCredentials(name, writtenVar(vars, name).value);
 }
 
 /** The tasks that the plays have as lists, and not as functions. */

@@ -4,6 +4,7 @@ import { isUtf8 } from 'node:buffer';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Entry } from '../../../inventory/entry.ts';
+import { recordCredentials } from '../../../inventory/vars/credentials.ts';
 import { readVars } from '../../../inventory/vars/extra-vars.ts';
 import { withModesAsText } from '../../../inventory/vars/file-modes.ts';
 import { isTemplate } from '../../../inventory/vars/templates.ts';
@@ -130,6 +131,7 @@ function parse(file: string, kind: RoleSource['kind']): VarsFile {
   const text = textOf(file, kind);
   for (const sources of [localSources, runSources]) sources().add(file);
   const entries = isEmpty(text) ? [] : readVars(text, file).map(withModesAsText);
+  for (const { key, value } of entries) recordCredentials(key, value);
   return {
     entries: new Map(entries.map((entry) => [entry.key, entry])),
     mentioned: text.match(/(?<=^# ?)[a-z][a-z\d]*_\w+(?=:(?:\s|$))/gm) ?? [],

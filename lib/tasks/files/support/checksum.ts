@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, readSync, type Stats, statSync } from 'node:fs';
+import { hasPrivateKey } from '../../../util/secrets/private-key.ts';
 import { absolutePath } from '../../../util/working-directory.ts';
 import { hasVaultHeader } from '../../../vault/controller-file.ts';
 
@@ -16,6 +17,7 @@ export interface LocalFile {
 interface Digest extends Pick<LocalFile, 'sha256'> {
   /** Whether the stored file is encrypted with Ansible Vault. */
   readonly isEncrypted: boolean;
+  readonly hasPrivateKey: boolean;
 }
 
 const seen = new Map<string, Digest>();
@@ -25,11 +27,11 @@ const seen = new Map<string, Digest>();
  * read.
  */
 export function localFile(path: string): LocalFile {
-  const { isEncrypted: _, ...file } = inspectFile(path);
-  return file;
+  const file = inspectFile(path);
+  return { path: file.path, size: file.size, sha256: file.sha256 };
 }
 
-/** Like {@link localFile}, and also detects encryption. */
+/** Like {@link localFile}, and also detects encryption and private keys. */
 export function inspectFile(path: string, stats?: Stats): LocalFile & Digest {
   const whole = absolutePath(path);
   try {
@@ -65,8 +67,9 @@ function hashFile(path: string, size: number): Digest {
   try {
     let got = readSync(file, chunk);
     const isEncrypted = hasVaultHeader(chunk.subarray(0, got));
+    const hasKey = got === size && hasPrivateKey(chunk.subarray(0, got));
     for (; got > 0; got = readSync(file, chunk)) hash.update(chunk.subarray(0, got));
-    return { sha256: hash.digest('hex'), isEncrypted };
+    return { sha256: hash.digest('hex'), isEncrypted, hasPrivateKey: hasKey };
   } finally {
     closeSync(file);
   }

@@ -2,11 +2,14 @@ import { readFileSync } from 'node:fs';
 import { type Upload, uploadedPath } from '../../../model/task.ts';
 import { HASH_STDIN } from '../../../util/files/host-hash.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
+import type { Origin } from '../../../util/secrets/origin.ts';
+import { hasPrivateKey } from '../../../util/secrets/private-key.ts';
 import { reveal, Secret } from '../../../util/secrets/secret.ts';
 import { type Script, sh } from '../../../util/sh.ts';
 import { bytesOf, escapeBytes, printfWord, textOf } from '../../../util/text/bytes.ts';
 import { DIFF_LIMIT } from '../../../util/text/diff.ts';
 import { sha256Of } from './checksum.ts';
+import { PRIVATE_KEY } from './secret-mode.ts';
 import { type SourceFile, sourceFile, uploadOf } from './source-file.ts';
 
 export { DIFF_LIMIT };
@@ -24,8 +27,8 @@ export interface Content {
   /** Bytes. */
   readonly size: number;
   readonly secret: boolean;
-  /** Whether the content comes from a source file that is encrypted with Ansible Vault. */
-  readonly isDecrypted?: boolean;
+  /** Set if the content has a private key, or comes from an encrypted source. */
+  readonly secrecy?: Origin | undefined;
   /** The text, for a diff; undefined if it is secret, binary or large. */
   readonly text?: string | undefined;
   /** Sent as part of the script. */
@@ -44,13 +47,20 @@ export function textContent(given: string | Secret, isSecret = false): Content {
   const hidden = isSecret || given instanceof Secret;
   const inline = hidden && !(given instanceof Secret) ? new Secret(text) : given;
   const shown = hidden || size > DIFF_LIMIT || text.includes('\0') ? undefined : text;
-  return { sha256: sha256Of(bytes), size, secret: hidden, text: shown, inline };
+  return {
+    sha256: sha256Of(bytes),
+    size,
+    secret: hidden,
+    text: shown,
+    inline,
+    ...(hasPrivateKey(text) && { secrecy: PRIVATE_KEY }),
+  };
 }
 
 /** The content of a file on the controller. A small one is sent as part of the script, anything else separately. */
 export function localContent(path: string, isSecret = false, decrypt = true): Content {
   const file = sourceFile(path, decrypt);
-  return file.decrypted ? { ...contentOfFile(file, true), isDecrypted: true } : contentOfFile(file, isSecret);
+  return { ...contentOfFile(file, isSecret || file.decrypted !== undefined), secrecy: file.secrecy };
 }
 
 function contentOfFile(file: SourceFile, isSecret: boolean): Content {

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { pendingStates } from '../../../model/resources/predicted.ts';
 import type { Resource } from '../../../model/resources/resource.ts';
 import type { Pending } from '../../../model/task.ts';
+import { withOctalMode } from '../../files/support/attributes.ts';
 import { exists, newEntry } from '../../files/support/entry.ts';
 import { fingerprint } from '../../support/fingerprint.ts';
 import { pathAfter, pathResource, pathStates, typeAfter } from '../../support/path-resource.ts';
@@ -9,7 +10,7 @@ import { hostPath } from '../../support/paths.ts';
 import { isParent, willExist } from '../../support/pending.ts';
 import { type Comparison, compare } from './compare.ts';
 import { excluder } from './exclude.ts';
-import type { SourceEntry } from './source.ts';
+import { defaultMode, type SourceEntry } from './source.ts';
 import { type Found, shownText, type TreeState } from './state.ts';
 import { namedAttributes, type TreeWant, wantedAttributes } from './want.ts';
 
@@ -45,11 +46,12 @@ export function treeLeaves(
     ...source
       .filter(({ type }) => type === 'file')
       .map((file) => {
-        const now = state.found.get(file.name)?.entry ?? newEntry('file', 0o644);
+        const now = state.found.get(file.name)?.entry;
+        const named = wantedAttributes(want, file, now ?? newEntry('file', 0o644));
         const left = pathResource(
           pathOf(want, file.name),
           { sha256: file.content },
-          wantedAttributes(want, file, now),
+          !now && file.secrecy ? withOctalMode(namedAttributes(want, file), defaultMode(file)) : named,
         );
         if (state.found.get(file.name)?.content === file.content) return { ...left, isUnchanged: true };
         return { ...left, readText: () => shortText(want, file) };

@@ -1,5 +1,6 @@
 import { lstatSync, readdirSync, readlinkSync, statSync } from 'node:fs';
 import { UnreadSource } from '../../../model/unread-source.ts';
+import type { Origin } from '../../../util/secrets/origin.ts';
 import { type Decrypted, sourceFile } from '../../files/support/source-file.ts';
 import type { IsExcluded } from './exclude.ts';
 
@@ -16,6 +17,7 @@ export interface SourceEntry {
   readonly size: number;
   readonly mode: number;
   readonly decrypted?: Decrypted | undefined;
+  readonly secrecy?: Origin | undefined;
 }
 
 /** The entries of a tree, each directory before its contents. Throws if one can't be copied. */
@@ -56,6 +58,7 @@ function entryOf(name: string, path: string, decrypt: boolean): SourceEntry {
     size: file.size,
     mode: mode & 0o7777,
     decrypted: file.decrypted,
+    secrecy: file.secrecy,
   };
 }
 
@@ -64,7 +67,7 @@ export function folderOf(name: string): string {
   return name.slice(0, Math.max(0, name.lastIndexOf('/')));
 }
 
-/** The mode of a new entry if the task sets none. A decrypted file is private. */
-export function defaultMode({ mode, decrypted }: SourceEntry): number {
-  return (mode & 0o100 ? 0o755 : 0o644) & (decrypted ? 0o700 : 0o777);
+/** The mode of a new entry if the task sets none. A decrypted file or a private key is private. */
+export function defaultMode({ mode, secrecy }: SourceEntry): number {
+  return (mode & 0o100 ? 0o755 : 0o644) & (secrecy ? 0o700 : 0o777);
 }

@@ -6,7 +6,7 @@ import type { SourceEntry } from './source.ts';
 
 /**
  * Files are compared by checksum, and each is replaced atomically. Symbolic links are copied as links. A new file gets
- * mode 0644, or 0755 if its source is executable. An existing file keeps its owner, mode and ACL, but becomes
+ * mode 0644, or 0755 if its source is executable. Only the owner can read a new private key. An existing file keeps its owner, mode and ACL, but becomes
  * executable if the source file is executable. `--diff` shows the changes to at most 50 files.
  */
 export interface TreeWant extends BackupLocation {

@@ -1,0 +1,38 @@
+// Decides whether a variable that is not encrypted holds a credential. docs/reference/masking.md states the rule.
+import { hasPrivateKey } from './private-key.ts';
+
+/** The end of a credential's name, whose words are joined with `_`. */
+const CREDENTIAL =
+  /(?:password|passwd|passphrase|secret|token|apikey|(?:^|_)(?:db|root|admin|user|bind|require)?(?:pass|pwd?)|(?:^|_)psk|erlang_cookie|(?:api|secret|private|access|encryption|signing|master|license|auth|shared|tls|ssl)_?key)s?$/;
+/** Words that may follow it, as in `db_password_prod` and `secret_key_base`. */
+const QUALIFIERS = /(?:_(?:\d+|prod|production|staging|dev|test|old|new|base|hash|value|plain|b64|base64))+$/;
+/** Names with these words hold a credential only if the value looks generated. */
+const RELATED = /password|passwd|secret|token|credential|(?:^|_)(?:pass|pwd?|key|cookie|salt)s?(?:_|$)/;
+/** Names that describe or identify a credential. */
+const DESCRIPTION =
+  /(?:^|_)(?:name|user|username|login|id|file|path|dir|url|uri|host|domain|email|type|method|algorithm|encryption|fingerprint|checksum|sha\d*|version|prefix|header)s?$/;
+/** Switches, limits and public keys, and the upstreams of nginx. */
+const SETTING =
+  /(?:^|_)(?:public|pub|authorized|(?:update|use|ask|allow|permit|enable|disable|generate|min|max|num|existing|pull)_(?:\w+_)?(?:password|pass|secret|token)|server_tokens|(?:proxy|fastcgi|uwsgi|scgi|grpc)_pass|(?:gpg|apt|repo|host|site|routing|cache)_key)s?(?:_|$)/;
+/** Switches, placeholders, short numbers, paths, URLs without a login, and public keys. */
+const HARMLESS =
+  /^(?:true|false|yes|no|on|off|null|none|auto|\W*|.{1,2}|\d{1,5}|(?:~|\.\.?)?\/[a-z._-]+(?:\/[\w.@/-]*)?|[\w./-]+\.(?:key|pem|crt|pub|asc|gpg|txt|json|ya?ml)|[a-z]+:\/\/[^@?]*|(?:ssh|ecdsa|sk)-\S+ AAAA.*|-----BEGIN (?:CERTIFICATE|[A-Z ]*PUBLIC KEY).*)$/s;
+/** One word with at least eight adjacent letters and digits, among which are both. */
+const GENERATED = /^(?=\S{12,}$).*?(?=[A-Za-z]*\d)(?=\d*[A-Za-z])[A-Za-z\d]{8}/;
+
+/** @param keys the variable's name, then the keys of nested maps */
+export function isCredential(keys: readonly string[], value: string): boolean {
+  if (hasPrivateKey(value)) return true;
+  if (!/pass|pw|psk|secret|token|credential|key|cookie|salt/i.test(keys.join())) return false;
+  const names = keys.map((key) =>
+    key
+      .replaceAll(/(?<=[a-z])(?=[A-Z])|(?<=[A-Za-z])(?=\d+$)|[.-]/g, '_')
+      .toLowerCase()
+      .replace(/_64$/, '64'),
+  );
+  const [own = '', parent = ''] = names.toReversed().map((name) => name.replace(QUALIFIERS, ''));
+  if (SETTING.test(own) || DESCRIPTION.test(own) || HARMLESS.test(value)) return false;
+  // A map such as `passwords` has a credential for each of its keys.
+  if (CREDENTIAL.test(own) || (/(?:password|api_?key)s$/.test(parent) && !SETTING.test(parent))) return true;
+  return GENERATED.test(value) && [own, parent].some((name) => RELATED.test(name) && !SETTING.test(name));
+}
