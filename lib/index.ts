@@ -145,7 +145,6 @@ export {
   type Assessment,
   type BlockPart,
   type Change,
-  type Claims,
   type Download,
   type GivenTaskOptions,
   type Handler,

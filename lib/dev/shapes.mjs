@@ -30,7 +30,7 @@ const ALSO_ACCEPTED = [
 const OPTIONAL = ['Play.name', 'Play.hosts', 'Playbook.plays', 'Confirmed.tasks'];
 /** These properties hold code or definitions, which have checks of their own. */
 const UNCHECKED =
-  /^(?:Play\.(?:hosts|roles|vars|env|preTasks|tasks|undo|branches)|TaskOptions\.env|Playbook\.(?:plays|connections|formerParams)|Confirmed\.tasks|Handler\.claims|Gate\.allow)$/;
+  /^(?:Play\.(?:hosts|roles|vars|env|preTasks|tasks|undo|branches)|TaskOptions\.env|Playbook\.(?:plays|connections|formerParams)|Confirmed\.tasks|Handler\.resources|Gate\.allow)$/;
 const CLASSES = ['Secret', 'Script', 'RegExp'];
 
 /** The source of lib/tasks/support/argument-shapes.ts. @param {string} root */

@@ -11,7 +11,6 @@ import { NO_RUN, renewable, renewed, wouldWait } from './flow/renewal.ts';
 import { localPath } from './local-path.ts';
 import { oddTexts } from './mistakes/odd-texts.ts';
 import { askingFor, checkPrograms } from './programs.ts';
-import { claimsOf, withClaims } from './resources/claims.ts';
 import { predicted as predictedOf } from './resources/predicted.ts';
 import { WHOLE_STATE, wholeState, wholeStateId } from './resources/whole-state.ts';
 import { withRules } from './results/warning.ts';
@@ -56,9 +55,7 @@ export function defineTask<Want, State>(
     recordRevealedSecrets(args);
     const fact = type.fact(want);
     const expects = type.expects?.(want);
-    const own = type.resources?.(want) ?? [];
-    const claims = { ...type.claims?.(want), ...claimsOf(own) };
-    const resources = type.claims ? withClaims(own, claims) : own;
+    const resources = type.resources?.(want) ?? [];
     const programs = type.programs?.(want) ?? [];
     const probe = {
       script: askingFor(programs, fact.script),
@@ -93,7 +90,6 @@ export function defineTask<Want, State>(
       odd: oddTexts([given, options]),
       given: () => [want, type.title(want)],
       unsetSecrets,
-      claims,
       resources,
       sideEffects: type.sideEffects && ((changes) => type.sideEffects?.(want, changes)),
       isVerifiable: expects !== undefined,
@@ -186,7 +182,6 @@ const UNKNOWN = [
   'call',
   'download',
   'given',
-  'claims',
   'resources',
   'sideEffects',
   'isVerifiable',

@@ -6,7 +6,7 @@ import { type Marker, Markers, readMarkers } from './handler-marker.ts';
 import { notesOf } from './handler-notes.ts';
 import { mergeOrders } from './handler-order.ts';
 import { type Turn, turnLine } from './handler-turns.ts';
-import { withClaims } from './resources/claims.ts';
+import { nameOf } from './resources/resource.ts';
 import type { Handler, Task, TaskOptions } from './task.ts';
 import { hasTrait } from './type-traits.ts';
 
@@ -143,12 +143,12 @@ export function handlerTask(
     name,
     identifyChange({ script: handler.script, user: undefined }, undefined, markedText(handler.script)),
   );
-  const identify = (task: Task) => notifierId(role, name, play, task);
+  const idsOf = (task: Task) => notifierIds(role, name, play, task);
   const owns = (marker: Marker) =>
     marker.script === script ||
-    tasks.some((task) => notifies(task, title) && marker.notifiers.includes(identify(task)));
+    tasks.some((task) => notifies(task, title) && idsOf(task).some((id) => marker.notifiers.includes(id)));
   // Check mode runs a pending handler once, also if several plays would.
-  const claims = { ...handler.claims, [`handler ${script}`]: 'run' };
+  const resources = [...(handler.resources ?? []), { kind: 'handler', id: script, state: 'run' }];
   return {
     type: 'handler',
     title,
@@ -158,15 +158,14 @@ export function handlerTask(
       ...(timeLimit === undefined ? {} : { timeLimit }),
       ...(oneAtATime === undefined ? {} : { oneAtATime }),
     },
-    claims,
-    resources: withClaims([], claims),
+    resources,
     probe: { script: markers.probe },
     handler,
     notifier: () => tasks.find((task) => notifies(task, title)),
     owns,
     markerPrefix: `${markers.prefix}${script}.`,
     mark: (notifier, step, playbook) =>
-      markers.write({ script, step }, [identify(notifier), ...notesOf(handler, playbook)].join()),
+      markers.write({ script, step }, [idsOf(notifier)[0], ...notesOf(handler, playbook)].join()),
     unmark: (step) => markers.withdraw({ script, step }),
     turnOn: (host) =>
       oneAtATime === undefined
@@ -194,15 +193,16 @@ rm -f -- ${paths}`,
   };
 }
 
-/** Identifies a task in the markers of a handler. Markers on hosts have this hash, so the first claim of a type must keep its name. */
-export function notifierId(role: string, handler: string, play: string, task: Task): string {
-  const { claims, resources, title } = task;
-  return hash(
-    role,
-    handler,
-    play,
-    Object.keys(claims)[0] ?? resources?.[0]?.id ?? `${title}\n${markedText(task.probe.script)}`,
-  );
+/**
+ * Identifies a task in the markers of a handler. A run writes the first hash. Before 0.6.0, some types wrote one of the others.
+ * Markers on hosts have these hashes, so the first resource of a type must keep its name.
+ */
+export function notifierIds(role: string, handler: string, play: string, task: Task): readonly string[] {
+  const [first, second] = task.resources ?? [];
+  const names = first
+    ? [nameOf(first), first.id, ...(second?.kind === 'file of package' ? [nameOf(second)] : [])]
+    : [`${task.title}\n${markedText(task.probe.script)}`];
+  return names.map((name) => hash(role, handler, play, name));
 }
 
 /** A script as 0.2.3 wrote it, without the later checks of `restart` and `unless`. Markers on hosts have hashes of this text. */

@@ -12,7 +12,6 @@ import type { Retry } from './flow/retry.ts';
 import type { Keys } from './keys.ts';
 import type { OddTexts } from './mistakes/odd-texts.ts';
 import type { Program } from './programs.ts';
-import type { Claims } from './resources/claims.ts';
 import type { Pending } from './resources/pending.ts';
 import type { Removable } from './resources/removable.ts';
 import type { Resource, SideEffects } from './resources/resource.ts';
@@ -23,7 +22,7 @@ import type { TaskOrigin } from './task-origin.ts';
 import type { VarsSchema } from './vars/schema.ts';
 import type { StandardSchema } from './vars/standard-schema.ts';
 
-export type { Claims, Pending };
+export type { Pending };
 
 /** One difference between the actual and the wanted state. */
 export interface Change {
@@ -147,8 +146,6 @@ export interface TaskType<Want, State> {
   label?(want: Want): string | undefined;
   /** @internal How text output lists the task. */
   readonly logStyle?: Pick<Task, 'isAuxiliary' | 'isSelfExplanatory'>;
-  /** The older form of `resources`, into which it is translated. */
-  claims?(want: Want): Claims;
   /** What the task manages, by property. Two tasks of a play that want different values of one property are refused. */
   resources?(want: Want): readonly Resource[];
   /** What only the host's state tells: further resources, and properties after the change, such as the text of an edited file. */
@@ -453,8 +450,6 @@ export interface Task {
   readonly confirmed?: ConfirmedPart;
   /** Whether its assessment has `undo`. */
   readonly hasUndo?: boolean;
-  /** Its resources in the older form. */
-  readonly claims: Claims;
   readonly resources?: readonly Resource[] | undefined;
   /** Set if its change may do more than its resources say. */
   readonly sideEffects?: ((changes: readonly Change[] | undefined) => SideEffects | undefined) | undefined;
@@ -543,7 +538,7 @@ export interface Handler {
   /** What runs instead after its tasks were taken back. Default: its script. */
   readonly afterUndo?: Script;
   /** What it does, so that check mode can predict later tasks. */
-  readonly claims?: Claims;
+  readonly resources?: readonly Resource[];
   readonly timeLimit?: number;
   /**
    * Handlers with the same key run on one host at a time. If one fails, the others fail in this run without being started, and

@@ -21,7 +21,7 @@ import {
   underLock,
 } from '../domain/rabbitmq/scripts/commands.ts';
 import { cookieFile, findBroker, refuseUnpackaged } from '../domain/rabbitmq/scripts/process.ts';
-import { written } from '../domain/written.ts';
+import { written } from '../domain/resources.ts';
 
 /** The cookie of the broker's account. */
 export const COOKIE_FILE = `${BROKER_HOME}/.erlang.cookie`;

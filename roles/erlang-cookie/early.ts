@@ -1,6 +1,6 @@
 import { atomicWrite, defineFact, defineTask, lines, newPath, sh } from '../../lib/index.ts';
 import { BROKER_HOME } from '../domain/rabbitmq/scripts/commands.ts';
-import { written } from '../domain/written.ts';
+import { written } from '../domain/resources.ts';
 import { COOKIE_FILE, type CookieWant, hashOfFile, valueChange } from './cookie.ts';
 
 /** The sha256 of the existing cookie, in hex; undefined if there is none. */

@@ -1,7 +1,7 @@
 import { defineFact, defineTask, type Fact } from '../../lib/index.ts';
 import { type Held, keptFor } from '../domain/rabbitmq/erlang/default-queue-type.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
-import { defaultTypeClaim, queueType } from '../domain/rabbitmq/facts/entities.ts';
+import { defaultTypeResources, queueType } from '../domain/rabbitmq/facts/entities.ts';
 import { writer } from '../domain/rabbitmq/writer/writer.ts';
 
 export interface DefaultQueueTypeWant {
@@ -27,7 +27,7 @@ const read = brokerReader<[vhost: string, type: string], DefaultTypeState>('queu
 export const defaultQueueType = defineTask<DefaultQueueTypeWant, DefaultTypeState | undefined>({
   name: 'rabbit-default-queue-type',
   title: ({ vhost, type }) => `default queue type ${type} on ${vhost}`,
-  claims: ({ vhost, type }) => defaultTypeClaim(vhost, type),
+  resources: ({ vhost, type }) => defaultTypeResources(vhost, type),
   fact: ({ vhost, type }) => read.certain(vhost, type),
   diff(state, { vhost, type }) {
     if (state?.running !== true) throw new Error('the broker is not running');

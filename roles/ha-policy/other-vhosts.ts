@@ -1,8 +1,9 @@
+import { hasResource, resourceNames } from '../domain/resources.ts';
 import type { HostView, RoleHost, StepContext, Task } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
 import { entriesIn, madeEntity } from '../domain/ownership/in-cluster.ts';
 import { entryOf, ownerOf } from '../domain/ownership/recording.ts';
-import { claimOf } from '../domain/rabbitmq/entities/claim.ts';
+import { entityName } from '../domain/rabbitmq/entities/entity-name.ts';
 import { combinedIfMany } from '../domain/rabbitmq/entities/combined.ts';
 import { hasDefinitionsFile, readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
 import { askEntities, type Entity } from '../domain/rabbitmq/entities/entity.ts';
@@ -10,7 +11,7 @@ import { definedPolicy } from '../domain/rabbitmq/entities/parameter.ts';
 import { askOccupied, replication } from '../domain/rabbitmq/entities/replication.ts';
 import { queue } from '../domain/rabbitmq/entities/topology.ts';
 import { vhost } from '../domain/rabbitmq/entities/vhost.ts';
-import { defaultTypeClaim } from '../domain/rabbitmq/facts/entities.ts';
+import { defaultTypeResources } from '../domain/rabbitmq/facts/entities.ts';
 import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import { entitiesSettings } from '../domain/settings/rabbitmq/entities.ts';
 import { copyName, policySettings, type Vars } from '../domain/settings/rabbitmq/policy.ts';
@@ -32,7 +33,7 @@ export async function withOtherVhosts(
   const before = (await context.received(replication, () => undefined)) ?? {
     main: own,
     others: [],
-    claimed: [],
+    managed: [],
   };
   const { version } = live;
   const wantedOn = (name: string) =>
@@ -53,12 +54,12 @@ export async function withOtherVhosts(
   context.handOff(replication, {
     main: before.main,
     others: [...new Set([...before.others, ...others])],
-    claimed: [
-      ...before.claimed,
-      ...tasks.flatMap(({ claims }) => Object.keys(claims)),
+    managed: [
+      ...before.managed,
+      ...tasks.flatMap((each) => resourceNames(each)),
       // In a definitions file, an operator policy is a parameter.
       ...[...(wanted.operator ? [wanted.operator.name] : []), ...host.vars.ha_policy_operator_absent].map(
-        (name) => claimOf('parameter', own, 'operator_policy', name),
+        (name) => entityName('parameter', own, 'operator_policy', name),
       ),
     ],
   });
@@ -87,7 +88,7 @@ function candidates({ pending }: StepContext<Vars>, host: RoleHost<Vars>, live: 
       .flatMap((each) => (each.name === copy ? each.vhost : [])),
   ];
   const isComing = (name: string) =>
-    pending(host.name).some(({ claims }) => claimOf('virtual host', name) in claims);
+    pending(host.name).some((each) => hasResource(each, entityName('virtual host', name)));
   return [...new Set(declared(host).flatMap((each) => each.vhost ?? []))].filter(
     (name) => !excluded.includes(name) && (live.vhosts?.includes(name) || isComing(name)),
   );
@@ -156,7 +157,7 @@ function quorumByDefault(name: string): Entity {
   return {
     ...entity,
     title: `default queue type quorum on ${name}`,
-    claims: defaultTypeClaim(name, 'quorum'),
+    resources: defaultTypeResources(name, 'quorum'),
     things: () => [{ what: 'default_queue_type', vhost: name }],
     differences: (state) =>
       entity.differences(state).map(() => ({ what: 'default queue type', to: 'quorum' })),

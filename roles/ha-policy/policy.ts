@@ -1,5 +1,6 @@
+import { hasResource, resource } from '../domain/resources.ts';
 import { defineTask, type TaskType } from '../../lib/index.ts';
-import { claimOf } from '../domain/rabbitmq/entities/claim.ts';
+import { entityName } from '../domain/rabbitmq/entities/entity-name.ts';
 import { partsThatDiffer } from '../domain/rabbitmq/entities/compare.ts';
 import { askBroker, type Policy, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { liveOf } from '../domain/rabbitmq/tasks/running.ts';
@@ -11,13 +12,13 @@ export type PolicyWant = Policy | { readonly vhost: string; readonly name: strin
 const typeFor = (kind: PolicyKind): TaskType<PolicyWant, Snapshot> => ({
   name: kind === 'policy' ? 'rabbit-policy' : 'rabbit-operator-policy',
   title: (want) => `${kind} ${want.name} on ${want.vhost}${'absent' in want ? ' absent' : ''}`,
-  claims: (want) => ({ [claimOf(kind, want.vhost, want.name)]: JSON.stringify(want) }),
+  resources: (want) => [resource(entityName(kind, want.vhost, want.name), JSON.stringify(want))],
   fact: () => askBroker,
   diff(state, want, pending) {
     const live = liveOf(state);
     const policies = kind === 'policy' ? live.policies : live.operatorPolicies;
     if (!policies) throw new Error('the broker did not list its policies');
-    const isComing = pending.some(({ claims }) => `rabbitmq virtual host ${want.vhost}` in claims);
+    const isComing = pending.some((each) => hasResource(each, `rabbitmq virtual host ${want.vhost}`));
     if (!live.vhosts?.includes(want.vhost) && !isComing)
       throw new Error(`there is no virtual host ${want.vhost}`);
     const current = policies.find(({ vhost, name }) => vhost === want.vhost && name === want.name);

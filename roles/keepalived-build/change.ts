@@ -1,3 +1,4 @@
+import { hasResource } from '../domain/resources.ts';
 import {
   action,
   flushHandlers,
@@ -117,7 +118,7 @@ function preferenceWarnings(
 }
 
 function isWriting({ differing }: Before, path: string): boolean {
-  return differing.some(({ claims }) => `file ${path}` in claims);
+  return differing.some((each) => hasResource(each, `file ${path}`));
 }
 
 function cycleOf(

@@ -1,3 +1,4 @@
+import { hasResource } from '../domain/resources.ts';
 import { defineHandoff, type Step, type StepBody, type StepContext } from '../../lib/index.ts';
 import { provide } from '../domain/build/provide.ts';
 import { keepalivedNeeds } from '../domain/firewall/proxies.ts';
@@ -32,7 +33,7 @@ const configureAndStart: Step<KeepalivedVars> = async (context) => {
   const siteOf = await askSites(context);
   return (host) =>
     serviceTasks(host, siteOf(host)).map((task) =>
-      `file ${CONFIG}` in task.claims
+      hasResource(task, `file ${CONFIG}`)
         ? recording(host, task, ({ changes }) => ({
             before: changes.some(({ from }) => from === 'absent') && writeRecord(recordOf(context.playHosts)),
           }))

@@ -1,3 +1,4 @@
+import { resource } from '../domain/resources.ts';
 import { type Change, defineTask, lines, sh, type TaskType } from '../../lib/index.ts';
 import { askBroker, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { classify } from '../domain/rabbitmq/rules/classify.ts';
@@ -22,7 +23,7 @@ export interface FormationWant {
 export const blank = defineTask<FormationWant, Snapshot>({
   name: 'rabbit-blank',
   title: () => 'broker ready for peer discovery',
-  claims: ({ founder }) => ({ [FIRST_START]: founder.node }),
+  resources: ({ founder }) => [resource(FIRST_START, founder.node)],
   fact: () => askBroker,
   diff(state, want) {
     const { standing, reason } = classify(state, want.founder, want.harmlessUsers);
@@ -39,8 +40,8 @@ export const blank = defineTask<FormationWant, Snapshot>({
 const member = defineTask<FormationWant, Snapshot>({
   name: 'rabbit-discovered',
   title: ({ founder }) => `joined ${founder.node} by peer discovery`,
-  // The same claim as in the role rabbit-join, which runs later and then has nothing left to do.
-  claims: ({ founder }) => ({ 'rabbitmq membership': `${founder.node} disc` }),
+  // The same resource as in the role rabbit-join, which runs later and then has nothing left to do.
+  resources: ({ founder }) => [resource('rabbitmq membership', `${founder.node} disc`)],
   fact: () => askBroker,
   diff(state, want): readonly Change[] {
     const { standing, reason } = classify(state, want.founder, want.harmlessUsers);

@@ -1,3 +1,4 @@
+import { hasResource, resource } from '../domain/resources.ts';
 import { defineTask, type HostView, type RoleHost, type Task } from '../../lib/index.ts';
 import { brokerWriter } from '../domain/rabbitmq/erlang/call.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
@@ -18,10 +19,10 @@ const initialMembers = defineTask<{ readonly count: number }, number | undefined
   name: 'rabbit-initial-members',
   title: ({ count }) => `new quorum queues get ${count} members`,
   logStyle: { isSelfExplanatory: true },
-  claims: ({ count }) => ({ 'rabbitmq initial members': String(count) }),
+  resources: ({ count }) => [resource('rabbitmq initial members', String(count))],
   fact: () => read.certain(),
   diff: (now, { count }, pending) =>
-    now === undefined || now === count || pending.some(({ claims }) => FIRST_START in claims)
+    now === undefined || now === count || pending.some((each) => hasResource(each, FIRST_START))
       ? []
       : [{ what: 'members', from: String(now), to: String(count) }],
   apply: ({ count }) => write(count),

@@ -1,3 +1,4 @@
+import { hasResource, resource } from '../domain/resources.ts';
 import { type Change, defineTask, directory, file, type Task, type TaskType } from '../../lib/index.ts';
 import { brokerWriter } from '../domain/rabbitmq/erlang/call.ts';
 import { askBroker, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
@@ -6,7 +7,7 @@ import { KEY } from './partition-files.ts';
 import type { Handling, PartitionPlan } from './partitions.ts';
 import { DROP_INS, PARTITIONS } from './paths.ts';
 
-/** The claim of the task that restarts a broker to load its configuration. */
+/** The resource of the task that restarts a broker to load its configuration. */
 const CONFIGURATION = 'rabbitmq configuration';
 
 const setHandling = brokerWriter<[Handling]>('broker_config:set_partition_handling', { isPublic: true });
@@ -22,10 +23,10 @@ export interface HandlingWant {
 export const handlingType: TaskType<HandlingWant, Snapshot> = {
   name: 'rabbit-partition-handling',
   title: ({ handling }) => `broker runs with ${KEY} ${handling}`,
-  claims: ({ handling }) => ({ 'rabbitmq partition handling': handling }),
+  resources: ({ handling }) => [resource('rabbitmq partition handling', handling)],
   fact: () => askBroker,
   diff({ live }, { handling }, pending): readonly Change[] {
-    const restarts = pending.some(({ claims }) => FIRST_START in claims || CONFIGURATION in claims);
+    const restarts = pending.some((each) => hasResource(each, FIRST_START) || hasResource(each, CONFIGURATION));
     if (restarts || live?.running !== true || live.partitionHandling === handling) return [];
     return [{ what: KEY, from: live.partitionHandling ?? 'not set', to: handling }];
   },

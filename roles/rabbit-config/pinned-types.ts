@@ -1,3 +1,4 @@
+import { resource } from '../domain/resources.ts';
 import { defineTask, lines, type TaskType } from '../../lib/index.ts';
 import type { Held } from '../domain/rabbitmq/erlang/default-queue-type.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
@@ -22,7 +23,7 @@ const askDepending = brokerReader<[type: string], readonly Held[]>('queue_types:
 export const pinnedTypesType: TaskType<PinnedTypesWant, Depending> = {
   name: 'rabbit-pinned-queue-types',
   title: () => 'virtual hosts with queues keep their default queue type',
-  claims: () => ({ 'default queue type of virtual hosts with queues': 'pinned' }),
+  resources: () => [resource('default queue type of virtual hosts with queues', 'pinned')],
   fact: ({ type }) => askDepending(type),
   diff: (depending) =>
     (depending ?? [])

@@ -1,3 +1,4 @@
+import { resource, resourceNames } from '../domain/resources.ts';
 import type { Pending } from '../../lib/index.ts';
 import type { Entity } from '../domain/rabbitmq/entities/entity.ts';
 import type { Entities, FeatureFlag } from '../domain/rabbitmq/facts/entities.ts';
@@ -8,7 +9,7 @@ const WITHOUT_FLAGS = ['rabbitmq_shovel', 'rabbitmq_federation', 'rabbitmq_auth_
 export function featureFlags(names: readonly string[]): Entity {
   return {
     title: `feature flags ${names.join(', ')}`,
-    claims: { 'rabbitmq feature flags': names.join() },
+    resources: [resource('rabbitmq feature flags', names.join())],
     things: () => names.flatMap((name) => (name === 'all' ? [] : [{ what: 'feature_flag', name } as const])),
     refusal: (state) => refusal(state, names),
     differences(state, pending = []) {
@@ -26,9 +27,8 @@ export function featureFlags(names: readonly string[]): Entity {
 /** In check mode: plugins that would be enabled and may add feature flags. */
 function pendingPlugins(pending: readonly Pending[]): readonly string[] {
   return pending
-    .flatMap(({ claims }) => Object.entries(claims))
-    .filter(([, value]) => value === 'enabled')
-    .flatMap(([item]) => /^rabbitmq plugin (.*)$/.exec(item)?.[1] ?? [])
+    .flatMap((each) => resourceNames(each, 'enabled'))
+    .flatMap((item) => /^rabbitmq plugin (.*)$/.exec(item)?.[1] ?? [])
     .filter((name) => !WITHOUT_FLAGS.includes(name));
 }
 

@@ -1,3 +1,4 @@
+import { resourceNames } from '../domain/resources.ts';
 import { few } from '../domain/few.ts';
 import { readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
 import { type Entity, leftOut, lookupsOf } from '../domain/rabbitmq/entities/entity.ts';
@@ -10,7 +11,7 @@ import type { Entities } from '../domain/rabbitmq/facts/entities.ts';
  */
 export function entitiesOfFile(path: string, isTaken: IsTaken): readonly Entity[] {
   const all = readDefinitions(path);
-  const taken = new Set(all.filter(({ claims }) => Object.keys(claims).some(isTaken)));
+  const taken = new Set(all.filter((each) => resourceNames(each).some(isTaken)));
   if (taken.size === 0) return all;
   const warning = (state: Entities) => {
     const titles = [...taken]

@@ -76,9 +76,9 @@ function entitiesStep(
   const setEntities: ClusterBody<Vars> = async (cluster, context) => {
     const { host, live } = cluster;
     const { query, check, warn } = context;
-    const claimed = new Set((await context.received(replication, () => undefined))?.claimed);
+    const managed = new Set((await context.received(replication, () => undefined))?.managed);
     const byJoin = takenByJoin(host);
-    const isTaken = (item: string) => claimed.has(item) || byJoin(item);
+    const isTaken = (item: string) => managed.has(item) || byJoin(item);
     const mirrored = await withMirroring(context, host, live);
     const own = wanted === wantedEntities ? withInheritedKeys(context, cluster, mirrored) : mirrored;
     const users = [...own.rabbit_entities_users, ...checkUsersOf(host, context)];

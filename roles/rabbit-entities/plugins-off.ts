@@ -1,3 +1,4 @@
+import { resource } from '../domain/resources.ts';
 import { defineTask } from '../../lib/index.ts';
 import { askPlugins, disablePlugins, type Plugins } from '../domain/rabbitmq/tasks/plugins.ts';
 
@@ -5,7 +6,7 @@ import { askPlugins, disablePlugins, type Plugins } from '../domain/rabbitmq/tas
 export const pluginsOff = defineTask<{ readonly names: readonly string[] }, Plugins | undefined>({
   name: 'rabbit-plugins-absent',
   title: ({ names }) => `plugins ${names.join(', ')} absent`,
-  claims: ({ names }) => Object.fromEntries(names.map((name) => [`rabbitmq plugin ${name}`, 'disabled'])),
+  resources: ({ names }) => names.map((name) => resource(`rabbitmq plugin ${name}`, 'disabled')),
   fact: () => askPlugins.certain(),
   diff(state, { names }) {
     if (state === undefined) throw new Error('the broker is not running');

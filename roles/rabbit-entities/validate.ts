@@ -1,3 +1,4 @@
+import { resourceName } from '../domain/resources.ts';
 import { isDeepStrictEqual } from 'node:util';
 import type { RoleHost, ValidateContext } from '../../lib/index.ts';
 import { hasDefinitionsFile, readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
@@ -28,8 +29,9 @@ export function validate(
 }
 
 function refuseTwice(entities: readonly Entity[]): void {
-  const values = new Map<string, string>();
-  for (const [item, value] of entities.flatMap(({ claims }) => Object.entries(claims))) {
+  const values = new Map<string, unknown>();
+  for (const each of entities.flatMap(({ resources }) => resources)) {
+    const [item, value] = [resourceName(each), each.state];
     const earlier = values.get(item);
     if (earlier !== undefined && earlier !== value) {
       const how = [earlier, value].includes('absent')

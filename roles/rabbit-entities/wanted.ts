@@ -1,3 +1,4 @@
+import { hasResource } from '../domain/resources.ts';
 import type { RoleHost } from '../../lib/index.ts';
 import { combined, combinedIfMany } from '../domain/rabbitmq/entities/combined.ts';
 import { definitions, readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
@@ -39,11 +40,11 @@ export function wantedVhosts(own: Vars): readonly Entity[] {
 
 /** A virtual host that is left as it is if it exists: ha-policy may manage its default queue type. */
 function onlyCreated(entity: Entity): Entity {
-  const { title, claims, edits } = entity;
+  const { title, resources, edits } = entity;
   return {
     title,
     things: () => entity.things?.() ?? [],
-    claims: Object.fromEntries(Object.entries(claims).slice(0, 1)),
+    resources: resources.slice(0, 1),
     differences: (state) => entity.differences(state).filter(({ what }) => what === 'virtual host'),
     edits,
   };
@@ -55,7 +56,7 @@ export function wantedEntities(own: Vars, { isTaken }: Circumstances = {}): read
   // RabbitMQ 4.3 accepts them only for exchanges that exist.
   const last = combineKinds(topicKinds(own));
   const isManaged = (item: string) =>
-    isTaken?.(item) || [...first, ...last].some(({ claims }) => item in claims);
+    isTaken?.(item) || [...first, ...last].some((each) => hasResource(each, item));
   const files = own.rabbit_entities_definitions.map((path) =>
     definitions(path, entitiesOfFile(path, isManaged)),
   );

@@ -1,3 +1,4 @@
+import { hasResource, resource } from '../domain/resources.ts';
 import { defineTask, lines } from '../../lib/index.ts';
 import { BROKER_CHAIN } from '../domain/certificates/renewal.ts';
 import { askBroker, isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
@@ -17,7 +18,7 @@ export interface ApplicationWant {
 export const application = defineTask<ApplicationWant, Snapshot>({
   name: 'rabbit-application',
   title: () => 'broker application running',
-  claims: () => ({ 'rabbitmq application': 'running' }),
+  resources: () => [resource('rabbitmq application', 'running')],
   fact: () => askBroker,
   diff(state, { predicting }, pending) {
     if (isRunning(state)) return [];
@@ -25,7 +26,7 @@ export const application = defineTask<ApplicationWant, Snapshot>({
       return [{ what: 'application', from: state.live.pausedWith ? 'paused' : 'stopped', to: 'running' }];
     if (state.foreign) throw new Error(`${state.node} ${silentText(state.foreign)}`);
     const getsAccess = pending.some(
-      ({ type, claims }) => type === 'erlang-cookie' || BROKER_CHAIN.some((path) => `file ${path}` in claims),
+      (each) => each.type === 'erlang-cookie' || BROKER_CHAIN.some((path) => hasResource(each, `file ${path}`)),
     );
     if (predicting && (state.silent === undefined || getsAccess)) return [];
     throw new Error(

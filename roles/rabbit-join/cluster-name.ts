@@ -1,3 +1,4 @@
+import { resource } from '../domain/resources.ts';
 import { defineTask, type HostView, type Task } from '../../lib/index.ts';
 import { madeInCluster } from '../domain/ownership/in-cluster.ts';
 import { askBroker, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
@@ -8,7 +9,7 @@ import { writer } from '../domain/rabbitmq/writer/writer.ts';
 export const clusterName = defineTask<{ readonly name: string }, Snapshot>({
   name: 'rabbit-cluster-name',
   title: ({ name }) => `cluster name ${name}`,
-  claims: ({ name }) => ({ 'rabbitmq cluster name': name }),
+  resources: ({ name }) => [resource('rabbitmq cluster name', name)],
   fact: () => askBroker,
   diff(state, { name }) {
     const { clusterName: now } = liveOf(state);

@@ -1,3 +1,4 @@
+import { resource } from '../domain/resources.ts';
 import { type Change, defineTask, lines, type Script } from '../../lib/index.ts';
 import { askBroker, isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { classify } from '../domain/rabbitmq/rules/classify.ts';
@@ -24,7 +25,7 @@ export interface MemberWant {
 export const member = defineTask<MemberWant, Snapshot>({
   name: 'rabbit-member',
   title: ({ founder }) => `member of the cluster of ${founder.node}`,
-  claims: ({ founder, nodeType }) => ({ 'rabbitmq membership': `${founder.node} ${nodeType}` }),
+  resources: ({ founder, nodeType }) => [resource('rabbitmq membership', `${founder.node} ${nodeType}`)],
   fact: () => askBroker,
   diff,
   apply: (want, _changes, state) => lines(underLock, apply(want, state)),

@@ -1,3 +1,4 @@
+import { resource } from '../domain/resources.ts';
 import { type Change, defineTask, lines, type Script, type Secret } from '../../lib/index.ts';
 import { userEdits } from '../domain/rabbitmq/entities/user.ts';
 import { askBroker, type BrokerUser, type Live, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
@@ -24,7 +25,7 @@ export type BrokerUserWant =
 export const brokerUser = defineTask<BrokerUserWant, Snapshot>({
   name: 'rabbit-user',
   title: ({ name, state = 'present' }) => `broker user ${name} ${state}`,
-  claims: ({ name, state = 'present' }) => ({ [`rabbitmq user ${name}`]: state }),
+  resources: ({ name, state = 'present' }) => [resource(`rabbitmq user ${name}`, state)],
   fact: () => askBroker,
   diff,
   apply,

@@ -2,7 +2,7 @@ import type { HostView } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
 import { listedDestinations } from '../domain/ownership/listed-entities.ts';
 import { entryOf } from '../domain/ownership/recording.ts';
-import { claimOf } from '../domain/rabbitmq/entities/claim.ts';
+import { entityName } from '../domain/rabbitmq/entities/entity-name.ts';
 import type { ManagedItem } from '../domain/rabbitmq/entities/managed-item.ts';
 
 interface HasItem {
@@ -15,10 +15,10 @@ export function bindingsToQueues<T extends HasItem>(leftovers: readonly T[]): Re
   const incoming = new Map<string, { readonly binding: T; readonly source: string }[]>();
   for (const each of leftovers) {
     const { item } = each;
-    if (item.what === 'queue') destinations.add(claimOf('queue', item.vhost, item.name));
+    if (item.what === 'queue') destinations.add(entityName('queue', item.vhost, item.name));
     if (item.what !== 'binding') continue;
-    const destination = claimOf(item.destination_type, item.vhost, item.destination);
-    const source = claimOf('exchange', item.vhost, item.source);
+    const destination = entityName(item.destination_type, item.vhost, item.destination);
+    const source = entityName('exchange', item.vhost, item.source);
     incoming.set(destination, [...(incoming.get(destination) ?? []), { binding: each, source }]);
   }
   const kept = new Set<T>();

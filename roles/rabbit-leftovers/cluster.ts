@@ -102,7 +102,7 @@ function leftoverOf(item: ManagedItem, { setting }: Host): readonly Leftover[] {
   const removal: Entity = {
     ...entity,
     title: `default queue type ${type} on ${item.vhost}`,
-    claims: {},
+    resources: [],
     differences: (state) => entity.differences(state).filter(({ what }) => what !== 'virtual host'),
   };
   return [{ item, removal }];

@@ -1,3 +1,4 @@
+import { resourceNames } from '../domain/resources.ts';
 import type { HostView } from '../../lib/index.ts';
 import { absentKinds } from '../domain/rabbitmq/entities/kinds.ts';
 import type { ManagedItem } from '../domain/rabbitmq/entities/managed-item.ts';
@@ -14,10 +15,10 @@ export function deletedBefore({ hosts, pending }: Context, host: HostView): (ite
   const own = varsOf<Vars>(host, entitiesSettings);
   const removers = [...Object.values(absentKinds(own)).flat(), ...hosts.flatMap(({ name }) => pending(name))];
   const absent = new Set(
-    removers.flatMap(({ claims }) => Object.keys(claims).filter((key) => claims[key] === 'absent')),
+    removers.flatMap((each) => resourceNames(each, 'absent')),
   );
   return (item) =>
     ('vhost' in item && own.rabbit_entities_vhosts_absent.includes(item.vhost)) ||
     ('user' in item && own.rabbit_entities_users_absent.includes(item.user)) ||
-    Object.keys(removalOf(item)?.claims ?? {}).some((claim) => absent.has(claim));
+    resourceNames(removalOf(item) ?? {}).some((name) => absent.has(name));
 }

@@ -1,3 +1,4 @@
+import { hasResource } from '../domain/resources.ts';
 import { defineFact, type HostView, sh, type Task } from '../../lib/index.ts';
 import { proxyStopped } from '../domain/former-proxies/tasks.ts';
 import { serverName } from '../domain/haproxy/names.ts';
@@ -34,7 +35,7 @@ export async function formerProxyTasks(
     ({ name }) =>
       // A broker may be a proxy of another cluster.
       uses.get(name)?.servers.includes(serverName(name)) &&
-      !context.pending(name).some(({ claims }) => 'former proxy' in claims),
+      !context.pending(name).some((each) => hasResource(each, 'former proxy')),
   );
   if (former.length === 0) return new Map();
   if (!isWhole(context)) return undefined;

@@ -1,3 +1,4 @@
+import { hasResource } from '../domain/resources.ts';
 import { defineFact, type HostView, sh } from '../../lib/index.ts';
 import { RESET } from '../domain/keepalived/connections.ts';
 import { isDropIn, keepalivedLinks } from '../domain/keepalived/networkd.ts';
@@ -26,7 +27,7 @@ export async function isKeepalivedFileNeeded(
   if (path === RESET) {
     if (host.setting(keepalivedSettings, 'keepalived_reset_connections')) return true;
     // Check mode has predicted the new configuration.
-    if (context.pending(host.name).some(({ claims }) => 'file /etc/keepalived/keepalived.conf' in claims))
+    if (context.pending(host.name).some((each) => hasResource(each, 'file /etc/keepalived/keepalived.conf')))
       return false;
     return (await context.query([host], needsReset)).get(host.name) !== false;
   }

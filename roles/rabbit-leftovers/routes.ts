@@ -1,5 +1,5 @@
 import type { HostView } from '../../lib/index.ts';
-import { claimOf } from '../domain/rabbitmq/entities/claim.ts';
+import { entityName } from '../domain/rabbitmq/entities/entity-name.ts';
 import type { ManagedItem } from '../domain/rabbitmq/entities/managed-item.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 import type { Named } from '../domain/rabbitmq/facts/entities.ts';
@@ -35,7 +35,7 @@ export async function usedRoutes<T extends { readonly item: ManagedItem }>(
   const leaving = new Set(going.map(({ item }) => idOf(item)));
   const used = new Set<T>();
   const keep = (vhost: string, name: string) => {
-    const exchange = byId.get(claimOf('exchange', vhost, name));
+    const exchange = byId.get(entityName('exchange', vhost, name));
     if (exchange) used.add(exchange);
   };
   for (const feeder of feeders) if (!leaving.has(idOf(feeder))) keep(feeder.vhost, feeder.to);
@@ -53,5 +53,5 @@ export async function usedRoutes<T extends { readonly item: ManagedItem }>(
 
 function idOf(item: ManagedItem): string | undefined {
   const isNamed = item.what === 'queue' || item.what === 'exchange' || item.what === 'policy';
-  return isNamed ? claimOf(item.what, item.vhost, item.name) : undefined;
+  return isNamed ? entityName(item.what, item.vhost, item.name) : undefined;
 }

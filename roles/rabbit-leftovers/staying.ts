@@ -1,7 +1,8 @@
+import { hasResource } from '../domain/resources.ts';
 import type { HostView } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
 import { CHECK_USER } from '../domain/haproxy/check-user.ts';
-import { claimOf } from '../domain/rabbitmq/entities/claim.ts';
+import { entityName } from '../domain/rabbitmq/entities/entity-name.ts';
 import type { Entity } from '../domain/rabbitmq/entities/entity.ts';
 import type { ManagedItem } from '../domain/rabbitmq/entities/managed-item.ts';
 import { askOccupied } from '../domain/rabbitmq/entities/replication.ts';
@@ -117,13 +118,13 @@ async function boundExchanges(
   for (const { item } of present) {
     if (item.what !== 'binding') continue;
     const ends = new Set([item.source, ...(item.destination_type === 'exchange' ? [item.destination] : [])]);
-    for (const name of ends) count(claimOf('exchange', item.vhost, name));
+    for (const name of ends) count(entityName('exchange', item.vhost, name));
   }
   const delaying = state.exchanges.filter(({ type }) => type === 'x-delayed-message');
   return exchanges
     .filter(
       ({ vhost, name }, at) =>
-        counts?.[at] !== (going.get(claimOf('exchange', vhost, name)) ?? 0) ||
+        counts?.[at] !== (going.get(entityName('exchange', vhost, name)) ?? 0) ||
         delaying.some((each) => each.vhost === vhost && each.name === name),
     )
     .map(({ each }) => each);
@@ -148,7 +149,7 @@ async function mirroringPolicies(
     if (!('ha-mode' in Object(policy(vhost, name)?.definition))) return [];
     const heir = vhost === mainVhost ? main : copyName(main);
     if (heir === name) return hasNoCopies ? [] : { each, vhost };
-    const isComing = pending(host.name).some(({ claims }) => claimOf('policy', vhost, heir) in claims);
+    const isComing = pending(host.name).some((each) => hasResource(each, entityName('policy', vhost, heir)));
     return policy(vhost, heir) || isComing ? [] : { each, vhost };
   });
   if (last.length === 0) return [];

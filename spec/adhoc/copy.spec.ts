@@ -33,7 +33,7 @@ describe('copy @ci', () => {
 
   it('keeps programs executable unless a mode is given', () => {
     const wanted = (rest: Partial<Copy>) =>
-      JSON.stringify(tasks('tool', '/opt/', rest).map(({ claims }) => claims));
+      JSON.stringify(tasks('tool', '/opt/', rest).map(({ resources }) => resources));
     assert.equal(wanted({}), wanted({ mode: '0755' }));
     assert.notEqual(wanted({}), wanted({ mode: '0700' }));
   });

@@ -1,3 +1,4 @@
+import { statesOf } from '../resources.ts';
 import assert from 'node:assert/strict';
 import { defineTask } from '../../lib/model/define-task.ts';
 import { uploadedPath } from '../../lib/model/task.ts';
@@ -12,7 +13,7 @@ describe('defineTask', () => {
     assert.equal(task.type, 'thing');
     assert.equal(task.title, 'x');
     assert.equal(task.always, false);
-    assert.deepEqual(task.claims, { 'thing x': 'new' });
+    assert.deepEqual(statesOf(task), { 'thing x': 'new' });
     assert.equal(task.probe.script.reveal(), 'get x');
     const assessment = task.assess(reply('old'), []);
     assert.deepEqual(assessment.changes, [{ what: 'value', from: 'old', to: 'new' }]);

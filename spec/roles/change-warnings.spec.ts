@@ -1,3 +1,4 @@
+import { resourcesOf } from '../resources.ts';
 import assert from 'node:assert/strict';
 import { defineFact, defineTask, sh, type Task, type Vars } from '../../lib/index.ts';
 import { noExtraVars } from '../../lib/inventory/vars/extra-vars.ts';
@@ -9,7 +10,7 @@ import { knownHost } from '../known-host.ts';
 const change = defineTask<{ readonly from: string }, string>({
   name: 'change',
   title: () => 'change',
-  claims: () => ({ 'file /etc/rabbitmq/tls/certificate.pem': 'new' }),
+  resources: () => resourcesOf({ 'file /etc/rabbitmq/tls/certificate.pem': 'new' }),
   fact: () => defineFact({ name: 'nothing', script: sh`:`, parse: () => '' }),
   diff: (_state, { from }) => [{ what: 'resource', from, to: 'new' }],
   apply: () => sh`:`,

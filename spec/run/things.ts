@@ -36,7 +36,7 @@ export function thingValue(name: string, script: Script, joint?: Joint): Fact<st
 export const thingType: TaskType<ThingWant, string> = {
   name: 'thing',
   title: ({ name }) => name,
-  claims: ({ name, value }) => ({ [`thing ${name}`]: value }),
+  resources: ({ name, value }) => [{ kind: 'thing', id: name, state: value }],
   fact: ({ name }) => thingValue(name, sh`get ${name}`),
   diff: (state, { value }) => (state === value ? [] : [{ what: 'value', from: state, to: value }]),
   apply: ({ name, value }) => sh`put ${name} ${value}`,

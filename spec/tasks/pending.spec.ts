@@ -1,5 +1,6 @@
+import { resourcesOf } from '../resources.ts';
 import assert from 'node:assert/strict';
-import type { Pending, Task } from '../../lib/model/task.ts';
+import type { Task } from '../../lib/model/task.ts';
 import { sha256Of } from '../../lib/tasks/files/support/checksum.ts';
 import {
   archive,
@@ -19,9 +20,9 @@ const isTask = (given: object): given is Task => 'assess' in given;
 function changes(
   task: Task,
   stdout: string,
-  ...earlier: readonly (Pending['claims'] | Task)[]
+  ...earlier: readonly (Record<string, string> | Task)[]
 ): readonly string[] {
-  const pending = earlier.map((each) => ({ task: 'earlier', ...(isTask(each) ? each : { claims: each }) }));
+  const pending = earlier.map((each) => ({ task: 'earlier', ...(isTask(each) ? each : { resources: resourcesOf(each) }) }));
   return task.assess({ code: 0, stdout, stderr: '' }, pending).changes.map(({ what }) => what);
 }
 

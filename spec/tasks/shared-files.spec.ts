@@ -5,7 +5,6 @@ import {
   archive,
   authorizedKey,
   cron,
-  defineTask,
   directory,
   file,
   hostname,
@@ -17,7 +16,7 @@ import {
   type Task,
   timezone,
 } from '../../lib/index.ts';
-import { ClaimBook } from '../../lib/run/predict/claims.ts';
+import { ResourceBook } from '../../lib/run/predict/resource-book.ts';
 import { STAMP } from '../../lib/tasks/transfers/replace-tree.ts';
 import { assessed } from '../support/decisions.ts';
 import { emptyFolder, meetContract, publicKey, runHere } from '../support/local-contract.ts';
@@ -41,31 +40,10 @@ describe('task types that share a file', () => {
   it('are refused beside a task that writes all of it', () => {
     for (const [own, tasks] of Object.entries(editors))
       for (const task of tasks)
-        assert.throws(() => new ClaimBook().add([file({ path: own, content: '# mine\n' }), task]), {
+        assert.throws(() => new ResourceBook().add([file({ path: own, content: '# mine\n' }), task]), {
           message: new RegExp(`different states of file ${own} `),
         });
-    new ClaimBook().add([file({ path: '/etc/hostname', content: 'web\n' }), hostname({ name: 'web' })]);
-  });
-
-  it('have claims among their resources', () => {
-    const claims = { 'file /a': 'absent', 'secret file /a': 'yes', 'file of b': 'c', d: 'e' };
-    const { resources = [] } = defineTask<null, null>({
-      name: 'old',
-      title: () => 'old',
-      claims: () => claims,
-      fact: () => ({ name: 'nothing', script: sh`:`, parse: () => null }),
-      diff: () => [],
-      apply: () => sh`:`,
-    })(null);
-    assert.deepEqual(
-      resources.map(({ kind, id, isSecret }) => [kind, id, isSecret]),
-      [
-        ['file', '/a', true],
-        ['secret file', '/a', true],
-        ['file of b', '', undefined],
-        ['d', '', undefined],
-      ],
-    );
+    new ResourceBook().add([file({ path: '/etc/hostname', content: 'web\n' }), hostname({ name: 'web' })]);
   });
 
   describe('in a home', () => {

@@ -53,7 +53,7 @@ const isUp = (name: string) =>
 const flagType: TaskType<Flag, boolean> = {
   name: 'flag',
   title: ({ name }) => `flag ${name}`,
-  claims: ({ name }) => ({ [`flag ${name}`]: 'up' }),
+  resources: ({ name }) => [{ kind: 'flag', id: name, state: 'up' }],
   fact: ({ name }) => isUp(name),
   diff: (isUp) => (isUp ? [] : [{ what: 'up' }]),
   apply: ({ name }) => sh`raise ${name}`,

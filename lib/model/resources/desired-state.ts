@@ -1,4 +1,4 @@
-import { withClaims } from './claims.ts';
+import { getOrInsert } from '../../util/get-or-insert.ts';
 import type { Pending } from './pending.ts';
 import { nameOf, type Properties, type Resource } from './resource.ts';
 
@@ -9,24 +9,15 @@ export interface DesiredState extends Omit<Resource, 'state'> {
   readonly state: Properties;
 }
 
-/** By the claims of a task. Validation, the run and the history of a host each need its desired states. */
-const cache = new WeakMap<
-  object,
-  { readonly resources: unknown; readonly desiredStates: readonly DesiredState[] }
->();
+/** Validation, the run and the history of a host each need the desired states of a task. */
+const cache = new WeakMap<readonly Resource[], readonly DesiredState[]>();
 
-/** What a task wants. A program may have written it by hand, or have replaced its claims. */
-export function desiredStatesOf({
-  claims,
-  resources = [],
-}: Pick<Pending, 'claims' | 'resources'>): readonly DesiredState[] {
-  const known = cache.get(claims);
-  if (known?.resources === resources) return known.desiredStates;
-  const desiredStates = withClaims(resources, claims).map((each) =>
-    Object.assign(each, { name: nameOf(each), state: propertiesOf(each.state) }),
+/** What a task wants. */
+export function desiredStatesOf({ resources }: Pick<Pending, 'resources'>): readonly DesiredState[] {
+  if (resources === undefined) return [];
+  return getOrInsert(cache, resources, () =>
+    resources.map((each) => ({ ...each, name: nameOf(each), state: propertiesOf(each.state) })),
   );
-  cache.set(claims, { resources, desiredStates });
-  return desiredStates;
 }
 
 function propertiesOf(state: Resource['state']): Properties {

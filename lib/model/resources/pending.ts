@@ -1,4 +1,3 @@
-import type { Claims } from './claims.ts';
 import type { Resource } from './resource.ts';
 
 /** An earlier task on the same host that check mode did not apply, and what it manages. */
@@ -6,8 +5,6 @@ export interface Pending {
   readonly task: string;
   /** The name of its task type, as in `file`. */
   readonly type?: string;
-  /** Its resources in the older form. */
-  readonly claims: Claims;
   /** Its resources, and then what it leaves. Read them with `predicted`. */
   readonly resources?: readonly Resource[] | undefined;
 }

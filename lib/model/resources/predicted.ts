@@ -5,7 +5,7 @@ import { pendingSummary } from './pending-summary.ts';
 import type { PropertiesOf } from './resource.ts';
 
 /** The desired state of an earlier task that check mode did not apply. */
-export interface PendingState<Kind extends string> extends Pick<DesiredState, 'id' | 'isVague' | 'claim'> {
+export interface PendingState<Kind extends string> extends Pick<DesiredState, 'id'> {
   readonly state: PropertiesOf<Kind>;
   /** The task's index among the pending ones. */
   readonly at: number;
@@ -41,9 +41,9 @@ export function predicted<Kind extends string>(
   id: string,
 ): PropertiesOf<Kind> | undefined {
   let all: PropertiesOf<string> | undefined;
-  for (const { state, isVague } of pendingStates<string>(pending, kind, id)) {
+  for (const { state } of pendingStates<string>(pending, kind, id)) {
     const isNew = state['exists'] === false || all?.['exists'] === false;
-    all = isVague ? undefined : { ...(isNew ? {} : all), ...state };
+    all = { ...(isNew ? {} : all), ...state };
   }
   return all as PropertiesOf<Kind> | undefined;
 }

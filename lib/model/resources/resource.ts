@@ -69,10 +69,6 @@ export interface Resource<Kind extends string = string> {
   readonly isUnchanged?: boolean;
   /** @internal */
   readonly readText?: () => string | undefined;
-  /** The whole state in one word. Only with it the resource is among the `claims` of the task, which released programs read. */
-  readonly claim?: string | undefined;
-  /** Made from a claim: its state only tells whether the thing exists. */
-  readonly isVague?: true;
   /** Whether this desired state still holds after a task that wants another value of the property. Default: no. */
   tolerates?(property: string, other: PropertiesOf<Kind>): boolean;
   /** Whether the task only makes room for a later one of its step that wants this. Its desired state then does not count. */

@@ -5,7 +5,7 @@ import { strictFailure } from '../../model/results/strict.ts';
 import { isStrictCode, withDeclaration } from '../../model/results/warning-codes.ts';
 import type { Assessment, Predicted } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
-import { resourcesBeside } from '../predict/claims.ts';
+import { resourcesBeside } from '../predict/resource-book.ts';
 import { refuseWithoutUser, unanswered } from './failures.ts';
 import { checkGuard } from './guards.ts';
 import type { HostStep } from './step.ts';

@@ -29,7 +29,7 @@ export async function insertContinuation(
   };
   const { continuation: _, ...rest } = behindBarrier(task);
   const title = continuationTitle(task);
-  const placeholder = { ...rest, type: 'result', title, options: {}, claims: {}, resources: [] };
+  const placeholder = { ...rest, type: 'result', title, options: {}, resources: [] };
   const reportInstead = (own: Outcome) =>
     insert([placeholder]).every((added) => report(added, { ...own, durationMs: 0 }, list));
   // A plan must allow the follow-up tasks of every result that the task can have.

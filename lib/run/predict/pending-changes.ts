@@ -2,7 +2,7 @@ import { type DesiredState, desiredStatesOf } from '../../model/resources/desire
 import { pendingStates, predicted } from '../../model/resources/predicted.ts';
 import { DISCARDED_FILE } from '../../model/resources/resource.ts';
 import type { Assessment, Change, Pending, Task } from '../../model/task.ts';
-import { isSameValue } from './claims.ts';
+import { isSameValue } from './resource-book.ts';
 import { type Cause, causesOfDoubt, filledBy } from './side-effects.ts';
 
 /** Limits the size of each task's event in a playbook with many commands. */
@@ -92,7 +92,7 @@ export class PendingChanges {
 
   /** Records a task that would make these changes. Without them, it might change something. */
   record(task: Task, isSelfContained: boolean, changes?: readonly Change[]): void {
-    const { type, title, claims, resources, sideEffects } = task;
+    const { type, title, resources, sideEffects } = task;
     if (changes) this.#certain.add(this.#pending.length);
     const effects = sideEffects?.(changes);
     // The scripts of self-contained roles concern only their own programs.
@@ -100,7 +100,7 @@ export class PendingChanges {
       this.#causes.push({ title, at: this.#pending.length, effects, isSelfContained });
     for (const filled of filledBy(task))
       this.#causes.push({ title, at: this.#pending.length, effects: filled, isSelfContained });
-    this.#pending.push({ task: title, type, claims, resources });
+    this.#pending.push({ task: title, type, resources });
     this.#last = title;
   }
 
@@ -114,10 +114,8 @@ export class PendingChanges {
     const desiredStates = desiredStatesOf(task);
     return (
       desiredStates.length > 0 &&
-      desiredStates.every(({ kind, id, state, claim, isVague }) => {
-        const last = pendingStates(this.#pending, kind, id).findLast(({ at }) => this.#certain.has(at));
-        if (last === undefined) return false;
-        if (isVague || last.isVague) return claim !== undefined && claim === last.claim;
+      desiredStates.every(({ kind, id, state }) => {
+        if (!pendingStates(this.#pending, kind, id).some(({ at }) => this.#certain.has(at))) return false;
         const known = predicted(this.#pending, kind, id);
         return (
           !task.predicts && Object.entries(state).every(([name, value]) => isSameValue(known?.[name], value))

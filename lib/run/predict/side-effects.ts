@@ -26,7 +26,7 @@ export function causesOfDoubt(
 ): readonly Cause[] {
   if (causes.length === 0) return [];
   const own = desiredStatesOf(task);
-  const desiredStates = own.length > 0 ? own : desiredStatesOf({ claims: {}, resources: leaves?.() });
+  const desiredStates = own.length > 0 ? own : desiredStatesOf({ resources: leaves?.() });
   return causes.filter(({ at, effects }) => {
     // A task in between may have set the resource.
     const open = desiredStates.filter(
@@ -40,7 +40,7 @@ export function causesOfDoubt(
 }
 
 /** The directories that a task fills as a whole, as with an archive or a clone. */
-export function filledBy(task: Pick<Task, 'claims' | 'resources'>): readonly Cause['effects'][] {
+export function filledBy(task: Pick<Task, 'resources'>): readonly Cause['effects'][] {
   return desiredStatesOf(task)
     .filter(({ kind, state }) => kind === 'file' && state['type'] === 'directory' && state['content'])
     .map(({ id }) => ({ fills: id }));

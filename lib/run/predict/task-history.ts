@@ -5,7 +5,7 @@ import { parentsOf } from '../../model/resources/resource.ts';
 import type { Change, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
-import { disagreement } from './claims.ts';
+import { disagreement } from './resource-book.ts';
 
 /** What a finished task required of a resource. */
 interface Earlier {

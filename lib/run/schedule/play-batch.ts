@@ -8,7 +8,7 @@ import { asPlayError, type PlayError } from '../../util/errors.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { defaultCacheDir } from '../options.ts';
-import { ClaimBook } from '../predict/claims.ts';
+import { ResourceBook } from '../predict/resource-book.ts';
 import { type StepCall, taskMistakes } from '../prepare/mistakes/task-mistakes.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import { handoffContext } from '../prepare/steps/handoffs.ts';
@@ -76,7 +76,7 @@ export class PlayBatch {
   /** The first host on which a task has failed. It may still be running the `always` tasks of its blocks. */
   failing: string | undefined;
   markersRead: Promise<unknown> | undefined;
-  readonly #claims = new Map<string, ClaimBook>();
+  readonly #books = new Map<string, ResourceBook>();
   readonly warn: CodedWarn = (text, code) => this.running.emit({ type: 'warning', code, text });
 
   constructor(play: PlannedPlay, hosts: readonly InventoryHost[], running: Running, how: BatchOptions = {}) {
@@ -224,9 +224,9 @@ export class PlayBatch {
     };
   }
 
-  /** `preTasks` have their own claims: they often set a temporary state that later tasks end, such as a stopped service. */
+  /** `preTasks` have their own book: they often set a temporary state that later tasks end, such as a stopped service. */
   claim(host: string, tasks: readonly Task[], { role }: PlannedStep): void {
     for (const [name, own] of groupBy(tasks, (task) => task.options.on ?? host))
-      getOrInsert(this.#claims, `${role === 'preTasks'} ${name}`, () => new ClaimBook()).add(own);
+      getOrInsert(this.#books, `${role === 'preTasks'} ${name}`, () => new ResourceBook()).add(own);
   }
 }

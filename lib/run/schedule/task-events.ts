@@ -1,3 +1,4 @@
+import { desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { BUILT_AT } from '../../model/built-at.ts';
 import { isRescue } from '../../model/flow/block.ts';
 import { isInHandler } from '../../model/flow/handler-block.ts';
@@ -114,7 +115,7 @@ function placeOf(task: Task): Place | undefined {
 /** With this id, `resume` finds the changes that a play with `always` has reverted. */
 function stateIdOf(task: Task, host: string, { playbook, redactor }: Running): { stateId?: string } {
   if (task.always || !playbook.plays.some(({ always }) => always)) return {};
-  const name = Object.keys(task.claims)[0] ?? task.resources?.[0]?.id ?? task.title;
+  const name = desiredStatesOf(task)[0]?.name ?? task.title;
   return {
     stateId: isHandlerTask(task) ? '' : hashOf([task.options.on ?? host, redactor.clean(name)]).slice(0, 12),
   };

@@ -13,13 +13,12 @@ export function hostCopy(task: Task, decorate: (task: Task) => Task): Task {
 
 /** The fields of a task that depend on the content of its sources. */
 export function sourceFields(task: Task): Partial<Task> {
-  const { sources, probe, assess, claims, resources, sideEffects, accounts } = task;
+  const { sources, probe, assess, resources, sideEffects, accounts } = task;
   const { isVerifiable = false, hasUndo = false, predicts = false } = task;
   return {
     sources,
     probe,
     assess,
-    claims,
     resources,
     sideEffects,
     accounts,

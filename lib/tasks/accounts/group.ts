@@ -42,7 +42,6 @@ export const groupType: BuiltInType<GroupWant, GroupState> = {
       kind: 'group',
       id: name,
       state: { exists: state !== 'absent', gid },
-      claim: `${state} ${gid ?? ''}`.trim(),
     },
   ],
   validate: ({ name }) => validateName('group', name, ACCOUNT),

@@ -27,7 +27,7 @@ export function userResource(want: UserWant): Resource<'user'> {
  * @throws Error if the task wants something that `useradd` would choose
  */
 export function userAfter(now: UserState, want: UserWant, pending: readonly Pending[]): UserState {
-  const desiredStates = pendingStates(pending, 'user', want.name).filter(({ isVague }) => !isVague);
+  const desiredStates = pendingStates(pending, 'user', want.name);
   if (desiredStates.length === 0) return now;
   let known: { readonly [Key in keyof Account]?: Account[Key] | undefined } | undefined = now.account;
   let { hasOtherPassword = false } = now;

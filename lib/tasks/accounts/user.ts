@@ -7,7 +7,6 @@ import type { BuiltInType, Change, Pending } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { refuseMounts } from '../files/support/mounts.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
-import { fingerprint } from '../support/fingerprint.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
 import { hostPath } from '../support/paths.ts';
 import { isNew } from '../support/removable.ts';
@@ -25,7 +24,7 @@ export const userType: BuiltInType<UserWant, UserState> = {
   name: 'user',
   argumentShape: SHAPES.UserWant,
   title: ({ name, state }) => `user ${name}${state === 'absent' ? ' absent' : ''}`,
-  resources: (want) => [{ ...userResource(want), claim: claimOf(want) }],
+  resources: (want) => [userResource(want)],
   leaves: ({ account }, want) =>
     account && !isHomeChanged(account, want)
       ? []
@@ -65,11 +64,6 @@ export const userType: BuiltInType<UserWant, UserState> = {
  * user({ name: 'deploy', groups: ['adm'], shell: '/bin/bash' })
  */
 export const user = defineTask(userType);
-
-function claimOf({ name: _, state, password, passwordHash = password, ...rest }: UserWant): string {
-  if (state === 'absent') return state;
-  return JSON.stringify({ ...rest, passwordHash: passwordHash && fingerprint(passwordHash) });
-}
 
 function validate(want: UserWant): void {
   validateName('user', want.name, ACCOUNT);

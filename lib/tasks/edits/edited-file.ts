@@ -175,8 +175,8 @@ export function editType<Want>(
       const edit = editOf(want);
       const { file, part, desired } = edit;
       return [
-        { ...editedResource(file.path, file), isSecret: isHidden(edit), claim: 'lines' },
-        { kind: 'line', id: `${hostPath(file.path)} ${part}`, state: desired, claim: desired },
+        { ...editedResource(file.path, file), isSecret: isHidden(edit) },
+        { kind: 'line', id: `${hostPath(file.path)} ${part}`, state: desired },
         ...Object.entries(edit.more ?? {}).map(([id, state]) => ({
           kind: 'line',
           id: `${hostPath(file.path)} ${id}`,

@@ -102,15 +102,13 @@ export const directoryType: BuiltInType<DirectoryWant, DirectoryState> = {
 export const directory = defineTask(directoryType);
 
 function resource(want: DirectoryWant): Resource {
-  const { path, state, owner, group, mode, recurse } = want;
-  const words = ['directory', owner && `owner ${owner}`, group && `group ${group}`, mode];
+  const { path, state, recurse } = want;
   return {
     ...pathResource(
       path,
       { exists: state !== 'absent', type: 'directory', recurse: recurse || undefined },
       want,
     ),
-    claim: state === 'absent' ? state : words.filter(Boolean).join(' '),
     ...(state === 'absent' && { yieldsTo: isLink }),
   };
 }

@@ -91,7 +91,6 @@ export const fileType: BuiltInType<FileWant, FileState> = {
   resources: (want) => [
     Object.assign(fileResource(want.path, want, fingerprint(contentOf(want)?.sha256)), {
       isSecret: contentOf(want)?.secret ?? want.secret,
-      claim: claim(want),
     }),
   ],
   leaves({ entry }, want) {
@@ -167,11 +166,6 @@ function contentOf(want: FileWant): Content | undefined {
       : localContent(want.source, want.secret, want.decrypt);
   contents().set(want, content);
   return content;
-}
-
-function claim(want: FileWant): string {
-  const { owner = '', group = '', mode = '' } = want;
-  return want.state === 'absent' ? 'absent' : fingerprint(contentOf(want)?.sha256, owner, group, mode);
 }
 
 function validate(want: FileWant): void {

@@ -37,7 +37,7 @@ export const linkType: BuiltInType<LinkWant, LinkState> = {
   argumentShape: SHAPES.LinkWant,
   title: ({ path, to }) => `link ${path} → ${to}`,
   resources: ({ path, to }) => [
-    { ...pathResource(path, { exists: true, type: 'link', content: to }), claim: `link → ${to}` },
+    pathResource(path, { exists: true, type: 'link', content: to }),
   ],
   predict,
   builtInRemoval: ({ path }) => [removablePath({ path }, 'link')],

@@ -39,7 +39,7 @@ export const packageFilesType: TaskType<PackageFilesWant, PackageState> = {
   resources: ({ files }) =>
     files.flatMap((file) => [
       { kind: 'package', id: packageOf(file).name, state: { exists: true } },
-      { kind: 'file of package', id: packageOf(file).name, state: file.sha256, claim: file.sha256 },
+      { kind: 'file of package', id: packageOf(file).name, state: file.sha256 },
     ]),
   sideEffects: (_want, changes) => (changes ? packageEffects(changes) : 'additions'),
   localPaths: ({ files }, absolute) => ({

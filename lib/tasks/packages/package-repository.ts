@@ -42,7 +42,7 @@ export const packageRepositoryType: TaskType<PackageRepositoryWant, PackageRepos
   argumentShape: SHAPES.PackageRepositoryWant,
   title: ({ name, state }) => `package repository ${name}${state === 'absent' ? ' absent' : ''}`,
   resources: (want) => [
-    { kind: 'package repository', id: want.name, state: desiredStateOf(want), claim: desiredStateOf(want) },
+    { kind: 'package repository', id: want.name, state: desiredStateOf(want) },
   ],
   leaves: ({ manager }, want) =>
     filesOf(manager, want).files.map(({ path }) =>

@@ -37,7 +37,6 @@ export const packageType: TaskType<PackageWant, PackageState> = {
         version: want.state === 'latest' ? want.state : want.version,
         hold: want.hold,
       },
-      claim: want.state ?? 'present',
     })),
   sideEffects: ({ state }, changes) =>
     changes ? packageEffects(changes) : state === 'absent' ? 'anything' : 'additions',
@@ -112,8 +111,7 @@ function parse({ stdout }: Reply, want: PackageWant): PackageState {
 
 function predict(now: PackageState, want: PackageWant, pending: readonly Pending[]): PackageState {
   const desiredStates = namesOf(want)
-    .flatMap((name) => pendingStates(pending, 'package', name))
-    .filter(({ isVague }) => !isVague);
+    .flatMap((name) => pendingStates(pending, 'package', name));
   if (desiredStates.length === 0) return now;
   const [installed, newer] = [new Map(now.installed), new Map(now.newer)];
   const [broken, held, automatic] = [new Set(now.broken), new Set(now.held), new Set(now.automatic)];

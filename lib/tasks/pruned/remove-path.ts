@@ -29,7 +29,7 @@ const UNITS = '/etc/systemd/system';
 export const removePath = defineTask<PathRemoval, Found>({
   name: 'removal',
   title: (want) => `${typeOf(want)} ${want.path} absent`,
-  resources: ({ path }) => [{ ...pathResource(path, { exists: false }), claim: 'absent' }],
+  resources: ({ path }) => [pathResource(path, { exists: false })],
   fact: (want) => ({
     name: `path ${want.path}`,
     script: sh`p=${want.path}

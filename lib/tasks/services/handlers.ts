@@ -11,7 +11,7 @@ import { inScope, type ScopedUnit, scopedUnit, type UnitScope, validateUnit } fr
 export function restart(name: string, scope?: UnitScope | number): Handler {
   const unit = scopedUnit(name, scope);
   const restarted = handler('restart', unit, sh`launch restart`);
-  return { ...restarted, claims: { [`restart of ${unitId(unit)}`]: 'run' } };
+  return { ...restarted, resources: [{ kind: 'restart', id: `of ${unitId(unit)}`, state: 'run' }] };
 }
 
 /**

@@ -39,15 +39,11 @@ export const serviceType: BuiltInType<ServiceWant, UnitState> = {
   title: ({ state, ...unit }) => `service ${unitId(unit)}${state ? ` ${state}` : ''}`,
   resources({ state, enabled, masked, ...unit }) {
     const running = state && state !== 'stopped';
-    const word = (is: boolean | undefined, yes: string, no: string) => is !== undefined && (is ? yes : no);
     return [
       {
         kind: 'service',
         id: unitId(unit),
         state: { running, enabled, masked: running || enabled ? false : masked },
-        claim: [state, word(enabled, 'enabled', 'disabled'), word(masked, 'masked', 'unmasked')]
-          .filter(Boolean)
-          .join(' '),
       },
     ];
   },

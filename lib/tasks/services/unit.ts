@@ -99,7 +99,7 @@ export function unitPending(
   // A service task has made systemd read the files before it.
   const read = whole
     ? -1
-    : (pendingStates(pending, 'service', unitId(unit)).findLast(({ isVague }) => !isVague)?.at ?? -1);
+    : (pendingStates(pending, 'service', unitId(unit)).at(-1)?.at ?? -1);
   return pendingStates(pending, 'file').some(
     ({ id, state, at }) =>
       at > read &&

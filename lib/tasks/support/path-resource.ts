@@ -73,11 +73,7 @@ export interface PathState {
 /** What earlier tasks that are not applied yet want of a path, since the last one that removes it or a directory above it. */
 export function pathStates(pending: readonly Pending[], path: string): readonly DesiredPath[] {
   const all = pendingStates(pending, 'file', hostPath(path));
-  // A claim does not say what it leaves.
-  const since = Math.max(
-    removedAt(pending, hostPath(path)),
-    all.findLast(({ isVague }) => isVague)?.at ?? -1,
-  );
+  const since = removedAt(pending, hostPath(path));
   return all.filter(({ at }) => at > since).map(({ state }) => state);
 }
 

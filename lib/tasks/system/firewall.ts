@@ -99,7 +99,7 @@ function resources(want: FirewallWant): readonly Resource[] {
   for (const entry of entries.flat()) words.set(name + entry, want.state ?? 'present');
   if (policy) words.set(`${name}policy`, policy);
   if (enabled !== undefined) words.set('state', enabled ? 'on' : 'off');
-  const all = [...words].map(([id, claim]) => ({ kind: backend, id, state: { value: claim }, claim }));
+  const all = [...words].map(([id, value]) => ({ kind: backend, id, state: { value } }));
   for (const each of all) wants.set(each, want);
   return all;
 }

@@ -112,5 +112,5 @@ export function reboot(want: WithUndefined<RebootWant> = {}, options: GivenTaskO
 export const requireReboot: Handler = {
   name: 'require a reboot',
   script: sh`: >/run/reboot-required`,
-  claims: { [`handler ${REQUIRED}`]: 'run' },
+  resources: [{ kind: 'handler', id: REQUIRED, state: 'run' }],
 };

@@ -123,11 +123,10 @@ function resources({ name, value: given, persist = true, file }: SysctlWant): re
     kind: 'sysctl',
     id: dotted(name),
     state: { value, [path]: persist || undefined },
-    claim: value,
   };
   if (!persist) return [own];
-  const claim = file === undefined ? `sysctl ${value}` : 'lines';
-  return [own, { ...fileResource(path, {}, claim), claim }];
+  const content = file === undefined ? `sysctl ${value}` : 'lines';
+  return [own, fileResource(path, {}, content)];
 }
 
 function parse({ stdout }: Reply, name: string, file = persisted(name)): SysctlState {

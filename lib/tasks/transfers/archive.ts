@@ -15,7 +15,6 @@ import { directoryMode } from '../files/support/mode.ts';
 import { refuseMounts } from '../files/support/mounts.ts';
 import { setTreeAttributes } from '../files/support/tree.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
-import { fingerprint } from '../support/fingerprint.ts';
 import { losses, MOST_NAMED } from '../support/losses.ts';
 import { fetchedResource, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -49,14 +48,11 @@ export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
           },
         ]
       : [
-          {
-            ...pathResource(
+          pathResource(
               want.to,
               { exists: true, type: 'directory', content: `archive ${stampOf(want)}` },
               want,
             ),
-            claim: `archive ${fingerprint(stampOf(want), want.owner, want.group, want.mode)}`,
-          },
         ],
   leaves: (state, want) =>
     isMerged(want)

@@ -87,10 +87,7 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
   argumentShape: SHAPES.DownloadWant,
   title: ({ to }) => `download ${to}`,
   resources: (want) => [
-    {
-      ...fileResource(want.to, want, fingerprint(knownSum(want) ?? JSON.stringify(want.source))),
-      claim: `download ${knownSum(want) ?? fingerprint(JSON.stringify(want.source))}`,
-    },
+    fileResource(want.to, want, fingerprint(knownSum(want) ?? JSON.stringify(want.source))),
   ],
   leaves: (state, want) => [
     pathResource(

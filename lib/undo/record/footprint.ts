@@ -87,12 +87,12 @@ function widestScopes(paths: readonly RecordedPath[]): readonly RecordedPath[] {
   return [...widest.values()];
 }
 
-function pathOf({ id: path, state, isVague }: Resource, isSecret: boolean, follows: boolean): RecordedPath {
+function pathOf({ id: path, state }: Resource, isSecret: boolean, follows: boolean): RecordedPath {
   const desired: ResourceKinds['file'] = typeof state === 'string' ? { content: state } : state;
   const { exists, type: kind, content, recurse } = desired;
   const isRemoved = exists === false || state === 'absent' || kind === 'link';
-  const isWritten = isRemoved || isVague || kind === 'file' || content !== undefined;
-  const isDeep = isRemoved || isVague || (kind !== 'file' && content !== undefined) || recurse;
+  const isWritten = isRemoved || kind === 'file' || content !== undefined;
+  const isDeep = isRemoved || (kind !== 'file' && content !== undefined) || recurse;
   if (!isWritten) return { path, scope: isDeep ? 'A' : 'a', follows };
   const scope = isSecret ? (isDeep ? 'S' : 's') : isDeep ? 'C' : 'c';
   return { path, scope, follows: follows && !isRemoved };

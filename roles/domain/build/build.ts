@@ -8,7 +8,7 @@ import {
   type TaskType,
   uploadedPath,
 } from '../../../lib/index.ts';
-import { written } from '../written.ts';
+import { written } from '../resources.ts';
 import { artifactFact } from './build-state.ts';
 import { artifactPath, folderName, homeOf, type Recipe, STAMP } from './recipe.ts';
 

@@ -8,7 +8,7 @@ import {
   uploadedPath,
 } from '../../../lib/index.ts';
 import { failedError } from '../errors.ts';
-import { written } from '../written.ts';
+import { written } from '../resources.ts';
 import type { Artifact } from './cache.ts';
 import { folderName, homeOf, type Recipe, STAMP } from './recipe.ts';
 

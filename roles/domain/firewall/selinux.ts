@@ -1,3 +1,4 @@
+import { resource } from '../resources.ts';
 import { defineFact, defineTask, lines, type Script, sh } from '../../../lib/index.ts';
 import type { SelinuxWant } from './needs.ts';
 import { askModule, type Edit, type ModuleState, moduleEdits, moduleStateIn } from './policy-module.ts';
@@ -59,8 +60,7 @@ semanage import -f edits </dev/null >/dev/null 2>&1 || semanage import -f edits`
 export const selinux = defineTask<SelinuxWant, Policy>({
   name: 'selinux',
   title: ({ booleans = [], ports = [] }) => `SELinux allows ${[...booleans, ...ports].join(', ')}`,
-  claims: ({ booleans = [], ports = [] }) =>
-    Object.fromEntries([...booleans, ...ports].map((each) => [`selinux ${each}`, 'allowed'])),
+  resources: ({ booleans = [], ports = [] }) => [...booleans, ...ports].map((each) => resource(`selinux ${each}`, 'allowed')),
   fact: askPolicy,
   diff: (policy, want) => editsOf(policy, want).map(({ change }) => change),
   apply(want, _changes, policy) {

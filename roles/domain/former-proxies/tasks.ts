@@ -1,3 +1,4 @@
+import { resource } from '../resources.ts';
 import { defineTask, lines, sh } from '../../../lib/index.ts';
 import { OUT_FOLDER } from '../markers/out-of-service.ts';
 import { backupDirectory } from '../markers/proxy-backup.ts';
@@ -8,7 +9,7 @@ import { askProxyServices, type ProxyServices, writeRecord } from './fact.ts';
 export const proxyStopped = defineTask<{ readonly host: string }, ProxyServices>({
   name: 'former-proxy-stopped',
   title: ({ host }) => `stop the former proxy ${host}`,
-  claims: () => ({ 'former proxy': 'stopped' }),
+  resources: () => [resource('former proxy', 'stopped')],
   fact: () => askProxyServices,
   diff: ({ services }) => services.map((what) => ({ what, from: 'in service', to: 'stopped and disabled' })),
   apply: (_want, _changes, { services }) =>

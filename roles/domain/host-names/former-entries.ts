@@ -1,3 +1,4 @@
+import { hasResource } from '../resources.ts';
 import { type HostView, line, type StepContext, type Task } from '../../../lib/index.ts';
 import { askMade, ownItems } from '../ownership/on-host.ts';
 import { hostOfNode } from '../rabbitmq/facts/node-names.ts';
@@ -17,7 +18,7 @@ export async function formerEntries<V>({ hosts, playHosts, query, pending }: Ste
   if (nodes.size < playHosts.length) return () => [];
   // In check mode, a node that the run would remove is still a member.
   const isLeaving = (node: string) =>
-    playHosts.some(({ name }) => pending(name).some(({ claims }) => `rabbitmq member ${node}` in claims));
+    playHosts.some(({ name }) => pending(name).some((each) => hasResource(each, `rabbitmq member ${node}`)));
   const current = [...nodes.values()]
     .flatMap((each) => [each.node, ...knownMembers(each).filter((node) => !isLeaving(node))])
     .map(hostOfNode);

@@ -59,11 +59,11 @@ export async function resolveHostNames<V>(context: StepContext<V>) {
       const [first] = rows.find((row) => row.includes(hostname, 1)) ?? [];
       // Check mode cannot test an entry that it has not written.
       const isPending = context.check && first !== address && hasClusterAddress(host);
-      // The restart replaces the old address in the same play, so that entry claims nothing.
-      const claims = address === moves.get(name)?.from && { claims: {}, resources: [] };
+      // The restart replaces the old address in the same play, so that entry has no resources.
+      const temporary = address === moves.get(name)?.from && { resources: [] };
       return [
-        ...(isAlias(rows, hostname, address) ? [] : [{ ...entryTask(host, rows, entry), ...claims }]),
-        ...templateTasks(host, files.get(host.name), entry).map((task) => ({ ...task, ...claims })),
+        ...(isAlias(rows, hostname, address) ? [] : [{ ...entryTask(host, rows, entry), ...temporary }]),
+        ...templateTasks(host, files.get(host.name), entry).map((task) => ({ ...task, ...temporary })),
         ...(name === host.name || isPending ? [] : [resolves(hostname, address)]),
       ];
     }),

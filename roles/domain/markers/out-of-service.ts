@@ -1,6 +1,7 @@
+import { resource, resourceNames } from '../resources.ts';
 import {
   type Change,
-  type Claims,
+  type Resource,
   defineFact,
   defineTask,
   type Fact,
@@ -28,8 +29,8 @@ export interface Component {
   readonly probe: Script;
   /** Needed if the probe prints something else: converts that to one of these words. Throws if it is invalid. */
   readonly read?: (text: string) => 'in' | 'out' | 'none';
-  /** The claims of other task types that want the same thing to be out of service. */
-  readonly claims?: Claims;
+  /** The resources of other task types that want the same thing to be out of service. */
+  readonly resources?: readonly Resource[];
   /** Only in check mode: why it may be in service when its cycle comes, although it is not now. */
   readonly mayReturn?: string | undefined;
   /** Keeps it out of service after a reboot. With this script, a component that is already out is marked too. */
@@ -46,7 +47,7 @@ interface ServiceState {
 }
 
 export const markOf = ({ id }: Pick<Component, 'id'>): string => `${OUT_FOLDER}/${id}`;
-const claimOf = ({ id }: Component) => `out of service: ${id}`;
+const nameOf = ({ id }: Component) => `out of service: ${id}`;
 
 /** A component that consists only of its mark. @param onChange runs when the mark is written or removed */
 export function recordOf(id: string, title: string, onChange: Script = sh`:`): Component {
@@ -84,8 +85,8 @@ export const takenOutType: TaskType<Component, ServiceState> = {
   title: ({ title }) => `take out ${title}`,
   label: (component) => labelsOf(component)[0],
   logStyle: { isSelfExplanatory: true },
-  // The key is not shared with the task that puts it back later, so that the two don't conflict.
-  claims: (component) => ({ ...component.claims, [claimOf(component)]: 'yes' }),
+  // The name is not shared with the task that puts it back later, so that the two don't conflict.
+  resources: (component) => [...(component.resources ?? []), resource(nameOf(component), 'yes')],
   validate({ id }) {
     if (!/^[A-Za-z0-9._@-]+$/.test(id)) throw new Error(`"${id}" is not a valid file name`);
   },
@@ -108,7 +109,7 @@ export const takenOutType: TaskType<Component, ServiceState> = {
 
 /** Whether one of the tasks that check mode did not apply takes the component out. */
 export function isTakenOutBy(pending: readonly Pending[], component: Component): boolean {
-  return pending.some(({ claims }) => claims[claimOf(component)] === 'yes');
+  return pending.some((each) => resourceNames(each, 'yes').includes(nameOf(component)));
 }
 
 /** Returns a component to service, and removes its mark. */

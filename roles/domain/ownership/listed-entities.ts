@@ -1,5 +1,5 @@
 import type { HostView } from '../../../lib/index.ts';
-import { claimOf } from '../rabbitmq/entities/claim.ts';
+import { entityName } from '../rabbitmq/entities/entity-name.ts';
 import { readDefinitions } from '../rabbitmq/entities/definitions.ts';
 import { presentKinds, topicKinds } from '../rabbitmq/entities/kinds.ts';
 import type { ManagedItem } from '../rabbitmq/entities/managed-item.ts';
@@ -22,11 +22,11 @@ export function entityItems(host: HostView): readonly ManagedItem[] {
 export function listedDestinations(host: HostView, items: readonly ManagedItem[]): readonly ManagedItem[] {
   const destinations = new Set(
     items.flatMap((item) =>
-      item.what === 'binding' ? claimOf(item.destination_type, item.vhost, item.destination) : [],
+      item.what === 'binding' ? entityName(item.destination_type, item.vhost, item.destination) : [],
     ),
   );
   if (destinations.size === 0) return [];
   return entityItems(host).filter(
-    (item) => item.what === 'queue' && destinations.has(claimOf('queue', item.vhost, item.name)),
+    (item) => item.what === 'queue' && destinations.has(entityName('queue', item.vhost, item.name)),
   );
 }

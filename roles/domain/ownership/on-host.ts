@@ -114,8 +114,6 @@ export function madeOnHost(host: HostView, task: Task, made: ItemsOf, removed?: 
   });
 }
 
-const CLAIM = /^(file|user|group|sysctl) (.+)$/;
-
 /**
  * The same tasks. Those for accounts and kernel settings record what they create.
  * @param files so do those for the files that match
@@ -126,8 +124,7 @@ export function createdOnHost(
   files = /^\/etc\/sysctl\.d\//,
 ): readonly Task[] {
   return tasks.map((task) => {
-    const items = Object.keys(task.claims).flatMap((claim): readonly HostItem[] => {
-      const [, what, name = ''] = CLAIM.exec(claim) ?? [];
+    const items = (task.resources ?? []).flatMap(({ kind: what, id: name }): readonly HostItem[] => {
       if (what === 'file') return files.test(name) ? [{ what, name }] : [];
       return what === task.type && (what === 'user' || what === 'group' || what === 'sysctl')
         ? [{ what, name }]

@@ -1,3 +1,4 @@
+import { resourceNames } from '../../domain/resources.ts';
 import type { HostView, Task } from '../../../lib/index.ts';
 import type { ClusterState, ObservedQueue } from '../../domain/migration/report/cluster-state.ts';
 import type { Evaluation } from '../../domain/migration/report/model.ts';
@@ -79,7 +80,7 @@ export function settingsOf({ entities, evaluation }: Old, host: HostView): reado
   // What the role rabbit-join would add in its next run.
   const admin = host.setting(joinSettings, 'rabbit_admin_user');
   const granted = vhosts.map((on) => defined(permission, fullAccess(admin, on)));
-  const isOfJoin = ({ entity }: Defined) => Object.keys(entity.claims).some(isTaken);
+  const isOfJoin = ({ entity }: Defined) => resourceNames(entity).some(isTaken);
   return [...copied.filter((each) => !isOfJoin(each)), ...granted.filter(isOfJoin)];
 }
 
@@ -94,8 +95,8 @@ export const fullAccess = (name: string, on: string) => ({
 /** One task for these entities, or none. */
 export function imported(title: string, entities: readonly Entity[]): readonly Task[] {
   if (entities.length === 0) return [];
-  // Without claims: the roles after it may set the same things in the way of the inventory.
-  const entity = { ...combined(title, entities), claims: {} };
+  // Without resources: the roles after it may set the same things in the way of the inventory.
+  const entity = { ...combined(title, entities), resources: [] };
   const held = askEntities([entity]);
   return [entityTask({ entity, held: () => held }, { timeLimit: 3600 })];
 }

@@ -1,3 +1,4 @@
+import { resource } from '../../domain/resources.ts';
 import { defineTask, lines, type TaskType } from '../../../lib/index.ts';
 import { askQueues, type Health, type QueueHealth, queueTitle } from '../../domain/rabbitmq/facts/health.ts';
 import { type NewMember, placeMembers } from '../../domain/rabbitmq/rules/queue-members.ts';
@@ -12,7 +13,7 @@ import { addMember } from '../../domain/rabbitmq/tasks/queue-members.ts';
 export const membersKeptType: TaskType<NodeWant, Health> = {
   name: 'members-kept',
   title: ({ node }) => `quorum queues and streams have enough members without ${node}`,
-  claims: ({ node }) => ({ [`quorum members without ${node}`]: 'enough' }),
+  resources: ({ node }) => [resource(`quorum members without ${node}`, 'enough')],
   fact: () => askQueues,
   diff: (health, { node }) =>
     replacements(health, node).map(({ queue, node: to }) => ({

@@ -1,3 +1,4 @@
+import { resource } from '../../domain/resources.ts';
 import { defineTask, lines, sh, type TaskType } from '../../../lib/index.ts';
 import { askBroker, isRunning, knownMembers, type Snapshot } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { underLock } from '../../domain/rabbitmq/scripts/commands.ts';
@@ -10,7 +11,7 @@ import { writer } from '../../domain/rabbitmq/writer/writer.ts';
 export const appStoppedType: TaskType<NodeWant, Snapshot> = {
   name: 'rabbit-app-stopped',
   title: ({ node }) => `application of ${node} stopped`,
-  claims: () => ({ 'rabbitmq application': 'stopped' }),
+  resources: () => [resource('rabbitmq application', 'stopped')],
   fact: () => askBroker,
   diff(state) {
     refuseSilent(state);
@@ -28,7 +29,7 @@ export const appStopped = defineTask(appStoppedType);
 export const resetType: TaskType<NodeWant, Snapshot> = {
   name: 'rabbit-reset',
   title: ({ node }) => `${node} reset`,
-  claims: () => ({ 'rabbitmq data': 'none' }),
+  resources: () => [resource('rabbitmq data', 'none')],
   fact: () => askBroker,
   diff(state) {
     const others = knownMembers(state).filter((name) => name !== state.node);

@@ -1,6 +1,7 @@
+import { hasResource } from '../../domain/resources.ts';
 import { action, type HostView, type StepContext, type Task } from '../../../lib/index.ts';
 import { bookkeeping } from '../../domain/markers/out-of-service.ts';
-import { claimOf } from '../../domain/rabbitmq/entities/claim.ts';
+import { entityName } from '../../domain/rabbitmq/entities/entity-name.ts';
 import type { Entity } from '../../domain/rabbitmq/entities/entity.ts';
 import type { Entities } from '../../domain/rabbitmq/facts/entities.ts';
 import { recordPassword } from '../../domain/rabbitmq/scripts/password-record.ts';
@@ -21,7 +22,7 @@ export function recordAdministrator(
   { host, members, restored, state }: Restore,
 ): readonly Task[] {
   const name = host.setting(joinSettings, 'rabbit_admin_user');
-  const changes = restored.find(({ claims }) => claimOf('user', name) in claims)?.differences(state) ?? [];
+  const changes = restored.find((each) => hasResource(each, entityName('user', name)))?.differences(state) ?? [];
   if (!changes.some(({ what }) => what === 'user' || what === 'password')) return [];
   warn(
     `the administrator ${name} gets the password from the restored file. If rabbit_admin_password has changed since then, run ts-play site.ts to set the current password again`,

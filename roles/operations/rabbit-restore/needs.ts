@@ -1,7 +1,7 @@
 import type { StepContext } from '../../../lib/index.ts';
 import { failedError } from '../../domain/errors.ts';
 import { few } from '../../domain/few.ts';
-import { claimOf } from '../../domain/rabbitmq/entities/claim.ts';
+import { entityName } from '../../domain/rabbitmq/entities/entity-name.ts';
 import { askEntities, type Entity } from '../../domain/rabbitmq/entities/entity.ts';
 import { brokerReader } from '../../domain/rabbitmq/erlang/reader.ts';
 import type { Entities } from '../../domain/rabbitmq/facts/entities.ts';
@@ -136,7 +136,7 @@ async function missingEnds(
   [acting = '']: readonly string[],
   items: readonly Item[],
 ): Promise<readonly Lack[]> {
-  const idOf = (kind: string, vhost: unknown, name: unknown) => claimOf(kind, String(vhost), String(name));
+  const idOf = (kind: string, vhost: unknown, name: unknown) => entityName(kind, String(vhost), String(name));
   const coming = new Set(items.map(({ kind, values }) => idOf(kind, values['vhost'], values['name'])));
   const ends = items
     .filter(({ kind }) => kind === 'bindings')

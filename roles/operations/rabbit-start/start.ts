@@ -1,3 +1,4 @@
+import { resource } from '../../domain/resources.ts';
 import { type Change, defineTask, lines, sh, type TaskType, type until } from '../../../lib/index.ts';
 import {
   isRunning,
@@ -23,7 +24,7 @@ done`;
 export const brokerStartingType: TaskType<Record<never, never>, Snapshot> = {
   name: 'rabbit-begun',
   title: () => 'start the broker',
-  claims: () => ({ 'rabbitmq application': 'running' }),
+  resources: () => [resource('rabbitmq application', 'running')],
   fact: () => askBrokerNow,
   diff(state): readonly Change[] {
     // A paused broker resumes by itself.

@@ -1,3 +1,4 @@
+import { resource } from '../../domain/resources.ts';
 import { defineTask, lines, type TaskType } from '../../../lib/index.ts';
 import { brokerReader } from '../../domain/rabbitmq/erlang/reader.ts';
 import { underLock } from '../../domain/rabbitmq/scripts/commands.ts';
@@ -28,7 +29,7 @@ export const askFlags = brokerReader<[], Flags>('upgrade:flags', { name: 'featur
 export const featureFlagsType: TaskType<Record<never, never>, Flags | undefined> = {
   name: 'rabbit-feature-flags',
   title: () => 'all stable feature flags enabled',
-  claims: () => ({ 'rabbitmq feature flags': 'all' }),
+  resources: () => [resource('rabbitmq feature flags', 'all')],
   fact: () => askFlags(),
   diff(flags) {
     if (flags === undefined) throw new Error('the broker does not answer');

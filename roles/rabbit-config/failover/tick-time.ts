@@ -1,3 +1,4 @@
+import { hasResource, resource } from '../../domain/resources.ts';
 import { defineTask, type TaskType } from '../../../lib/index.ts';
 import { brokerWriter } from '../../domain/rabbitmq/erlang/call.ts';
 import { askBroker, type Snapshot } from '../../domain/rabbitmq/facts/snapshot.ts';
@@ -10,10 +11,10 @@ const setTickTime = brokerWriter<[seconds: number]>('broker_config:set_tick_time
 export const tickTimeType: TaskType<{ readonly seconds: number }, Snapshot> = {
   name: 'rabbit-tick-time',
   title: ({ seconds }) => `connected brokers run with ${TICK_KEY} ${seconds}`,
-  claims: ({ seconds }) => ({ 'rabbitmq tick time': String(seconds) }),
+  resources: ({ seconds }) => [resource('rabbitmq tick time', String(seconds))],
   fact: () => askBroker,
   diff: (node, { seconds }, pending) =>
-    hasOtherTickTime(node, seconds) && !pending.some(({ claims }) => FIRST_START in claims)
+    hasOtherTickTime(node, seconds) && !pending.some((each) => hasResource(each, FIRST_START))
       ? [{ what: TICK_KEY, from: String(node.live?.tickTime), to: String(seconds) }]
       : [],
   apply: ({ seconds }) => setTickTime(seconds),

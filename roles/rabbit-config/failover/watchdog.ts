@@ -1,3 +1,4 @@
+import { hasResource, resource } from '../../domain/resources.ts';
 import { createHash } from 'node:crypto';
 import {
   defineTask,
@@ -57,10 +58,10 @@ export const watchdogType: TaskType<{ readonly options?: WatchdogOptions }, Snap
   name: 'rabbit-watchdog',
   title: ({ options }) => `broker runs ${options ? 'with' : 'without'} the watchdog`,
   logStyle: { isSelfExplanatory: true },
-  claims: ({ options }) => ({ 'rabbitmq watchdog': JSON.stringify(options ?? false) }),
+  resources: ({ options }) => [resource('rabbitmq watchdog', JSON.stringify(options ?? false))],
   fact: () => askBroker,
   diff({ live }, { options }, pending) {
-    if (live === undefined || pending.some(({ claims }) => FIRST_START in claims)) return [];
+    if (live === undefined || pending.some((each) => hasResource(each, FIRST_START))) return [];
     const from = live.clientWatchdog ?? live.watchdog ?? live.rejoinLoop ?? 'none';
     const to = options ? versioned(options).version : 'none';
     // On a side that was left out, it would discard messages that can still be moved.

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path/posix';
-import { ClaimBook } from '../../../lib/run/predict/claims.ts';
+import { ResourceBook } from '../../../lib/run/predict/resource-book.ts';
 import { below, chance, oneOf, pick, type Random, several, some } from '../../oracle/random.ts';
 import type { Case, TaskCase } from './case.ts';
 import { accountStart, accounts } from './kinds/accounts.ts';
@@ -20,7 +20,7 @@ const HANDLERS = ['first handler', 'second handler'];
  * would change the same things in every run.
  */
 function consistent(tasks: readonly TaskCase[], folder: string): readonly TaskCase[] {
-  const book = new ClaimBook();
+  const book = new ResourceBook();
   const units = tasks.flatMap(({ type, want }) => (type === 'service' ? [`/${want['name']}.service`] : []));
   return tasks.filter((task) => {
     const { path, state } = task.want;

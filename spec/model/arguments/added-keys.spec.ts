@@ -85,7 +85,7 @@ describe('an extra key that resembles a key of a later release', () => {
       lock: 'name hosts',
       login: 'user address port privateKeyFile password becomePassword',
       logins: 'registry user password',
-      notify: 'name script claims timeLimit oneAtATime',
+      notify: 'name script resources timeLimit oneAtATime',
       retry: 'attempts delay until',
       source: 'onHost path url',
     };

@@ -1,3 +1,4 @@
+import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { secret } from '../../../lib/index.ts';
@@ -64,7 +65,7 @@ inEveryShell('the Erlang cookie before the broker is installed', (box) => {
   });
 
   it('is never shown', () => {
-    assert.ok(!`${task.title}${task.probe.script}${JSON.stringify(task.claims)}`.includes(NEW));
+    assert.ok(!`${task.title}${task.probe.script}${JSON.stringify(statesOf(task))}`.includes(NEW));
     const { script } = task.assess({ code: 0, stdout: '', stderr: '' }, []).apply();
     assert.ok(!String(script).includes(NEW));
   });

@@ -1,3 +1,4 @@
+import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { type RoleHost, Secret, type StepContext, secret, type Task } from '../../../lib/index.ts';
 import { askBootedBroker, askBroker, type Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
@@ -45,7 +46,7 @@ async function layout(
 }
 
 const wanted = (tasks: readonly Task[]) =>
-  tasks.find(({ type }) => type === 'erlang-cookie')?.claims['file /var/lib/rabbitmq/.erlang.cookie'];
+  Object(statesOf(tasks.find(({ type }) => type === 'erlang-cookie'))['file /var/lib/rabbitmq/.erlang.cookie']).content;
 const fingerprint = (value: string) => secret(value).fingerprint();
 
 describe('the role erlang-cookie', () => {
@@ -93,7 +94,7 @@ describe('the role erlang-cookie', () => {
         'file /root/.erlang.cookie',
       ],
     );
-    assert.ok(!JSON.stringify(tasks('b').map(({ claims }) => claims)).includes('"A"'));
+    assert.ok(!JSON.stringify(tasks('b').map(({ resources }) => resources)).includes('"A"'));
   });
 
   it('writes the cookie before it installs the package, which starts the broker immediately', async () => {

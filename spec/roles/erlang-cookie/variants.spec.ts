@@ -1,3 +1,4 @@
+import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { secret } from '../../../lib/index.ts';
 import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
@@ -102,7 +103,7 @@ describe('a generated Erlang cookie', () => {
     const want = { cookie: secret(STRONG), isNew: true };
     for (const task of [cookie(want), earlyCookie(want)])
       assert.deepEqual(assessed(task, '').changes, [{ what: 'cookie', from: 'none', to: 'new' }]);
-    assert.deepEqual(earlyCookie(want).claims, cookie(want).claims);
+    assert.deepEqual(statesOf(earlyCookie(want)), statesOf(cookie(want)));
   });
 
   it('must reach every member, unless a member has the cookie already', async () => {

@@ -1,6 +1,7 @@
+import { resourcesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import type { Report, StepContext, Task } from '../../../lib/index.ts';
-import { claimOf } from '../../../roles/domain/rabbitmq/entities/claim.ts';
+import { entityName } from '../../../roles/domain/rabbitmq/entities/entity-name.ts';
 import { replication } from '../../../roles/domain/rabbitmq/entities/replication.ts';
 import type { Live } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { policySettings, type Vars } from '../../../roles/domain/settings/rabbitmq/policy.ts';
@@ -119,7 +120,7 @@ describe('the step that sets the policy', () => {
     const assess = (...names: string[]) =>
       policy({ ...MIRRORS, vhost: 'v' }).assess(
         answer(running('a')),
-        names.map((name) => ({ task: name, claims: { [claimOf('virtual host', name)]: 'x' } })),
+        names.map((name) => ({ task: name, resources: resourcesOf({ [entityName('virtual host', name)]: 'x' }) })),
       );
     assert.equal(assess('w', 'v').changes.length, 1);
     assert.throws(() => assess('w'), /no virtual host v/);
@@ -171,7 +172,7 @@ describe('the copies of the policy in other virtual hosts', () => {
 
   it('are predicted only for a virtual host that an earlier task creates', async () => {
     const pending = () =>
-      ['x', 'w'].map((name) => ({ task: name, claims: { [claimOf('virtual host', name)]: 'x' } }));
+      ['x', 'w'].map((name) => ({ task: name, resources: resourcesOf({ [entityName('virtual host', name)]: 'x' }) }));
     assert.deepEqual(copiesIn(await outcome(LISTED, {}, occupied(), { pending })), ['w']);
   });
 
@@ -188,14 +189,14 @@ describe('the copies of the policy in other virtual hosts', () => {
       ),
       [],
     );
-    const { main, others, claimed } = (await received(replication)) ?? assert.fail();
+    const { main, others, managed } = (await received(replication)) ?? assert.fail();
     assert.deepEqual([main, others], ['/', ['v']]);
     for (const claim of [
-      claimOf('policy', 'v', 'ha-all-fallback'),
-      claimOf('policy', 'w', 'ha-all'),
-      ...['old', 'ha-all'].map((name) => claimOf('parameter', '/', 'operator_policy', name)),
+      entityName('policy', 'v', 'ha-all-fallback'),
+      entityName('policy', 'w', 'ha-all'),
+      ...['old', 'ha-all'].map((name) => entityName('parameter', '/', 'operator_policy', name)),
     ])
-      assert.ok(claimed.includes(claim), claim);
+      assert.ok(managed.includes(claim), claim);
   });
 });
 

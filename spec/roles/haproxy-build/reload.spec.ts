@@ -38,7 +38,7 @@ describe('reloads and restarts of HAProxy', () => {
     await foreseeInterruptions({
       hosts,
       playHosts: hosts,
-      pending: (name) => ['file', tasks[name] ?? ''].map((task) => ({ task, claims: {} })),
+      pending: (name) => ['file', tasks[name] ?? ''].map((task) => ({ task, resources: [] })),
       query: async (_hosts, fact) =>
         new Map(
           ['0', '12', '7'].map((stdout, i) => [`p${i + 1}`, fact.parse({ code: 0, stdout, stderr: '' })]),

@@ -25,8 +25,8 @@ describe('the dry run of a change that stops the standby Keepalived', () => {
   });
 
   it('allows for either proxy to be the standby after a restart of the brokers', async () => {
-    const { title, claims } = takeOut(keepalived);
-    const stops = await stopsAfter([{ task: title, claims }]);
+    const { title, resources } = takeOut(keepalived);
+    const stops = await stopsAfter([{ task: title, resources }]);
     assert.deepEqual(stops, [['take out keepalived'], ['take out keepalived']]);
   });
 });

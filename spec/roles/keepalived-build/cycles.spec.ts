@@ -1,3 +1,4 @@
+import { resourcesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { debug, sh, type Task } from '../../../lib/index.ts';
 import type { ServiceState } from '../../../roles/domain/rolling/proxies/change.ts';
@@ -9,7 +10,7 @@ import { assertMatches, type Facts, first, ipOutput, titlesOf, useSimulatedClock
 
 const writing = (name: string): Task => ({
   ...debug('', { title: 'write' }),
-  claims: { [`file /etc/keepalived/${name}`]: 'new' },
+  resources: resourcesOf({ [`file /etc/keepalived/${name}`]: 'new' }),
 });
 const START: Task = { ...debug('', { title: 'start' }), type: 'service' };
 const second = (more: object = {}) => ({

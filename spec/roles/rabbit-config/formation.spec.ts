@@ -1,3 +1,4 @@
+import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import type { Reply } from '../../../lib/index.ts';
 import { founderView } from '../../../roles/domain/rabbitmq/rules/founding-node.ts';
@@ -49,9 +50,9 @@ describe('formation by peer discovery', () => {
     assert.deepEqual(whats(discovered, answer(founder)), []);
   });
 
-  it('starts one node at a time, and claims the same as the role rabbit-join', () => {
+  it('starts one node at a time, and manages the same as the role rabbit-join', () => {
     const task = discovered(want);
     assert.equal(task.options.oneAtATime, 'rabbit-discovery');
-    assert.deepEqual(task.claims, { 'rabbitmq membership': 'rabbit@a disc' });
+    assert.deepEqual(statesOf(task), { 'rabbitmq membership': 'rabbit@a disc' });
   });
 });

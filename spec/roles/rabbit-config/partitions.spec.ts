@@ -1,3 +1,4 @@
+import { resourcesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -191,8 +192,8 @@ describe('the tasks for partition handling', () => {
 
   it('change nothing in a broker that will restart and read the file', () => {
     const restart = restarted({ what: 'configuration', files: [CONF] });
-    for (const claims of [restart.claims, { [FIRST_START]: 'rabbit@a' }]) {
-      const pending = [{ task: 'x', claims }];
+    for (const resources of [restart.resources, resourcesOf({ [FIRST_START]: 'rabbit@a' })]) {
+      const pending = [{ task: 'x', resources }];
       assert.deepEqual(handlingType.diff(running('a'), { handling: 'autoheal' }, pending), []);
     }
   });

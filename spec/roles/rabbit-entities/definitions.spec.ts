@@ -1,3 +1,4 @@
+import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import {
   definedEntities,
@@ -145,7 +146,7 @@ describe('a definitions file', () => {
   });
 
   it('never shows a password hash', () => {
-    assert.ok(!JSON.stringify([all.claims, all.differences(entities())]).includes(hash));
+    assert.ok(!JSON.stringify([statesOf(all), all.differences(entities())]).includes(hash));
   });
 
   it('is read in the encodings that editors and shells write', () => {
@@ -170,7 +171,7 @@ describe('a definitions file', () => {
 
   it('reads a switch in quotes', () => {
     const queue = (durable: unknown) =>
-      definedEntities(JSON.stringify({ queues: [{ vhost: '/', name: 'q', durable }] }))[0]?.claims;
+      definedEntities(JSON.stringify({ queues: [{ vhost: '/', name: 'q', durable }] }))[0]?.resources;
     assert.deepEqual(queue('false'), queue(false));
     assert.notDeepEqual(queue('false'), queue(true));
     assert.throws(() => queue('no'), /durable is neither true nor false/);

@@ -1,3 +1,4 @@
+import { resourcesOf, statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { secret } from '../../../lib/index.ts';
 import { shown } from '../../../roles/domain/rabbitmq/entities/compare.ts';
@@ -186,7 +187,7 @@ describe('a user', () => {
     const held = askEntities([]);
     const task = entityTask({ entity, held: () => held });
     const assessed = task.assess(packed(entities({ users })), []);
-    const shownText = JSON.stringify([task.title, task.claims, String(task.probe.script), assessed.changes]);
+    const shownText = JSON.stringify([task.title, statesOf(task), String(task.probe.script), assessed.changes]);
     assert.ok(!`${shownText}${assessed.apply().script}`.includes('t0p-secret'));
     assert.ok(!task.probe.script.reveal().includes('t0p-secret'));
   });
@@ -237,7 +238,7 @@ describe('parameters', () => {
       parameters: [{ ...shovel, value: { 'src-uri': 'amqp://u:old@h' } }],
     });
     assert.match(change?.to ?? '', /amqp:\/\/u:\*\*\*@h/);
-    assert.ok(!JSON.stringify([change, parameter(shovel).claims]).includes('pw'));
+    assert.ok(!JSON.stringify([change, statesOf(parameter(shovel))]).includes('pw'));
     assert.equal(
       shown({ password: 'x', a: [{ api_token: 'y' }] }),
       '{"password":"***","a":[{"api_token":"***"}]}',
@@ -362,7 +363,7 @@ describe('feature flags', () => {
 
   it('are unknown while plugins that may add some are pending', () => {
     const pending = (name: string) => [
-      { task: 'plugins', claims: { [`rabbitmq plugin ${name}`]: 'enabled' } },
+      { task: 'plugins', resources: resourcesOf({ [`rabbitmq plugin ${name}`]: 'enabled' }) },
     ];
     const state = entities({ featureFlags: flags });
     assert.throws(() => featureFlags(['all']).differences(state, pending('rabbitmq_management')), /may add/);

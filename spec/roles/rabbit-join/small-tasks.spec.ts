@@ -1,3 +1,4 @@
+import { resourcesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { hostsEntry, resolves } from '../../../roles/domain/host-names/names.ts';
 import { SILENT } from '../../../roles/domain/rabbitmq/erlang/evaluate.ts';
@@ -35,8 +36,8 @@ describe("the broker's application", () => {
   it('causes that error in check mode too if its process runs, unless the run would change its cookie or certificate', () => {
     const frozen = { ...down('a', ['rabbit@a']), unit: 'active' };
     const silent = reply(`${answer(frozen).stdout}\n${SILENT} Error: timeout`);
-    const given = (type: string, claims = {}) =>
-      application({ predicting: true }).assess(silent, [{ task: type, type, claims }]).changes;
+    const given = (type: string, states = {}) =>
+      application({ predicting: true }).assess(silent, [{ task: type, type, resources: resourcesOf(states) }]).changes;
     assert.throws(() => given('file'), /rabbit@a does not answer.*frozen/);
     assert.deepEqual(given('erlang-cookie'), []);
     assert.deepEqual(given('file', { 'file /etc/rabbitmq/tls/certificate.pem': 'present' }), []);

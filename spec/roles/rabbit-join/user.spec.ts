@@ -1,3 +1,4 @@
+import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { secret } from '../../../lib/index.ts';
@@ -67,7 +68,7 @@ describe("a broker's administrator", () => {
 
   it('never reveals the password', () => {
     const assessment = admin.assess(answer(running('a')), []);
-    const shown = `${admin.title}${admin.probe.script}${JSON.stringify([admin.claims, assessment.changes])}`;
+    const shown = `${admin.title}${admin.probe.script}${JSON.stringify([statesOf(admin), assessment.changes])}`;
     assert.ok(!`${shown}${assessment.apply().script}`.includes(PASSWORD));
     assert.ok(!admin.probe.script.reveal().includes(PASSWORD));
   });

@@ -1,10 +1,10 @@
 import type { Site } from './site.ts';
 
-/** Claims that are no configuration: installed software, which stays for a rollback; and the cookie, which is a login. */
+/** Resources that are no configuration: installed software, which stays for a rollback; and the cookie, which is a login. */
 const NO_CONFIGURATION =
   /^((\w+ of )?package|file .*\/(haproxy|keepalived)\/(current|\d[\w.]*-\w+)$|file .*\.erlang\.cookie$)/;
 
-/** Claims of changes that happen once. */
+/** Resources of changes that happen once. */
 const ACTIONS = ['rabbitmq first start', 'default queue type of virtual hosts with queues'];
 
 /** What a broker runs with if no task has said anything. */
@@ -21,13 +21,13 @@ export function endState({ metadata, machines }: Site): ReadonlyMap<string, stri
     const { hash: _, defaultQueueType: type, ...rest } = item;
     return [key, JSON.stringify([Object.entries(rest).sort(), type ?? 'classic'])];
   });
-  for (const { name, files, claims, plugins, rules } of machines) {
+  for (const { name, files, states, plugins, rules } of machines) {
     for (const [path, text] of files)
       if (text.replaceAll(/^(#.*|%.*|\[\]\.|\[Service\])$/gm, '').trim() !== '')
         parts.push([`${name}: ${path}`, path.endsWith('.cookie') ? 'the cookie' : withEpmdFirst(text)]);
-    for (const [managedItem, value] of claims)
+    for (const [managedItem, value] of states)
       if (
-        !value.startsWith('directory') &&
+        !/"type":"directory"/.test(value) &&
         !NO_CONFIGURATION.test(managedItem) &&
         !ACTIONS.includes(managedItem) &&
         !DEFAULTS.includes(`${managedItem}: ${value}`)

@@ -33,8 +33,8 @@ describe('the files of keepalived-build', () => {
     const uses = { [USE]: '/etc/keepalived/keepalived.conf' };
     assert.deepEqual(await removed({}, uses), FILES.slice(1));
     assert.deepEqual(await removed({}, { [USE]: UNREACHABLE }), FILES.slice(1));
-    const { type, claims } = file({ path: '/etc/keepalived/keepalived.conf', content: '' });
-    assert.deepEqual(await removed({}, uses, { pending: () => [{ task: 'file', type, claims }] }), FILES);
+    const { type, resources } = file({ path: '/etc/keepalived/keepalived.conf', content: '' });
+    assert.deepEqual(await removed({}, uses, { pending: () => [{ task: 'file', type, resources }] }), FILES);
   });
 
   it('lose the drop-in of an interface that Keepalived no longer uses', async () => {

@@ -1,3 +1,4 @@
+import { statesOf } from '../../resources.ts';
 import { readFileSync } from 'node:fs';
 import { type Reply, Secret, type Task } from '../../../lib/index.ts';
 import { trafficText } from '../../../lib/tasks/system/firewall/rules.ts';
@@ -32,11 +33,11 @@ const planned = new Map<string, { readonly state: readonly Firewall[]; readonly 
 
 /**
  * A simulated host with a running broker and a firewall. Tasks that record or remove something assess its state and write their scripts
- * as on a real host. Of the others, their claims are kept.
+ * as on a real host. Of the others, their desired states are kept.
  */
 export class Machine {
   readonly files = new Map<string, string>();
-  readonly claims = new Map<string, string>();
+  readonly states = new Map<string, string>();
   readonly plugins = new Set<string>();
   /** The lines of its record. */
   readonly record = new Set<string>();
@@ -63,7 +64,7 @@ export class Machine {
       members: MEMBERS,
       up: this.isConnected ? MEMBERS : [`rabbit@${this.name}`],
       applications: ['rabbit', ...this.plugins],
-      partitionHandling: this.claims.get('rabbitmq partition handling') ?? 'ignore',
+      partitionHandling: this.states.get('rabbitmq partition handling') ?? 'ignore',
     });
   }
 
@@ -106,7 +107,7 @@ export class Machine {
     else if (task.type === 'file') this.#write(task, want ?? {});
     else if (task.type === 'line' || task.type === 'replace') this.#edit(task, String(want?.['path']));
     else if (state !== undefined) this.#perform(task, state);
-    else if (!task.wait && !task.always) this.#claim(task);
+    else if (!task.wait && !task.always) this.#manage(task);
   }
 
   /** The state that a task of the broker, or of the record, reads. */
@@ -138,17 +139,17 @@ export class Machine {
     for (const row of script.includes(HOST_RECORD) ? script.split('\n') : []) {
       if (row.includes('echo 0 >/proc/sys/'))
         for (const name of row.match(/net\/[\w/]+/g) ?? [])
-          this.claims.delete(`sysctl ${name.replaceAll('/', '.')}`);
+          this.states.delete(`sysctl ${name.replaceAll('/', '.')}`);
       for (const entry of row.includes(HOST_RECORD) ? (row.match(/[12] \{.*?\}/g) ?? []) : [])
         this.record[row.includes('>>') ? 'add' : 'delete'](entry);
     }
   }
 
-  #claim(task: Task): void {
-    const claims = Object.entries(task.claims);
-    const isNew = claims.some(([item]) => !this.claims.has(item));
+  #manage(task: Task): void {
+    const states = textsOf(task);
+    const isNew = states.some(([item]) => !this.states.has(item));
     if (isNew) this.#create(task);
-    for (const [item, value] of claims) this.claims.set(item, value);
+    for (const [item, value] of states) this.states.set(item, value);
   }
 
   #create(task: Task): void {
@@ -160,15 +161,15 @@ export class Machine {
   }
 
   #write(task: Task, { content, source, state }: Readonly<Record<string, unknown>>): void {
-    const [[item, claim] = ['', '']] = Object.entries(task.claims);
+    const [[item, desired] = ['', '']] = textsOf(task);
     const path = item.replace(/^file /, '');
     if (state === 'absent') {
       this.files.delete(path);
-      this.claims.delete(item);
+      this.states.delete(item);
       return;
     }
     if (!this.files.has(path)) this.#create(task);
-    const text = source === undefined ? (content ?? claim) : readFileSync(String(source), 'utf8');
+    const text = source === undefined ? (content ?? desired) : readFileSync(String(source), 'utf8');
     this.files.set(path, text instanceof Secret ? text.reveal() : String(text));
   }
 
@@ -191,4 +192,9 @@ export class Machine {
     this.firewalls = planned.get(key)?.state ?? NO_RULES;
     this.#run(planned.get(key)?.script ?? '');
   }
+}
+
+/** The name and the desired state of each resource. */
+function textsOf(task: Task): readonly (readonly [string, string])[] {
+  return Object.entries(statesOf(task)).map(([name, state]) => [name, typeof state === 'string' ? state : JSON.stringify(state)]);
 }

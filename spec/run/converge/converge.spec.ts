@@ -1,3 +1,4 @@
+import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { defineTask } from '../../../lib/model/define-task.ts';
 import type { Handler, Task } from '../../../lib/model/task.ts';
@@ -285,7 +286,7 @@ describe('converge', () => {
       const curious = defineTask({
         ...thingType,
         diff(_state: string, _want, pending) {
-          seen.push(pending.map(({ task, claims }) => `${task} ${JSON.stringify(claims)}`));
+          seen.push(pending.map((each) => `${each.task} ${JSON.stringify(statesOf(each))}`));
           return [];
         },
       });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { listHandlers, resolveHandlers } from '../../../lib/adhoc/pending-handlers.ts';
 import { command, fail, file, restart, type Script, secret, sh, type Task } from '../../../lib/index.ts';
-import { handlerTask, notifierId } from '../../../lib/model/handler.ts';
+import { handlerTask, notifierIds } from '../../../lib/model/handler.ts';
 import { eachWorld } from '../../undo/world.ts';
 
 describe('an orphaned handler', () => {
@@ -57,7 +57,7 @@ describe('an orphaned handler', () => {
   it('does not result from an upgrade: the markers of 0.2.3 have these hashes', () => {
     const task = command({ run: sh`a`, unless: sh`b`, creates: '/c' });
     assert.deepEqual(
-      [handlerTask('r', restart('app')).markerPrefix, notifierId('r', 'h', '', task)],
+      [handlerTask('r', restart('app')).markerPrefix, notifierIds('r', 'h', '', task)[0]],
       ['r--restart%20app@2.d5eb4af1a1198fa8.', '4f5ec00b2e460a20'],
     );
   });

@@ -1,3 +1,4 @@
+import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { parseInventory } from '../../../lib/inventory/load.ts';
 import { defineTask } from '../../../lib/model/define-task.ts';
@@ -120,7 +121,7 @@ describe('a predicted change on another host', () => {
       title: (name) => name,
       fact: (name) => ({ name, script: sh`get ${name}`, parse: () => null }),
       diff(_state, name, pending: readonly Pending[]) {
-        seen.push(`${name}: ${pending.map(({ claims }) => Object.keys(claims).join()).join()}`);
+        seen.push(`${name}: ${pending.map((each) => Object.keys(statesOf(each)).join()).join()}`);
         return [];
       },
       apply: () => sh`:`,

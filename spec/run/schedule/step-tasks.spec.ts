@@ -198,12 +198,12 @@ describe('the event of a task of a custom type', () => {
   });
 
   it('identifies its state by its resource, or else by its title', async () => {
-    const { claims: _, ...unclaimed } = thingType;
+    const { resources: _, ...bare } = thingType;
     const withResource = defineTask({
-      ...unclaimed,
+      ...bare,
       resources: () => [{ kind: 'thing', id: 'same', state: 'x' }],
     });
-    const tasks = [withResource, defineTask(unclaimed)].flatMap((type, at) =>
+    const tasks = [withResource, defineTask(bare)].flatMap((type, at) =>
       ['a', 'b'].map((name) => type({ name: name + at, value: 'new' })),
     );
     const { events } = await run({ tasks }, {}, { hosts: 'h1', always: true, tasks: [] });
@@ -216,12 +216,12 @@ describe('the event of a task of a custom type', () => {
 
   it('names the earlier tasks that make it an estimate, and then has a preview unless it has resources', async () => {
     const estimated = { ...thingType, dependsOn: () => true };
-    const { claims: _, ...unclaimed } = estimated;
+    const { resources: _, ...bare } = estimated;
     const resources = () => [{ kind: 'thing', id: 'b', state: 'old' }];
     const tasks = [
       set('a'),
-      defineTask({ ...unclaimed, resources })({ name: 'b', value: 'old' }),
-      defineTask(unclaimed)({ name: 'c', value: 'old' }),
+      defineTask({ ...bare, resources })({ name: 'b', value: 'old' }),
+      defineTask(bare)({ name: 'c', value: 'old' }),
     ];
     const { events } = await run({ tasks }, { check: true, diff: true, strict: 3 });
     assert.deepEqual(

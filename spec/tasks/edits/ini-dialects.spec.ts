@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type IniSettingWant, iniSetting } from '../../../lib/index.ts';
-import { ClaimBook } from '../../../lib/run/predict/claims.ts';
+import { ResourceBook } from '../../../lib/run/predict/resource-book.ts';
 import { assessed } from '../../support/decisions.ts';
 
 describe('iniSetting and the dialects of INI files', () => {
@@ -73,13 +73,13 @@ describe('iniSetting and the dialects of INI files', () => {
     const gone = iniSetting({ path: '/f', section: 's', state: 'absent' });
     const text = btoa('[s]\na = 1\n[[sub]]\nb = 1\n');
     assert.throws(() => assessed(gone, `9:81a4:0:0:root:root\n${text}`), /line 3 .* a subsection of \[s\]/);
-    assert.throws(() => new ClaimBook().add([gone, task({ section: 's' })]), /different states/);
-    new ClaimBook().add([gone, task({ section: 't' }), task({ section: 's', state: 'absent' })]);
+    assert.throws(() => new ResourceBook().add([gone, task({ section: 's' })]), /different states/);
+    new ResourceBook().add([gone, task({ section: 't' }), task({ section: 's', state: 'absent' })]);
   });
 
   it('lets tasks add values to one key, unless another one removes them', () => {
-    new ClaimBook().add([task(some), task({ ...some, value: 3 })]);
+    new ResourceBook().add([task(some), task({ ...some, value: 3 })]);
     for (const other of [task({ value: 3 }), task({ ...some, state: 'absent' })])
-      assert.throws(() => new ClaimBook().add([task(some), other]), /different states/);
+      assert.throws(() => new ResourceBook().add([task(some), other]), /different states/);
   });
 });

@@ -1,6 +1,7 @@
+import { resourcesOf, statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { ClaimBook } from '../../../lib/run/predict/claims.ts';
+import { ResourceBook } from '../../../lib/run/predict/resource-book.ts';
 import { type LineWant, line } from '../../../lib/tasks/edits/line.ts';
 import { secret } from '../../../lib/util/secrets/secret.ts';
 import { sh } from '../../../lib/util/sh.ts';
@@ -79,7 +80,7 @@ describe('line', () => {
     assert.deepEqual(made.changes, [
       { what: 'file', from: 'absent', to: 'present', text: { before: '', after: 'x\n', path: '/f' } },
     ]);
-    const pending = [{ task: 'file /f', claims: { 'file /f': 'abc' } }];
+    const pending = [{ task: 'file /f', resources: resourcesOf({ 'file /f': 'abc' }) }];
     assert.deepEqual(whats(line({ path: '/f', line: 'x' }).assess(missing, pending).changes), ['file']);
     assert.deepEqual(line({ path: '/f', line: 'x', state: 'absent' }).assess(missing, []).changes, []);
   });
@@ -108,12 +109,12 @@ describe('line', () => {
   });
 
   it('conflicts with a task for the whole file, but not with other lines', () => {
-    assert.deepEqual(line({ path: '/f', line: 'a 1', match: '^a' }).claims, {
-      'file /f': 'lines',
+    assert.deepEqual(statesOf(line({ path: '/f', line: 'a 1', match: '^a' })), {
+      'file /f': { type: 'file', content: 'lines' },
       'line /f ^a': 'a 1',
     });
-    assert.deepEqual(line({ path: '/f', line: 'b', state: 'absent' }).claims, {
-      'file /f': 'lines',
+    assert.deepEqual(statesOf(line({ path: '/f', line: 'b', state: 'absent' })), {
+      'file /f': { type: 'file', content: 'lines' },
       'line /f b': 'absent',
     });
   });
@@ -123,15 +124,15 @@ describe('line', () => {
       line({ path: '/f', line: 'a', mode: '0644' }),
       line({ path: '/f', line: 'b', mode }),
     ];
-    new ClaimBook().add(both('644'));
-    assert.throws(() => new ClaimBook().add(both('0700')), /different states of file \/f/);
+    new ResourceBook().add(both('644'));
+    assert.throws(() => new ResourceBook().add(both('0700')), /different states of file \/f/);
   });
 
-  it('keeps a secret out of changes, titles and claims', () => {
+  it('keeps a secret out of changes, titles and resources', () => {
     const task = line({ path: '/f', line: secret('password = hunter2'), match: '^password' });
     const { changes, apply } = task.assess(reply('a\n'), []);
     assert.deepEqual(changes, [{ what: 'line', to: '***' }]);
-    assert.doesNotMatch(JSON.stringify([task.claims, task.title, apply().script]), /hunter2/);
+    assert.doesNotMatch(JSON.stringify([statesOf(task), task.title, apply().script]), /hunter2/);
   });
 });
 

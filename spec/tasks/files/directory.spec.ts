@@ -1,3 +1,4 @@
+import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { chmodSync, existsSync, mkdirSync, readdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
@@ -28,10 +29,10 @@ describe('directory', () => {
     assert.throws(() => task.assess(reply('dangling'), []), /dangling symbolic link/);
   });
 
-  it('has the same claim as a file at that path', () => {
-    assert.deepEqual(task.claims, { 'file /srv/data': 'directory owner app 2750' });
-    const claims = ['owner', 'group', 'mode'].map((name) => directory({ path: '/a', [name]: '1234' }).claims);
-    assert.equal(new Set(claims.map((each) => each['file /a'])).size, 3);
+  it('has the same resource as a file at that path', () => {
+    assert.deepEqual(statesOf(task), { 'file /srv/data': { exists: true, type: 'directory', owner: 'app', mode: '2750' } });
+    const states = ['owner', 'group', 'mode'].map((name) => statesOf(directory({ path: '/a', [name]: '1234' })));
+    assert.equal(new Set(states.map((each) => JSON.stringify(each['file /a']))).size, 3);
   });
 
   it('refuses invalid arguments', () => {

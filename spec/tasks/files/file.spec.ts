@@ -1,3 +1,4 @@
+import { resourcesOf, statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import {
   chmodSync,
@@ -77,9 +78,9 @@ describe('file @quick', () => {
   it('needs the parent directory, or an earlier task that creates it', () => {
     const task = file({ path: '/srv/a/b', content: '' });
     assert.throws(() => task.assess(reply('orphan'), []), /the directory \/srv\/a doesn't exist/);
-    const other = [{ task: 'x', claims: { 'file /srv/b': 'directory' } }];
+    const other = [{ task: 'x', resources: resourcesOf({ 'file /srv/b': 'directory' }) }];
     assert.throws(() => task.assess(reply('orphan'), other), /doesn't exist/);
-    const parent = [{ task: 'directory /srv/a', claims: { 'file /srv/a': 'directory' } }];
+    const parent = [{ task: 'directory /srv/a', resources: resourcesOf({ 'file /srv/a': 'directory' }) }];
     assert.deepEqual(whats(task.assess(reply('orphan'), parent).changes), ['file']);
   });
 
@@ -100,10 +101,10 @@ describe('file @quick', () => {
     assert.throws(() => file({ path: '/etc/motd' }), /either content or source/);
   });
 
-  it('claims its normalised path, with a value that depends on the content', () => {
-    const claim = (content: string) => file({ path: '//etc//motd', content }).claims['file /etc/motd'];
-    assert.equal(claim('a'), claim('a'));
-    assert.notEqual(claim('a'), claim('b'));
+  it('manages its normalised path, with a value that depends on the content', () => {
+    const state = (content: string) => statesOf(file({ path: '//etc//motd', content }))['file /etc/motd'];
+    assert.deepEqual(state('a'), state('a'));
+    assert.notDeepEqual(state('a'), state('b'));
   });
 
   it('reveals a secret only in the script', () => {
@@ -112,7 +113,7 @@ describe('file @quick', () => {
     const { script } = apply();
     assert.deepEqual(changes, [{ what: 'file', from: 'absent', to: 'present' }]);
     assert.doesNotMatch(
-      JSON.stringify([changes, script, task.claims, task.title, task.probe.script]),
+      JSON.stringify([changes, script, statesOf(task), task.title, task.probe.script]),
       /s3cret/,
     );
     for (const text of [String(script), task.probe.script.reveal()])

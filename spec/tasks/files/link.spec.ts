@@ -1,3 +1,4 @@
+import { resourcesOf, statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readdirSync, readlinkSync, symlinkSync, writeFileSync } from 'node:fs';
 import { link } from '../../../lib/tasks/files/link.ts';
@@ -20,12 +21,12 @@ describe('link', () => {
     assert.throws(() => task.assess(reply('other'), []), /is a file: set force/);
     assert.throws(() => task.assess(reply('orphan'), []), /directory \/opt doesn't exist/);
     assert.throws(() => task.assess(reply('what?'), []), /unexpected output/);
-    const pending = [{ task: 'd', claims: { 'file /opt': 'directory' } }];
+    const pending = [{ task: 'd', resources: resourcesOf({ 'file /opt': 'directory' }) }];
     assert.equal(task.assess(reply('orphan'), pending).changes.length, 1);
   });
 
-  it('has the same claim as a file at that path', () => {
-    assert.deepEqual(task.claims, { 'file /opt/current': 'link → /opt/v2' });
+  it('has the same resource as a file at that path', () => {
+    assert.deepEqual(statesOf(task), { 'file /opt/current': { exists: true, type: 'link', content: '/opt/v2' } });
   });
 
   it('refuses invalid arguments', () => {

@@ -1,3 +1,4 @@
+import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { type PackageWant, packages } from '../../../lib/tasks/packages/package.ts';
@@ -190,10 +191,10 @@ curl.x86_64                            8.6-1                updates`,
     assert.deepEqual(changes(want, rows), ['mark of curl: automatic → manual']);
   });
 
-  it('claims each package', () => {
-    assert.deepEqual(packages({ names: ['a1', 'b1'], state: 'absent' }).claims, {
-      'package a1': 'absent',
-      'package b1': 'absent',
+  it('manages each package', () => {
+    assert.deepEqual(statesOf(packages({ names: ['a1', 'b1'], state: 'absent' })), {
+      'package a1': { exists: false },
+      'package b1': { exists: false },
     });
   });
 

@@ -1,3 +1,4 @@
+import { resourcesOf, statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { Pending } from '../../../lib/model/task.ts';
@@ -69,8 +70,8 @@ describe('service', () => {
 
   it('predicts from what an earlier task would have made of the unit', () => {
     const done = (want: Omit<ServiceWant, 'name'>): readonly Pending[] => {
-      const { title, claims, resources } = service({ name: 'web', ...want });
-      return [{ task: title, claims, resources }];
+      const { title, resources } = service({ name: 'web', ...want });
+      return [{ task: title, resources }];
     };
     const stopped = { ActiveState: 'inactive', SubState: 'dead', UnitFileState: 'disabled' };
     const masked = { ...stopped, LoadState: 'masked', UnitFileState: 'masked' };
@@ -102,14 +103,14 @@ describe('service', () => {
     for (const want of [{ state: 'started' }, { enabled: true }, { state: 'restarted' }] as const) {
       assert.throws(() => changes(want, MISSING), /no unit web\.service/);
     }
-    const other = [{ task: 'f', claims: { 'file /etc/systemd/system/web2.service': 'x' } }];
+    const other = [{ task: 'f', resources: resourcesOf({ 'file /etc/systemd/system/web2.service': 'x' }) }];
     assert.throws(() => changes(up, MISSING, other), /no unit/);
-    const unit = [{ task: 'f', claims: { 'file /etc/systemd/system/web.service': 'x' } }];
+    const unit = [{ task: 'f', resources: resourcesOf({ 'file /etc/systemd/system/web.service': 'x' }) }];
     assert.deepEqual(changes(up, MISSING, unit), [
       'enabled: absent → enabled',
       'running: inactive (dead) → started',
     ]);
-    const template = [{ task: 'f', claims: { 'file /usr/lib/systemd/system/web@.service': 'x' } }];
+    const template = [{ task: 'f', resources: resourcesOf({ 'file /usr/lib/systemd/system/web@.service': 'x' }) }];
     const instance = service({ name: 'web@one', state: 'started' });
     const stdout = 'LoadState=not-found\nActiveState=inactive';
     assert.equal(instance.assess({ code: 0, stdout, stderr: '' }, template).changes.length, 1);
@@ -118,9 +119,9 @@ describe('service', () => {
   it('knows from a pending unit file whether systemd can enable the unit', () => {
     const path = '/etc/systemd/system/web.service';
     const written = (content: string) => {
-      const { title, claims, assess } = file({ path, content });
+      const { title, assess } = file({ path, content });
       const resources = assess({ code: 0, stdout: 'absent', stderr: '' }, []).leaves?.();
-      return [{ task: title, claims, resources }];
+      return [{ task: title, resources }];
     };
     const without = written('[Service]\nExecStart=/bin/true\n');
     const withSection = written('[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target\n');
@@ -137,7 +138,7 @@ describe('service', () => {
 
   it('predicts the reload for a pending unit file or drop-in', () => {
     for (const path of ['/etc/systemd/system/web.service', '/etc/systemd/system/web.service.d/limits.conf']) {
-      const pending = [{ task: 'f', claims: { [`file ${path}`]: 'x' } }];
+      const pending = [{ task: 'f', resources: resourcesOf({ [`file ${path}`]: 'x' }) }];
       assert.deepEqual(changes(up, {}, pending), ['unit file: not read → read']);
     }
   });
@@ -181,10 +182,10 @@ describe('service', () => {
     assert.throws(() => service({ name: 'web', ...up }).assess(result, []), /for web: System has not/);
   });
 
-  it('claims the name without .service', () => {
-    assert.deepEqual(service({ name: 'web.service', ...up }).claims, { 'service web': 'started enabled' });
-    assert.deepEqual(service({ name: 'web.timer', enabled: false }).claims, {
-      'service web.timer': 'disabled',
+  it('manages the name without .service', () => {
+    assert.deepEqual(statesOf(service({ name: 'web.service', ...up })), { 'service web': { running: true, enabled: true, masked: false } });
+    assert.deepEqual(statesOf(service({ name: 'web.timer', enabled: false })), {
+      'service web.timer': { enabled: false },
     });
   });
 });

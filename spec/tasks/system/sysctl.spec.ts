@@ -1,3 +1,4 @@
+import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { sysctl } from '../../../lib/tasks/system/sysctl.ts';
@@ -35,7 +36,7 @@ describe('sysctl', () => {
   it('does not write the file without persist', () => {
     const task = sysctl({ name: 'vm.swappiness', value: 10, persist: false });
     assert.deepEqual(task.assess(reply('running: 10\npersisted: absent'), []).changes, []);
-    assert.deepEqual(task.claims, { 'sysctl vm.swappiness': '10' });
+    assert.deepEqual(statesOf(task), { 'sysctl vm.swappiness': { value: '10' } });
   });
 
   it('finds the line that would win at boot', () => {
@@ -69,8 +70,8 @@ describe('sysctl', () => {
     assert.throws(() => range.assess(reply('running: unreadable\npersisted:'), []), /run as root/);
   });
 
-  it('claims the setting and its file', () => {
-    assert.deepEqual(Object.keys(sysctl({ name: 'vm.swappiness', value: 10 }).claims), [
+  it('manages the setting and its file', () => {
+    assert.deepEqual(Object.keys(statesOf(sysctl({ name: 'vm.swappiness', value: 10 }))), [
       'sysctl vm.swappiness',
       'file /etc/sysctl.d/60-ts-play-vm.swappiness.conf',
     ]);
@@ -83,7 +84,7 @@ describe('sysctl', () => {
       String(sysctl({ name: 'net.ipv4.conf.eth0/1.rp_filter', value: 1 }).probe.script),
       /conf\/eth0\.1\/rp/,
     );
-    assert.deepEqual(Object.keys(task.claims)[0], 'sysctl net.ipv4.conf.eth0/1.rp_filter');
+    assert.deepEqual(Object.keys(statesOf(task))[0], 'sysctl net.ipv4.conf.eth0/1.rp_filter');
   });
 
   it('refuses missing settings and invalid names', () => {

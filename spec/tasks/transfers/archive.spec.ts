@@ -1,3 +1,4 @@
+import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import {
@@ -94,7 +95,7 @@ describe('archive @ci', () => {
 
   it('has a title with the file name', () => {
     assert.equal(archive(want).title, 'archive app.tar.gz in /opt/app');
-    assert.match(archive(want).claims['file /opt/app'] ?? '', /^archive /);
+    assert.match(JSON.stringify(statesOf(archive(want))['file /opt/app']), /"content":"archive /);
   });
 });
 

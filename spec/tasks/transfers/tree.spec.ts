@@ -18,7 +18,7 @@ import {
   tree,
   uploadedPath,
 } from '../../../lib/index.ts';
-import { ClaimBook } from '../../../lib/run/predict/claims.ts';
+import { ResourceBook } from '../../../lib/run/predict/resource-book.ts';
 import { excluder } from '../../../lib/tasks/transfers/tree/exclude.ts';
 import { type TaskCase, taskContract } from '../../../lib/testing/index.ts';
 
@@ -173,8 +173,8 @@ describe('tree @ci', () => {
       [more, site({ delete: true })],
       [site(), line({ path: `${path}/index`, line: 'a' })],
     ])
-      assert.throws(() => new ClaimBook().add(tasks), /different states of file .*www\/(?:more|index)/);
-    new ClaimBook().add([site(), more, site({ delete: true, exclude: 'more' })]);
+      assert.throws(() => new ResourceBook().add(tasks), /different states of file .*www\/(?:more|index)/);
+    new ResourceBook().add([site(), more, site({ delete: true, exclude: 'more' })]);
   });
 
   it('excludes like rsync', () => {

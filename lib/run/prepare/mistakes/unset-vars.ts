@@ -131,7 +131,7 @@ function isReplaced(before: string, after: string): boolean {
 function textOf(tasks: readonly Task[]): string {
   const values = tasks.map((task) => [
     task.given?.(),
-    task.claims,
+    task.resources,
     task.options.as,
     task.options.env,
     notified(task),

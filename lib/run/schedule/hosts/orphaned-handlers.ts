@@ -1,7 +1,7 @@
 // A pending handler runs only if the playbook still has a handler with its name and role.
 
 import type { Notices } from '../../../host/payloads.ts';
-import { isHandlerTask, notifierId } from '../../../model/handler.ts';
+import { isHandlerTask, notifierIds } from '../../../model/handler.ts';
 import { handlersCommand, type Marker, namesOf, readMarkers } from '../../../model/handler-marker.ts';
 import { playbookNote } from '../../../model/handler-notes.ts';
 import type { FailedTurns } from '../../../model/handler-turns.ts';
@@ -73,7 +73,7 @@ export class OrphanedHandlers {
     for (const marker of this.#pending.get(step.host)?.values() ?? []) {
       const { role, name } = namesOf(marker);
       const hasNotified = (task: Task) =>
-        ['', step.play].some((play) => marker.notifiers.includes(notifierId(role, name, play, task)));
+        ['', step.play].some((play) => notifierIds(role, name, play, task).some((id) => marker.notifiers.includes(id)));
       marker.notifier ??= tasks.find(hasNotified)?.title;
       marker.isSelected ||= tasks.some((task) => hasNotified(task) && selected.includes(task));
       marker.hasHandler ||= tasks

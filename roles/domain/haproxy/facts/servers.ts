@@ -1,5 +1,6 @@
+import { resource } from '../../resources.ts';
 import {
-  type Claims,
+  type Resource,
   defineFact,
   type HostView,
   type Reply,
@@ -48,12 +49,12 @@ export function brokerNamed({ group }: Pick<StepContext<unknown>, 'group'>, name
 }
 
 /**
- * The claim of a task that sets the state of a broker's server. All task types use the same key, so that two tasks that
+ * The resource of a task that sets the state of a broker's server. All task types use the same name, so that two tasks that
  * want different states are refused.
  * @param host the broker, by its name in the inventory
  */
-export function serverClaim(host: string, state: AdminState, backend: string = BACKEND): Claims {
-  return { [`haproxy server ${backend}/${serverName(host)}`]: state };
+export function serverResources(host: string, state: AdminState, backend: string = BACKEND): readonly Resource[] {
+  return [resource(`haproxy server ${backend}/${serverName(host)}`, state)];
 }
 
 /** Prints the servers of one backend, or of all. Fails if HAProxy can't be queried. */

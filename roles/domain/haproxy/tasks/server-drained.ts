@@ -4,7 +4,7 @@ import {
   type Broker,
   parseServers,
   type Server,
-  serverClaim,
+  serverResources,
   setServersOf,
 } from '../facts/servers.ts';
 import { findSocket } from '../socket.ts';
@@ -18,8 +18,8 @@ const typeFor = (
 ): TaskType<Broker, readonly Server[]> => ({
   name,
   title: (broker) => title(broker.name),
-  // Without a claim, a server that was drained before can be put back.
-  claims: (broker) => (to === 'drain' ? serverClaim(broker.name, to) : {}),
+  // Without a resource, a server that was drained before can be put back.
+  resources: (broker) => (to === 'drain' ? serverResources(broker.name, to) : []),
   fact: (broker) =>
     defineFact({
       name: `servers of ${broker.name} in HAProxy`,

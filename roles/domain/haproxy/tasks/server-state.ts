@@ -1,5 +1,5 @@
 import { type Change, defineFact, defineTask, type Fact, sh, type TaskType } from '../../../../lib/index.ts';
-import { type AdminState, askServers, serverClaim, serversOf, setServer } from '../facts/servers.ts';
+import { type AdminState, askServers, serverResources, serversOf, setServer } from '../facts/servers.ts';
 import { BACKEND, serverName } from '../names.ts';
 import { parseStat } from '../parse.ts';
 import { answerOf, socketCommand } from '../socket.ts';
@@ -19,7 +19,7 @@ export type ServerStateNow = AdminState | 'unknown';
 export const serverStateType: TaskType<ServerStateWant, ServerStateNow> = {
   name: 'server-state',
   title: ({ server, state }) => `${server} is ${state} in HAProxy`,
-  claims: (want) => serverClaim(want.server, want.state, backendOf(want)),
+  resources: (want) => serverResources(want.server, want.state, backendOf(want)),
   validate(want) {
     if (!/^[A-Za-z0-9_.:-]+$/.test(backendOf(want)))
       throw new Error(`'${backendOf(want)}' is not a valid backend name`);

@@ -1,3 +1,4 @@
+import { resource } from '../../resources.ts';
 import { atomicWrite, defineFact, defineTask, lines, sh, type TaskType } from '../../../../lib/index.ts';
 import { brokerWord, brokerWriter } from '../../rabbitmq/erlang/call.ts';
 import { setConfigFiles } from '../../rabbitmq/scripts/config-files.ts';
@@ -14,7 +15,7 @@ const turnOn = brokerWriter<[]>('relaxed:turn_on');
 export const relaxedChecksType: TaskType<Record<never, never>, readonly string[]> = {
   name: 'rabbit-relaxed-checks',
   title: () => 'clients may declare quorum queues as classic',
-  claims: () => ({ 'rabbitmq relaxed checks': 'on' }),
+  resources: () => [resource('rabbitmq relaxed checks', 'on')],
   fact: () =>
     defineFact({
       name: 'relaxed checks on redeclaration',

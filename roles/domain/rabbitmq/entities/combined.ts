@@ -1,3 +1,4 @@
+import { resourceName } from '../../resources.ts';
 import type { Change } from '../../../../lib/index.ts';
 import { memoize } from '../../memoize.ts';
 import type { Entities } from '../facts/entities.ts';
@@ -15,7 +16,7 @@ export function combined(title: string, entities: readonly Entity[]): Entity {
   const refusals = memoize((state: Entities) => entities.flatMap(({ refusal }) => refusal?.(state) ?? []));
   return {
     title,
-    claims: Object.fromEntries(entities.flatMap(({ claims }) => Object.entries(claims))),
+    resources: [...new Map(entities.flatMap(({ resources }) => resources.map((each) => [resourceName(each), each] as const))).values()],
     lookups: lookupsOf(entities),
     things: () => entities.flatMap(({ things: items }) => items?.() ?? []),
     refusal: (state) => refusals(state).join('\n') || undefined,

@@ -1,3 +1,4 @@
+import { resourceNames } from '../../resources.ts';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import {
@@ -142,7 +143,7 @@ export function definedEntities(document: string): readonly Entity[] {
   const entities = new Map<string, Entity>();
   for (const [key, make] of Object.entries(KINDS)) {
     for (const entity of listed(key, sections[key] ?? [], (item) => make(item, version, hasPairs))) {
-      const [managedItem = entity.title] = Object.keys(entity.claims);
+      const [managedItem = entity.title] = resourceNames(entity);
       // As in the broker, a later item replaces an earlier one, unless that can't be changed.
       if (!entities.has(managedItem) || !['queues', 'exchanges'].includes(key))
         entities.set(managedItem, entity);

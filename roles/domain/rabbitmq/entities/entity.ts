@@ -1,6 +1,7 @@
+import { resource } from '../../resources.ts';
 import {
   type Change,
-  type Claims,
+  type Resource,
   defineFact,
   defineTask,
   type Fact,
@@ -33,7 +34,7 @@ export interface WantedUser {
 export interface Entity {
   /** As in `virtual host orders`. */
   readonly title: string;
-  readonly claims: Claims;
+  readonly resources: readonly Resource[];
   /** Entities that the fact has to look up by name. */
   readonly lookups?: Partial<EntityQuery>;
   /** Its name, if it is a virtual host. */
@@ -46,7 +47,7 @@ export interface Entity {
   readonly policy?: Pick<Policy, 'vhost' | 'name' | 'definition'> & { readonly apply_to: string };
   /** What it wants to exist, for the record of what ts-play made. */
   things?(): readonly ManagedItem[];
-  /** `pending` as in a task type: the claims of earlier tasks that would change something, in check mode. */
+  /** `pending` as in a task type: the earlier tasks that would change something, in check mode. */
   differences(state: Entities, pending?: readonly Pending[]): readonly Change[];
   /** The edits for exactly these changes. */
   edits(state: Entities, changes: readonly Change[]): readonly MetadataEdit[];
@@ -76,7 +77,7 @@ export function entityTask(
 const task = defineTask<EntityWant, Entities>({
   name: 'rabbit-entity',
   title: ({ entity }) => entity.title,
-  claims: ({ entity }) => entity.claims,
+  resources: ({ entity }) => entity.resources,
   fact: ({ held }) => held(),
   diff(state, { entity }, pending) {
     const refused = entity.refusal?.(state);
@@ -120,7 +121,7 @@ export function removesAny(entities: readonly Entity[], state: Entities): boolea
 /** An entity that should not exist. */
 export function absent(
   title: string,
-  claim: string,
+  name: string,
   exists: (state: Entities) => boolean,
   removed: Removed,
   lookups: Partial<EntityQuery> = {},
@@ -128,7 +129,7 @@ export function absent(
   const kind = /^(?:virtual host|global parameter|topic permissions|\w+)/.exec(title)?.[0] ?? title;
   return {
     title: `${title} absent`,
-    claims: { [claim]: 'absent' },
+    resources: [resource(name, 'absent')],
     lookups,
     differences: (state) => (exists(state) ? [{ what: kind, from: 'present', to: 'absent' }] : []),
     edits: () => [{ do: 'remove', ...removed }],
@@ -137,5 +138,5 @@ export function absent(
 
 /** Changes nothing, and only warns. */
 export function leftOut(title: string, kept: NonNullable<Entity['kept']>): Entity {
-  return { title, claims: {}, kept, differences: () => [], edits: () => [] };
+  return { title, resources: [], kept, differences: () => [], edits: () => [] };
 }

@@ -1,3 +1,4 @@
+import { resourceNames } from '../../resources.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { defineHandoff, type HostView, type StepContext } from '../../../../lib/index.ts';
 import { reaches } from '../capabilities.ts';
@@ -6,7 +7,7 @@ import { brokerReader } from '../erlang/reader.ts';
 import type { Entities, Named, Policy } from '../facts/entities.ts';
 import { kindsOf } from '../rules/apply-to.ts';
 import type { MetadataEdit } from '../writer/edits.ts';
-import { claimOf } from './claim.ts';
+import { entityName } from './entity-name.ts';
 import type { Entity } from './entity.ts';
 
 /** A policy to set, or the name of a policy to remove. */
@@ -88,9 +89,9 @@ export async function warnOfLostMirrors(
 
 /** The policies that these entities would set or remove. */
 export function policyChangesOf(entities: readonly Entity[], state: Entities): readonly PolicyChange[] {
-  const prefix = claimOf('policy');
+  const prefix = entityName('policy');
   return entities
-    .filter(({ claims }) => Object.keys(claims).some((claim) => claim.startsWith(prefix)))
+    .filter((each) => resourceNames(each).some((name) => name.startsWith(prefix)))
     .flatMap((entity) => {
       const changes = entity.differences(state);
       return changes.length === 0 ? [] : entity.edits(state, changes).flatMap(changesIn);
@@ -112,7 +113,7 @@ function changesIn(edit: MetadataEdit): readonly PolicyChange[] {
 
 /** The resulting policies, highest priority first. The broker breaks ties arbitrarily, so this assumes the worse outcome. */
 function candidatesOf(changes: readonly PolicyChange[], version: string): readonly Candidate[] {
-  const latest = new Map(changes.map((each) => [claimOf('policy', each.vhost, each.name), each]));
+  const latest = new Map(changes.map((each) => [entityName('policy', each.vhost, each.name), each]));
   return [...latest.values()]
     .filter((each): each is Policy => 'definition' in each)
     .filter(({ applyTo }) => kindsOf(applyTo).includes('classic_queues'))

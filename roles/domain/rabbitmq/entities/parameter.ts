@@ -1,7 +1,8 @@
+import { resource } from '../../resources.ts';
 import { createHash } from 'node:crypto';
 import type { DefinedPolicy, Entities, GlobalParameter, Named, Parameter } from '../facts/entities.ts';
 import { isMigrated } from '../facts/migrated.ts';
-import { claimOf } from './claim.ts';
+import { entityName } from './entity-name.ts';
 import { partsThatDiffer, same, shown, withSecrets } from './compare.ts';
 import { absent, type Entity } from './entity.ts';
 import type { ManagedItem } from './managed-item.ts';
@@ -15,9 +16,7 @@ export function parameter(wanted: Parameter): Entity {
     isMigrated(state, wanted.vhost);
   return {
     title: `parameter ${wanted.component} ${wanted.name} on ${wanted.vhost}`,
-    claims: {
-      [claimOf('parameter', wanted.vhost, wanted.component, wanted.name)]: fingerprint(wanted.value),
-    },
+    resources: [resource(entityName('parameter', wanted.vhost, wanted.component, wanted.name), fingerprint(wanted.value))],
     things() {
       const { vhost, component, name, value } = wanted;
       return component === 'vhost-limits'
@@ -36,7 +35,7 @@ export function parameterAbsent(gone: Omit<Parameter, 'value'>): Entity {
   const { vhost, component, name } = gone;
   return absent(
     `parameter ${component} ${name} on ${vhost}`,
-    claimOf('parameter', vhost, component, name),
+    entityName('parameter', vhost, component, name),
     ({ parameters }) => parameters.some((each) => isThat(each, gone)),
     { what: 'parameter', vhost, component, name },
   );
@@ -45,7 +44,7 @@ export function parameterAbsent(gone: Omit<Parameter, 'value'>): Entity {
 export function globalParameter(wanted: GlobalParameter): Entity {
   return {
     title: `global parameter ${wanted.name}`,
-    claims: { [claimOf('global parameter', wanted.name)]: fingerprint(wanted.value) },
+    resources: [resource(entityName('global parameter', wanted.name), fingerprint(wanted.value))],
     things: () => [{ what: 'global_parameter', name: wanted.name }],
     differences: ({ globalParameters }) =>
       valueChange(
@@ -104,7 +103,7 @@ export function fromPairs(value: unknown): unknown {
 export function globalParameterAbsent(name: string): Entity {
   return absent(
     `global parameter ${name}`,
-    claimOf('global parameter', name),
+    entityName('global parameter', name),
     ({ globalParameters }) => globalParameters.some((each) => each.name === name),
     { what: 'global_parameter', name },
   );
@@ -117,7 +116,7 @@ export function vhostLimits(vhost: string, limits: Readonly<Record<string, numbe
   const now = (state: Entities) => limitsOf(state, vhost);
   return {
     title: `limits of virtual host ${vhost}`,
-    claims: { [claimOf('parameter', vhost, 'vhost-limits', 'limits')]: fingerprint(limits) },
+    resources: [resource(entityName('parameter', vhost, 'vhost-limits', 'limits'), fingerprint(limits))],
     things: () => limitItems(vhost, limits),
     differences(state) {
       const current = now(state);
@@ -155,7 +154,7 @@ export function definedPolicy(wanted: DefinedPolicy): Entity {
   const isOutdated = (state: Entities) => isOnlyForClassic(wanted) && isMigrated(state, wanted.vhost);
   return {
     title: `policy ${wanted.name} on ${wanted.vhost}`,
-    claims: { [claimOf('policy', wanted.vhost, wanted.name)]: JSON.stringify(wanted) },
+    resources: [resource(entityName('policy', wanted.vhost, wanted.name), JSON.stringify(wanted))],
     policy: { ...wanted, apply_to: wanted['apply-to'], definition: Object(wanted.definition) },
     things: () => [{ what: 'policy', vhost: wanted.vhost, name: wanted.name }],
     kept: (state) => (isOutdated(state) ? [outdated(`policy ${wanted.name}`, wanted.vhost)] : []),
@@ -172,7 +171,7 @@ export function definedPolicy(wanted: DefinedPolicy): Entity {
 export function policyAbsent({ vhost, name }: Named): Entity {
   return absent(
     `policy ${name} on ${vhost}`,
-    claimOf('policy', vhost, name),
+    entityName('policy', vhost, name),
     ({ policies }) => policies.some((each) => each.vhost === vhost && each.name === name),
     { what: 'policy', vhost, name },
   );
@@ -200,7 +199,7 @@ function isThat(each: Parameter, that: Omit<Parameter, 'value'>): boolean {
   return each.vhost === that.vhost && each.component === that.component && each.name === that.name;
 }
 
-/** A hash for the claims, since the value may contain a password. */
+/** A hash for the resource, since the value may contain a password. */
 function fingerprint(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 12);
 }

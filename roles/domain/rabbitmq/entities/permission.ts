@@ -1,7 +1,8 @@
+import { resource } from '../../resources.ts';
 import { sh } from '../../../../lib/index.ts';
 import type { TopicPermission } from '../facts/entities.ts';
 import type { Permission } from '../facts/snapshot.ts';
-import { claimOf } from './claim.ts';
+import { entityName } from './entity-name.ts';
 import { partsThatDiffer } from './compare.ts';
 import { absent, type Entity } from './entity.ts';
 
@@ -9,7 +10,7 @@ export function permission(wanted: Permission): Entity {
   const { user, vhost } = wanted;
   return {
     title: `permissions of ${user} on ${vhost}`,
-    claims: { [permissionClaim(user, vhost)]: [wanted.configure, wanted.write, wanted.read].join(' ') },
+    resources: [resource(permissionName(user, vhost), [wanted.configure, wanted.write, wanted.read].join(' '))],
     things: () => [{ what: 'permission', user, vhost }],
     differences({ permissions }) {
       const now = permissions.find((each) => each.user === user && each.vhost === vhost);
@@ -24,7 +25,7 @@ export function permission(wanted: Permission): Entity {
 export function permissionAbsent({ user, vhost }: { readonly user: string; readonly vhost: string }): Entity {
   return absent(
     `permissions of ${user} on ${vhost}`,
-    permissionClaim(user, vhost),
+    permissionName(user, vhost),
     ({ permissions }) => permissions.some((each) => each.user === user && each.vhost === vhost),
     { what: 'permission', user, vhost },
   );
@@ -34,7 +35,7 @@ export function topicPermission(wanted: TopicPermission): Entity {
   const { user, vhost, exchange } = wanted;
   return {
     title: `topic permissions of ${user} on ${vhost} ${exchange}`,
-    claims: { [claimOf('topic permissions', user, vhost, exchange)]: `${wanted.write} ${wanted.read}` },
+    resources: [resource(entityName('topic permissions', user, vhost, exchange), `${wanted.write} ${wanted.read}`)],
     things: () => [{ what: 'topic_permission', user, vhost, exchange }],
     differences({ topicPermissions }) {
       const now = topicPermissions.find(
@@ -53,7 +54,7 @@ export function topicPermissionAbsent(gone: Omit<TopicPermission, 'write' | 'rea
   const { user, vhost, exchange } = gone;
   return absent(
     `topic permissions of ${user} on ${vhost} ${exchange}`,
-    claimOf('topic permissions', user, vhost, exchange),
+    entityName('topic permissions', user, vhost, exchange),
     ({ topicPermissions }) =>
       topicPermissions.some(
         (each) => each.user === user && each.vhost === vhost && each.exchange === exchange,
@@ -62,6 +63,6 @@ export function topicPermissionAbsent(gone: Omit<TopicPermission, 'write' | 'rea
   );
 }
 
-function permissionClaim(user: string, vhost: string): string {
-  return claimOf('permissions', user, vhost);
+function permissionName(user: string, vhost: string): string {
+  return entityName('permissions', user, vhost);
 }

@@ -1,7 +1,8 @@
+import { resource } from '../../resources.ts';
 import type { Entities } from '../facts/entities.ts';
 import { queueType } from '../facts/entities.ts';
 import type { MetadataEdit } from '../writer/edits.ts';
-import { claimOf } from './claim.ts';
+import { entityName } from './entity-name.ts';
 import type { Entity } from './entity.ts';
 import type { ManagedItem } from './managed-item.ts';
 import { globalParameterAbsent, limitsOf, parameter, parameterAbsent, policyAbsent } from './parameter.ts';
@@ -94,7 +95,7 @@ function without(title: string, editsOf: (state: Entities) => readonly MetadataE
   const [what = title] = title.split(' of ');
   return {
     title: `${title} absent`,
-    claims: { [claimOf('property', title)]: 'absent' },
+    resources: [resource(entityName('property', title), 'absent')],
     differences: (state) => (editsOf(state) ? [{ what, from: 'present', to: 'absent' }] : []),
     edits: (state) => editsOf(state) || [],
   };

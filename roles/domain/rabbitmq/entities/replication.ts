@@ -7,8 +7,8 @@ export interface Replication {
   readonly main: string;
   /** The virtual hosts that have such a copy. */
   readonly others: readonly string[];
-  /** The names of its claims. */
-  readonly claimed: readonly string[];
+  /** The names of its resources. */
+  readonly managed: readonly string[];
 }
 
 export const replication = defineHandoff<Replication | undefined>({

@@ -1,3 +1,4 @@
+import { resource } from '../../resources.ts';
 import type { Change } from '../../../../lib/index.ts';
 import { memoize } from '../../memoize.ts';
 import { compareVersions } from '../../versions.ts';
@@ -11,7 +12,7 @@ import {
   queueType,
 } from '../facts/entities.ts';
 import { isMigrated } from '../facts/migrated.ts';
-import { claimOf } from './claim.ts';
+import { entityName } from './entity-name.ts';
 import { partsThatDiffer, same } from './compare.ts';
 import { absent, type Entity } from './entity.ts';
 
@@ -34,7 +35,7 @@ export function queue(given: WantedQueue, { keepsArguments = false } = {}): Enti
   };
   return {
     title: `queue ${name} on ${vhost}`,
-    claims: { [claimOf('queue', vhost, name)]: JSON.stringify(wanted) },
+    resources: [resource(entityName('queue', vhost, name), JSON.stringify(wanted))],
     fixesTypeOf: isDurableClassic(wanted) ? vhost : undefined,
     lookups: { queues: [{ vhost, name }] },
     things: () => [{ what: 'queue', vhost, name }],
@@ -80,7 +81,7 @@ export function exchange(wanted: Exchange): Entity {
   const { vhost, name } = wanted;
   return {
     title: `exchange ${name} on ${vhost}`,
-    claims: { [claimOf('exchange', vhost, name)]: JSON.stringify(wanted) },
+    resources: [resource(entityName('exchange', vhost, name), JSON.stringify(wanted))],
     lookups: { exchanges: [{ vhost, name }] },
     things: () => (PREDECLARED.test(name) ? [] : [{ what: 'exchange', vhost, name }]),
     refusal({ exchanges }) {
@@ -110,7 +111,7 @@ export function exchange(wanted: Exchange): Entity {
 export function binding(wanted: Binding): Entity {
   return {
     title: bindingTitle(wanted),
-    claims: { [bindingClaim(wanted)]: 'present' },
+    resources: [resource(bindingName(wanted), 'present')],
     lookups: { bindings: [ends(wanted)] },
     things: () => [{ ...wanted, what: 'binding' }],
     differences: (state) =>
@@ -126,7 +127,7 @@ const namedAbsent =
   ({ vhost, name }: Named): Entity =>
     absent(
       `${what} ${name} on ${vhost}`,
-      claimOf(what, vhost, name),
+      entityName(what, vhost, name),
       (state) => found<Named>(state[`${what}s`], { vhost, name }) !== undefined,
       { what, vhost, name },
       { [`${what}s`]: [{ vhost, name }] },
@@ -138,7 +139,7 @@ export const exchangeAbsent = namedAbsent('exchange');
 export function bindingAbsent(gone: Binding): Entity {
   return absent(
     bindingTitle(gone),
-    bindingClaim(gone),
+    bindingName(gone),
     (state) => isBound(state, gone),
     { ...gone, what: 'binding' },
     { bindings: [ends(gone)] },
@@ -217,7 +218,7 @@ function bindingTitle({ source, destination, destination_type, routing_key, vhos
   return `binding of ${destination_type} ${destination} to ${source}${key} on ${vhost}`;
 }
 
-function bindingClaim(wanted: Binding): string {
+function bindingName(wanted: Binding): string {
   const { vhost, source, destination, destination_type, routing_key } = wanted;
   return `rabbitmq binding ${JSON.stringify([vhost, source, destination_type, destination, routing_key, wanted.arguments])}`;
 }

@@ -1,9 +1,10 @@
+import { resource } from '../../resources.ts';
 import type { Change } from '../../../../lib/index.ts';
 import type { Entities, LimitedUser } from '../facts/entities.ts';
 import type { BrokerUser } from '../facts/snapshot.ts';
 import { hasPassword } from '../rules/password.ts';
 import type { MetadataEdit } from '../writer/edits.ts';
-import { claimOf } from './claim.ts';
+import { entityName } from './entity-name.ts';
 import { sorted } from './compare.ts';
 import { absent, type Entity, type WantedUser } from './entity.ts';
 
@@ -18,7 +19,7 @@ export function user(wanted: WantedUser): Entity {
   const { tags, limits } = wanted;
   return {
     title: `user ${wanted.name}`,
-    claims: { [claimOf('user', wanted.name)]: JSON.stringify({ tags, limits }) },
+    resources: [resource(entityName('user', wanted.name), JSON.stringify({ tags, limits }))],
     user: () => wanted,
     things: () => [
       { what: 'user', name: wanted.name },
@@ -33,7 +34,7 @@ export function user(wanted: WantedUser): Entity {
 export function userAbsent(name: string): Entity {
   return absent(
     `user ${name}`,
-    claimOf('user', name),
+    entityName('user', name),
     ({ users }) => users.some((each) => each.name === name),
     { what: 'user', name },
   );

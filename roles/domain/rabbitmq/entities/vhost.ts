@@ -1,7 +1,8 @@
+import { resource } from '../../resources.ts';
 import type { Change } from '../../../../lib/index.ts';
 import { type Held, keptFor } from '../erlang/default-queue-type.ts';
-import { defaultTypeClaim, type Entities, queueType, type Vhost } from '../facts/entities.ts';
-import { claimOf } from './claim.ts';
+import { defaultTypeResources, type Entities, queueType, type Vhost } from '../facts/entities.ts';
+import { entityName } from './entity-name.ts';
 import { asWritten, sorted } from './compare.ts';
 import { absent, type Entity } from './entity.ts';
 import type { ManagedItem } from './managed-item.ts';
@@ -22,12 +23,10 @@ export function vhost(wanted: WantedVhost): Entity {
     title: `virtual host ${wanted.name}`,
     vhost: wanted.name,
     fixesTypeOf: wanted.default_queue_type && wanted.name,
-    claims: {
-      [claimOf('virtual host', wanted.name)]: JSON.stringify(wanted),
+    resources: [resource(entityName('virtual host', wanted.name), JSON.stringify(wanted)),
       ...(wanted.default_queue_type === undefined
-        ? {}
-        : defaultTypeClaim(wanted.name, wanted.default_queue_type)),
-    },
+        ? []
+        : defaultTypeResources(wanted.name, wanted.default_queue_type)),],
     ...(wanted.default_queue_type === undefined
       ? {}
       : { lookups: { defaultTypes: [{ vhost: wanted.name, type: wanted.default_queue_type }] } }),
@@ -76,7 +75,7 @@ function itemsOf({
 export function vhostAbsent(name: string): Entity {
   return absent(
     `virtual host ${name}`,
-    claimOf('virtual host', name),
+    entityName('virtual host', name),
     ({ vhosts }) => vhosts.some((each) => each.name === name),
     { what: 'vhost', name },
   );

@@ -1,4 +1,5 @@
-import type { Claims } from '../../../../lib/index.ts';
+import { resource } from '../../resources.ts';
+import type { Resource } from '../../../../lib/index.ts';
 import type { Held } from '../erlang/default-queue-type.ts';
 import { parseExact } from '../erlang/large-integers.ts';
 import { brokerReader } from '../erlang/reader.ts';
@@ -173,9 +174,9 @@ function parseEntities(json: string): unknown {
   };
 }
 
-/** The claim of a task that sets the default queue type of a virtual host. Two roles have such a task. */
-export function defaultTypeClaim(vhost: string, type: string): Claims {
-  return { [`rabbitmq default queue type of virtual host ${vhost}`]: type };
+/** The resource of a task that sets the default queue type of a virtual host. Two roles have such a task. */
+export function defaultTypeResources(vhost: string, type: string): readonly Resource[] {
+  return [resource(`rabbitmq default queue type of virtual host ${vhost}`, type)];
 }
 
 /** A queue type as clients write it, such as `quorum`, whatever the broker's spelling. */

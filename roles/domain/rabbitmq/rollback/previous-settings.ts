@@ -1,5 +1,6 @@
 // Before a run changes a file that the broker reads only when it starts, it keeps a copy. The copies belong to one start of the broker.
 // They go when it has started again and serves clients: until then, the record of the restart holds them.
+import { hasResource } from '../../resources.ts';
 import { defineFact, defineTask, lines, type Script, sh, type Task } from '../../../../lib/index.ts';
 import { OUT_FOLDER } from '../../markers/out-of-service.ts';
 import { brokerWord } from '../erlang/call.ts';
@@ -74,7 +75,7 @@ export function keepingPrevious(
   how = keep,
 ): readonly Task[] {
   return tasks.map((task) => {
-    const path = paths.find((each) => `file ${each}` in task.claims);
+    const path = paths.find((each) => hasResource(task, `file ${each}`));
     return path === undefined ? task : { ...task, prelude: () => how(path) };
   });
 }

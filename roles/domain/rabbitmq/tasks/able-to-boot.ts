@@ -1,3 +1,4 @@
+import { resource } from '../../resources.ts';
 import {
   type Change,
   defineTask,
@@ -37,7 +38,7 @@ interface BootsWant {
 export const bootsType: TaskType<BootsWant, Snapshot> = {
   name: 'rabbit-boots',
   title: () => 'broker boots',
-  claims: () => ({ 'rabbitmq boot': 'possible' }),
+  resources: () => [resource('rabbitmq boot', 'possible')],
   fact: () => askBroker,
   diff(state, { aside }): readonly Change[] {
     if (!isBroken(state)) return [];

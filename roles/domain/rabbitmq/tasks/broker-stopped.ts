@@ -1,3 +1,4 @@
+import { resource } from '../../resources.ts';
 import { defineFact, defineTask, lines, sh } from '../../../../lib/index.ts';
 import { stopUnit } from '../scripts/boot.ts';
 import { BROKER_SERVICE, underLock } from '../scripts/commands.ts';
@@ -9,11 +10,11 @@ const unit = defineFact({
   parse: ({ stdout }) => stdout.trim(),
 });
 
-/** Stops a broker's unit. The claim names the node, because one host's tasks may stop several nodes. */
+/** Stops a broker's unit. The resource names the node, because one host's tasks may stop several nodes. */
 export const brokerStopped = defineTask<{ readonly node: string }, string>({
   name: 'rabbit-stopped',
   title: ({ node }) => `stop ${node}`,
-  claims: ({ node }) => ({ [`broker ${node}`]: 'stopped' }),
+  resources: ({ node }) => [resource(`broker ${node}`, 'stopped')],
   fact: () => unit,
   diff: (state) =>
     state === 'inactive' || state === 'failed' ? [] : [{ what: 'broker', from: state, to: 'stopped' }],

@@ -1,3 +1,4 @@
+import { resource } from '../../resources.ts';
 import { defineFact, defineTask, lines, type TaskType } from '../../../../lib/index.ts';
 import { brokerWriter } from '../erlang/call.ts';
 import { askHealth, type Health } from '../facts/health.ts';
@@ -26,7 +27,7 @@ const members = defineFact<Health>({
 export const forgottenType: TaskType<NodeWant, Health> = {
   name: 'rabbit-forgotten',
   title: ({ node }) => `${node} forgotten by the cluster`,
-  claims: ({ node }) => ({ [`rabbitmq member ${node}`]: 'absent' }),
+  resources: ({ node }) => [resource(`rabbitmq member ${node}`, 'absent')],
   fact: () => members,
   diff: ({ members }, { node }) =>
     members.includes(node) ? [{ what: 'membership', from: `one of ${members.length}`, to: 'none' }] : [],

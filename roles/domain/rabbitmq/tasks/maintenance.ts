@@ -1,3 +1,4 @@
+import { resource } from '../../resources.ts';
 import { defineFact, defineTask, lines, type TaskType } from '../../../../lib/index.ts';
 import { underLock } from '../scripts/commands.ts';
 import { leaveMaintenance, maintenanceMode } from '../scripts/maintenance.ts';
@@ -21,7 +22,7 @@ const inMaintenance = defineFact({
 export const maintenanceType: TaskType<NodeWant, boolean> = {
   name: 'rabbit-maintenance',
   title: ({ node }) => `${node} in maintenance mode`,
-  claims: ({ node }) => ({ [`rabbitmq maintenance of ${node}`]: 'on' }),
+  resources: ({ node }) => [resource(`rabbitmq maintenance of ${node}`, 'on')],
   fact: () => inMaintenance,
   diff: (on) => (on ? [] : [{ what: 'maintenance mode', from: 'off', to: 'on' }]),
   apply: () => lines(underLock, writer.drain()),
@@ -29,7 +30,7 @@ export const maintenanceType: TaskType<NodeWant, boolean> = {
 
 export const maintenance = defineTask(maintenanceType);
 
-/** Ends a node's maintenance mode: it accepts clients again. Without claims, since {@link maintenance} may precede it. */
+/** Ends a node's maintenance mode: it accepts clients again. Without resources, since {@link maintenance} may precede it. */
 export const maintenanceEnded = defineTask<NodeWant, boolean>({
   name: 'rabbit-maintenance-ended',
   title: ({ node }) => `${node} back in service`,

@@ -1,3 +1,4 @@
+import { resource, resourceNames } from '../../resources.ts';
 import { defineTask, lines, type Task, until } from '../../../../lib/index.ts';
 import { caughtUp, growthScript, parseGrowth } from '../facts/growth.ts';
 import { askQueues, type Health, queueTitle } from '../facts/health.ts';
@@ -17,11 +18,11 @@ export const membersComplete = defineTask<MembersWant, Health>({
   name: 'queue-members',
   title: ({ node }) =>
     `quorum queues and streams have their members${node === undefined ? '' : ` on ${node}`}`,
-  claims: (want) => ({ [claimOf(want)]: 'complete' }),
+  resources: (want) => [resource(nameOf(want), 'complete')],
   fact: () => askQueues,
   diff(health, want, pending) {
     // An earlier task would have completed them on all nodes.
-    if (want.node !== undefined && pending.some(({ claims }) => claims[claimOf({})] === 'complete'))
+    if (want.node !== undefined && pending.some((each) => resourceNames(each, 'complete').includes(nameOf({}))))
       return [];
     return newMembers(health, want).map(({ queue, node }) => ({
       what: queueTitle(queue),
@@ -36,7 +37,7 @@ function newMembers(health: Health, { node, predicted }: MembersWant): readonly 
   return missingMembers(predicted ? predicted(health) : health, node);
 }
 
-function claimOf({ node = 'all nodes' }: MembersWant): string {
+function nameOf({ node = 'all nodes' }: MembersWant): string {
   return `quorum members on ${node}`;
 }
 

@@ -1,3 +1,4 @@
+import { resource } from '../../resources.ts';
 import { defineTask, lines, type Script, sh } from '../../../../lib/index.ts';
 import { brokerReader } from '../erlang/reader.ts';
 import { askBroker, isRunning, type Snapshot } from '../facts/snapshot.ts';
@@ -16,7 +17,7 @@ export const askPlugins = brokerReader<[], Plugins>('plugins:state', { name: 'pl
 export const plugins = defineTask<{ readonly names: readonly string[] }, Snapshot>({
   name: 'rabbit-plugins',
   title: ({ names }) => `plugins ${names.join(', ')}`,
-  claims: ({ names }) => Object.fromEntries(names.map((name) => [`rabbitmq plugin ${name}`, 'enabled'])),
+  resources: ({ names }) => names.map((name) => resource(`rabbitmq plugin ${name}`, 'enabled')),
   fact: () => askBroker,
   diff: (state, { names }) =>
     missing(names, state).map((name) => ({ what: name, from: 'disabled', to: 'enabled' })),

@@ -1,3 +1,4 @@
+import { hasResource, resource } from '../../resources.ts';
 import {
   type Change,
   defineFact,
@@ -14,7 +15,7 @@ import { explainStart, restartUnit } from '../scripts/boot.ts';
 import { BROKER_SERVICE, underLock } from '../scripts/commands.ts';
 import { writer } from '../writer/writer.ts';
 
-/** The claim of a task that leaves a broker stopped and without a database, ready for its first start. */
+/** The resource of a task that leaves a broker stopped and without a database, ready for its first start. */
 export const FIRST_START = 'rabbitmq first start';
 
 /** systemd creates this link before it starts the broker. Its time decides about a file that has changed in the same second. */
@@ -74,10 +75,10 @@ export function needsRestart(
   { files, misplacedSince }: RestartedWant,
   pending: readonly Pending[],
 ): boolean {
-  if (started === undefined || pending.some(({ claims }) => FIRST_START in claims)) return false;
+  if (started === undefined || pending.some((each) => hasResource(each, FIRST_START))) return false;
   if (isMisplaced || started === misplacedSince) return true;
   // Equal timestamps count as changed: the file may have been written after the broker read it.
-  return changed >= started || pending.some(({ claims }) => files.some((file) => `file ${file}` in claims));
+  return changed >= started || pending.some((each) => files.some((file) => hasResource(each, `file ${file}`)));
 }
 
 /**
@@ -89,7 +90,7 @@ const task = defineTask<RestartedWant, Times>({
   title: ({ what }) => `broker runs with its ${what}`,
   label: ({ what }) => `restart the broker to load its ${what}`,
   logStyle: { isSelfExplanatory: true },
-  claims: ({ what }) => ({ [`rabbitmq ${what}`]: 'loaded' }),
+  resources: ({ what }) => [resource(`rabbitmq ${what}`, 'loaded')],
   fact: ({ files, misplacedSince }) => timesOf(files, misplacedSince),
   diff: (times, want, pending): readonly Change[] =>
     needsRestart(times, want, pending) ? [{ what: want.what, from: 'not loaded', to: 'loaded' }] : [],

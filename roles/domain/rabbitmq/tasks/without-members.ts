@@ -1,3 +1,4 @@
+import { resource } from '../../resources.ts';
 import { defineTask, lines, type TaskType } from '../../../../lib/index.ts';
 import { askQueues, type Health, type QueueHealth, queueTitle } from '../facts/health.ts';
 import { underLock } from '../scripts/commands.ts';
@@ -8,7 +9,7 @@ import { removeMembers } from './queue-members.ts';
 export const withoutMembersType: TaskType<NodeWant, Health> = {
   name: 'without-members',
   title: ({ node }) => `no quorum queue or stream has a member on ${node}`,
-  claims: ({ node }) => ({ [`quorum members on ${node}`]: 'none' }),
+  resources: ({ node }) => [resource(`quorum members on ${node}`, 'none')],
   fact: () => askQueues,
   diff: ({ queues }, { node }) =>
     queuesToShrink(queues, node).map((queue) => ({

@@ -4,7 +4,7 @@ import {
   type Broker,
   parseServers,
   type Server,
-  serverClaim,
+  serverResources,
   setServersOf,
 } from '../../haproxy/facts/servers.ts';
 import { isServiceBackend, serverName } from '../../haproxy/names.ts';
@@ -20,7 +20,7 @@ export function serverBehind(broker: Broker): Component {
   return {
     id: `server-${serverName(broker.name)}`,
     title: `${serverName(broker.name)} behind HAProxy`,
-    claims: serverClaim(broker.name, 'drain'),
+    resources: serverResources(broker.name, 'drain'),
     probe: probeOf(broker),
     read(text) {
       const servers = serversIn(text);

@@ -1,3 +1,4 @@
+import { hasResource } from '../../resources.ts';
 import type { Gate, HostView, StepContext, Task } from '../../../../lib/index.ts';
 import { brokerOf } from '../../haproxy/facts/servers.ts';
 import { CONFIG } from '../../haproxy/paths.ts';
@@ -26,7 +27,7 @@ export async function triedRoutes(context: Context, proxyGroup: string): Promise
   const routes = await routesTo(context, proxyGroup, context.playHosts);
   // In check mode, the proxies may have had their turn.
   const isWritten = ({ proxy }: Route) =>
-    context.pending(proxy.name).some(({ claims }) => `file ${CONFIG}` in claims);
+    context.pending(proxy.name).some((each) => hasResource(each, `file ${CONFIG}`));
   return tryRoutes(
     context,
     routes.map((route) => (isWritten(route) ? { ...route, link: route.wanted } : route)),

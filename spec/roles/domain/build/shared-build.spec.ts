@@ -1,3 +1,4 @@
+import { statesOf } from '../../../resources.ts';
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -226,7 +227,7 @@ describe('a shared build @ci', () => {
     it('gets curl with the compilers on a host that can not download yet', async () => {
       playOn({ a: { trial: 'bash 0' } });
       const [packages] = await firstTasks();
-      assert.match(Object.keys(packages?.claims ?? {}).join(), /gcc.*curl/);
+      assert.match(Object.keys(statesOf(packages)).join(), /gcc.*curl/);
     });
 
     it('is not tried if a host or the cache has the build', async () => {

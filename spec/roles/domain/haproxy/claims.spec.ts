@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Task } from '../../../../lib/index.ts';
-import { ClaimBook } from '../../../../lib/run/predict/claims.ts';
+import { ResourceBook } from '../../../../lib/run/predict/resource-book.ts';
 import type { Broker } from '../../../../roles/domain/haproxy/facts/servers.ts';
 import { serverDrained } from '../../../../roles/domain/haproxy/tasks/server-drained.ts';
 import { serverState } from '../../../../roles/domain/haproxy/tasks/server-state.ts';
@@ -8,7 +8,7 @@ import { putBack, takeOut } from '../../../../roles/domain/markers/out-of-servic
 import { serverBehind } from '../../../../roles/domain/rolling/brokers/server.ts';
 
 const broker = (name: string): Broker => ({ name, address: name, port: 5672 });
-const claim = (...tasks: readonly Task[]) => new ClaimBook().add(tasks);
+const claim = (...tasks: readonly Task[]) => new ResourceBook().add(tasks);
 
 describe('the state of a server in HAProxy that several tasks set', () => {
   // The second name is different in HAProxy.

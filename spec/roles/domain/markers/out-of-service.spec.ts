@@ -1,3 +1,4 @@
+import { resourcesOf } from '../../../resources.ts';
 import assert from 'node:assert/strict';
 import { sh } from '../../../../lib/index.ts';
 import { putBackType, takenOutType } from '../../../../roles/domain/markers/out-of-service.ts';
@@ -32,9 +33,9 @@ describe('a component', () => {
   });
 
   it('is put back in check mode after a task that would take it out', () => {
-    const pending = [{ task: 'x', claims: takenOutType.claims?.(component) ?? {} }];
+    const pending = [{ task: 'x', resources: takenOutType.resources?.(component) }];
     assert.equal(back('in', pending), true);
-    assert.equal(back('in', [{ task: 'x', claims: { other: 'yes' } }]), false);
+    assert.equal(back('in', [{ task: 'x', resources: resourcesOf({ 'other thing': 'yes' }) }]), false);
   });
 
   it('is marked before it is taken out, and the mark is removed after it is back', () => {

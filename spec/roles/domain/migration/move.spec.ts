@@ -46,7 +46,7 @@ describe('a move of messages', () => {
         () => wait?.assess(reply, []),
         (error: PlayError) => /restarted/.test(error.why ?? ''),
       );
-      assert.deepEqual(wait?.assess(reply, [{ task: 'start', claims: {} }]).changes, []);
+      assert.deepEqual(wait?.assess(reply, [{ task: 'start', resources: [] }]).changes, []);
     }
   });
 

@@ -106,10 +106,10 @@ function changesOf(world: World, machine: Machine): readonly (readonly [string, 
   ];
 }
 
-function stateOf({ name, files, claims, plugins, record, rules, metadata }: Machine): World {
+function stateOf({ name, files, states, plugins, record, rules, metadata }: Machine): World {
   const state = new Map<string, string>();
   for (const [path, text] of files) state.set(`${name} file ${path}`, text);
-  for (const [item, value] of claims) state.set(`${name} claim ${item}`, value);
+  for (const [item, value] of states) state.set(`${name} claim ${item}`, value);
   for (const plugin of plugins) state.set(`${name} plugin ${plugin}`, '');
   for (const rule of rules) state.set(`${name} rule ${rule}`, '');
   for (const user of metadata.entities.users) state.set(`cluster user ${user.name}`, JSON.stringify(user));

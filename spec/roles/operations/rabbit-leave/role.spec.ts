@@ -1,3 +1,4 @@
+import { statesOf } from '../../../resources.ts';
 import assert from 'node:assert/strict';
 import type { Fact, Layout, NoVars, PlayError, RoleHost } from '../../../../lib/index.ts';
 import type { Health } from '../../../../roles/domain/rabbitmq/facts/health.ts';
@@ -105,8 +106,8 @@ describe('the operation rabbit-leave', () => {
       'rabbit-maintenance-ended on c',
       'requirement',
     ]);
-    const claims = made.get('a')?.flatMap((task) => Object.keys(task.claims)) ?? [];
-    assert.equal(new Set(claims).size, claims.length, 'no two tasks claim the same thing');
+    const names = made.get('a')?.flatMap((task) => Object.keys(statesOf(task))) ?? [];
+    assert.equal(new Set(names).size, names.length, 'no two tasks manage the same thing');
     assert.throws(
       () => made.get('a')?.at(-1)?.assess({ code: 0, stdout: '', stderr: '' }, []),
       (error: PlayError) => /classic queue late is on rabbit@c.*{"lose":\["late"\]}/.test(error.why ?? ''),

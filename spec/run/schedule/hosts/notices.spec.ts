@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { defineTask, file, type RunEvent, secret, sh, type Task } from '../../../../lib/index.ts';
-import { handlerTask, notifierId } from '../../../../lib/model/handler.ts';
+import { handlerTask, notifierIds } from '../../../../lib/model/handler.ts';
 import { playbookNote } from '../../../../lib/model/handler-notes.ts';
 import { FailedTurns } from '../../../../lib/model/handler-turns.ts';
 import { withoutContent } from '../../../../lib/run/schedule/hosts/file-content.ts';
@@ -26,7 +26,7 @@ describe('a pending handler of an earlier run', () => {
       script: sh`:`,
       onNotice: (text) => void others.push(text),
     });
-    onNotice(`marker ${path} ${notifierId('web', 'reload', play, config)},${playbookNote('site')}`);
+    onNotice(`marker ${path} ${notifierIds('web', 'reload', play, config)[0]},${playbookNote('site')}`);
     onNotice('timer');
     assert.deepEqual(others, ['timer']);
     for (const tasks of steps) orphans.addStep({ host: 'h', play: 'p', role: 'web' }, tasks, tasks, true);
@@ -118,7 +118,7 @@ describe('file content in the output', () => {
       [true, true, false, false],
     );
     const resources = ['/key', '/other'].map((id) => ({ kind: 'file', id, state: { type: 'file' } }));
-    const tree = defineTask({ ...thingType, claims: () => ({}), resources: () => resources })({
+    const tree = defineTask({ ...thingType, resources: () => resources })({
       name: 't',
       value: '',
     });

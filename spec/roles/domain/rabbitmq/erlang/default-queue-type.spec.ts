@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Task } from '../../../../../lib/index.ts';
-import { ClaimBook } from '../../../../../lib/run/predict/claims.ts';
+import { ResourceBook } from '../../../../../lib/run/predict/resource-book.ts';
 import { askEntities, entityTask } from '../../../../../roles/domain/rabbitmq/entities/entity.ts';
 import { vhost } from '../../../../../roles/domain/rabbitmq/entities/vhost.ts';
 import { defaultQueueType } from '../../../../../roles/ha-policy/default-queue-type.ts';
@@ -9,7 +9,7 @@ const held = askEntities([]);
 const policy = (name: string, type: 'quorum' | 'classic') => defaultQueueType({ vhost: name, type });
 const entity = (name: string, type?: string) =>
   entityTask({ entity: vhost({ name, default_queue_type: type }), held: () => held });
-const add = (...tasks: readonly Task[]) => new ClaimBook().add(tasks);
+const add = (...tasks: readonly Task[]) => new ResourceBook().add(tasks);
 
 describe('the default queue type of a virtual host', () => {
   it('may be set by ha-policy and by rabbit-entities to the same type', () => {

@@ -1,3 +1,4 @@
+import { resourcesOf } from '../../../../resources.ts';
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { FIRST_START, restarted } from '../../../../../roles/domain/rabbitmq/tasks/restarted.ts';
@@ -30,9 +31,9 @@ inEveryShell('the restart for a changed configuration', (box) => {
 
   it('is predicted in check mode, except for a broker before its first start', async () => {
     started(now() + 60);
-    const pending = [{ task: 'file', claims: { [`file ${box().path('conf')}`]: 'x' } }];
+    const pending = [{ task: 'file', resources: resourcesOf({ [`file ${box().path('conf')}`]: 'x' }) }];
     assert.equal((await look(box(), task(), pending)).changes.length, 1);
-    const first = [{ task: 'blank', claims: { [FIRST_START]: 'rabbit@a' } }];
+    const first = [{ task: 'blank', resources: resourcesOf({ [FIRST_START]: 'rabbit@a' }) }];
     assert.deepEqual((await look(box(), task(), [...pending, ...first])).changes, []);
   });
 

@@ -338,7 +338,7 @@ describe('the lookups around a restart', () => {
 
   it('follow the drains and host names of each proxy separately', async () => {
     const pending = (host: string) =>
-      ['file', host === 'p' ? 'handler' : 'file'].map((type) => ({ task: type, type, claims: {} }));
+      ['file', host === 'p' ? 'handler' : 'file'].map((type) => ({ task: type, type, resources: [] }));
     const { context } = cluster(
       {
         [LINKS]:

@@ -1,3 +1,4 @@
+import { resourcesOf } from '../../../../resources.ts';
 import assert from 'node:assert/strict';
 import type {
   HandoffContext,
@@ -197,7 +198,7 @@ describe('the restart for changed files', () => {
   });
 
   it('has the same changes in check mode, although the files are not written yet', async () => {
-    const pending = [{ task: 'file /etc/x', claims: { 'file /etc/x': 'new' } }];
+    const pending = [{ task: 'file /etc/x', resources: resourcesOf({ 'file /etc/x': 'new' }) }];
     const predicted = await laidOut(1, { members: [a, b, c], check: true, pending });
     const made = await laidOut(1, { members: [a, b, c], outdated: names });
     assert.deepEqual(

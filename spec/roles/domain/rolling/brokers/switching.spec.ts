@@ -1,3 +1,4 @@
+import { resourcesOf } from '../../../../resources.ts';
 import assert from 'node:assert/strict';
 import type { NoVars, Pending, Task } from '../../../../../lib/index.ts';
 import { isRescue } from '../../../../../lib/model/flow/block.ts';
@@ -141,7 +142,7 @@ describe('a setting that brokers and proxies share', () => {
   });
 
   it('is predicted in check mode, in which no broker has changed', async () => {
-    const pending: Pending[] = [{ task: 'take out a', claims: { 'out of service: server-a': 'yes' } }];
+    const pending: Pending[] = [{ task: 'take out a', resources: resourcesOf({ 'out of service: server-a': 'yes' }) }];
     const run = three().run(HEADER, pending);
     await tasksOf(restart, run);
     const admitted = await admitReady(run.context, await routesOf(run.context, run.proxies));
@@ -149,7 +150,7 @@ describe('a setting that brokers and proxies share', () => {
       admitted('p').map(({ title }) => title.replace(/ behind.*/, '')),
       ['put back a', 'take out b', 'take out c'],
     );
-    pending.push({ task: 'file', claims: { 'file /etc/haproxy/haproxy.cfg': 'x' } });
+    pending.push({ task: 'file', resources: resourcesOf({ 'file /etc/haproxy/haproxy.cfg': 'x' }) });
     const restarts = (await tasksOf(finish, run)).filter(({ type }) => type === 'rabbit-restarted');
     assert.deepEqual(
       restarts.map(({ options }) => options.on),

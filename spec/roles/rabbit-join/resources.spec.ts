@@ -1,12 +1,13 @@
+import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { secret, type Task } from '../../../lib/index.ts';
 import { clusterName } from '../../../roles/rabbit-join/cluster-name.ts';
 import { member } from '../../../roles/rabbit-join/membership.ts';
 import { brokerUser } from '../../../roles/rabbit-join/user.ts';
 
-describe('the claims of the tasks of rabbit-join', () => {
+describe('the resources of the tasks of rabbit-join', () => {
   const hasConflict = (one: Task, other: Task) =>
-    Object.entries(one.claims).some(([key, value]) => key in other.claims && other.claims[key] !== value);
+    Object.entries(statesOf(one)).some(([key, value]) => key in statesOf(other) && statesOf(other)[key] !== value);
   const joining = (node: string, nodeType: 'disc' | 'ram') =>
     member({
       founder: { node, members: [] },

@@ -1,6 +1,7 @@
+import { resourcesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { block } from '../../../lib/model/flow/block.ts';
-import { ClaimBook } from '../../../lib/run/predict/claims.ts';
+import { ResourceBook } from '../../../lib/run/predict/resource-book.ts';
 import {
   directory,
   file,
@@ -14,9 +15,9 @@ import {
 import { PlayError } from '../../../lib/util/errors.ts';
 import { thing } from '../things.ts';
 
-describe('ClaimBook', () => {
+describe('ResourceBook', () => {
   it('refuses two tasks that want different states, and names both', () => {
-    const book = new ClaimBook();
+    const book = new ResourceBook();
     book.add([thing({ name: 'x', value: 'on' }, { title: 'first' }), thing({ name: 'y', value: 'on' })]);
     assert.throws(
       () => book.add([thing({ name: 'x', value: 'off' }, { title: 'second' })]),
@@ -30,7 +31,7 @@ describe('ClaimBook', () => {
   });
 
   it('keeps nothing of a list that it has refused', () => {
-    const book = new ClaimBook();
+    const book = new ResourceBook();
     const inside = file({ path: '/srv/d/f', content: '' });
     book.add([directory({ path: '/srv/d', state: 'absent' })]);
     for (const tasks of [[thing({ name: 'x', value: 'on' }), inside], [inside]])
@@ -39,7 +40,7 @@ describe('ClaimBook', () => {
   });
 
   it('accepts two tasks that want the same state', () => {
-    const book = new ClaimBook();
+    const book = new ResourceBook();
     book.add([thing({ name: 'x', value: 'on' })]);
     book.add([thing({ name: 'x', value: 'on' })]);
   });
@@ -47,20 +48,20 @@ describe('ClaimBook', () => {
   it('allows `always` to reverse a change of its own block only', () => {
     const [on, off] = [thing({ name: 'x', value: 'on' }), thing({ name: 'x', value: 'off' })];
     const temporary = block({ tasks: block({ tasks: [off] }), always: [on] });
-    new ClaimBook().add([on, ...temporary]);
+    new ResourceBook().add([on, ...temporary]);
     for (const tasks of [
       [...temporary, off],
       [...block({ tasks: [off] }), ...block({ tasks: [], always: [on] })],
       block({ tasks: [], always: [off, on] }),
     ])
-      assert.throws(() => new ClaimBook().add(tasks), /different states of thing x/);
+      assert.throws(() => new ResourceBook().add(tasks), /different states of thing x/);
   });
 
   const path = '/etc/a';
   const conf = file({ path, content: 'a', mode: '0644', owner: 'root' });
 
   it('accepts wishes that hold together, however they are written', () => {
-    new ClaimBook().add([
+    new ResourceBook().add([
       user({ name: 'app', shell: '/bin/sh', uid: 1500, groups: ['a', 'b'] }),
       user({ uid: 1500, groups: ['b', 'a'], shell: '/bin/sh', name: 'app', state: 'present' }),
       user({ name: 'app', groups: ['c'] }),
@@ -80,12 +81,12 @@ describe('ClaimBook', () => {
       [/mode: 0644\n.*mode: u\+x/, conf, permissions({ path, mode: 'u+x' })],
       [/type: file\n.*type: directory/, conf, directory({ path })],
       [/content: lines/, conf, line({ path, line: 'b' })],
-      [/wants mine/, conf, { ...thing({ name: 'x', value: '' }), claims: { [`file ${path}`]: 'mine' } }],
+      [/wants mine/, conf, { ...thing({ name: 'x', value: '' }), resources: resourcesOf({ [`file ${path}`]: 'mine' }) }],
       [/present\n.*absent/, touch({ path }), file({ path, state: 'absent' })],
       [/groups/, user({ name: 'u', groups: ['a'], onlyGroups: true }), user({ name: 'u', groups: ['b'] })],
       [/masked/, service({ name: 'web', state: 'started' }), service({ name: 'web', masked: true })],
     ] as const)
-      assert.throws(() => new ClaimBook().add(tasks), { why });
+      assert.throws(() => new ResourceBook().add(tasks), { why });
   });
 
   it('refuses something in a directory that another task removes', () => {
@@ -96,11 +97,11 @@ describe('ClaimBook', () => {
       [inside, removed],
     ]) {
       assert.throws(
-        () => new ClaimBook().add(tasks),
+        () => new ResourceBook().add(tasks),
         /different states of file \/opt\/app and would overwrite/,
       );
     }
-    new ClaimBook().add([
+    new ResourceBook().add([
       removed,
       file({ path: '/opt/app/conf', state: 'absent' }),
       file({ path: '/opt/app2', content: '' }),

@@ -13,7 +13,7 @@ interface Held extends DesiredState {
 }
 
 /** Collects what the tasks of a play manage on one host, and refuses two tasks that would overwrite each other. */
-export class ClaimBook {
+export class ResourceBook {
   readonly #held = new Map<string, readonly Held[]>();
   /** By path: a desired state that removes it, and one for something below it. */
   readonly #removed = new Map<string, Held>();
@@ -59,7 +59,7 @@ export class ClaimBook {
       const wants = disagreement(other, desired);
       if (wants) throw conflict(other, desired, wants);
     }
-    if (held.some(({ state, claim }) => claim === desired.claim && isDeepStrictEqual(state, desired.state)))
+    if (held.some(({ state }) => isDeepStrictEqual(state, desired.state)))
       return;
     this.#set(this.#held, desired.name, [...held, desired]);
     if (desired.kind === 'file') this.#refuseRemovedFolder(desired);
@@ -117,8 +117,6 @@ export function isSameValue(a: unknown, b: unknown): boolean {
 
 /** What each of two desired states wants, if both can't hold together. */
 export function disagreement(a: DesiredState, b: DesiredState): readonly string[] | undefined {
-  if ((a.isVague || b.isVague) && a.claim !== undefined && b.claim !== undefined)
-    return a.claim === b.claim ? undefined : [a.claim, b.claim];
   const property = Object.keys(a.state).find(
     (name) =>
       name in b.state &&
