@@ -18,8 +18,6 @@ export interface ProjectConfig {
   readonly vaultId?: string | readonly string[];
   /** Encrypted variables that are not secret, such as `db_user` or `users.name`. They are not masked and do not affect file modes. */
   readonly publicVars?: readonly string[];
-  /** False turns off the deprecated `.reveal()` and `instanceof Secret` for strings from encrypted files. Default `true`. */
-  readonly secretStringMethods?: boolean;
   /** Has no effect. */
   readonly strict?: boolean | number;
   /** How a run is shown. */

@@ -38,22 +38,11 @@ export interface RunOptions extends Selection, OmitOptions {
   readonly drift?: boolean;
   /** Stop after all checks that are possible without contacting a host. */
   readonly syntaxCheck?: boolean;
-  /**
-   * @internal With `check`: add to each predicted change what it rests on.
-   * @deprecated Use `savePlan` of `ts-play/project`.
-   */
+  /** @internal With `check`: add to each predicted change what it rests on. */
   readonly basis?: boolean;
-  /**
-   * @internal Adds to the hashes of `basis`, or replaces them, for a plan.
-   * @deprecated Use `savePlan` of `ts-play/project`.
-   */
+  /** @internal Adds to the hashes of `basis`, or replaces them, for a plan. */
   readonly basisOf?: ((change: PredictedChange) => Basis) | undefined;
-  /** @deprecated Steps get it as `earlierPlan`. It has no other effect, and ts-play never sets it. @internal */
-  readonly earlierPlan?: ReadonlyMap<string, readonly Change[]> | undefined;
-  /**
-   * @internal Why a host must not be changed. It then fails at the start of each play.
-   * @deprecated Use `applyPlan` of `ts-play/project`.
-   */
+  /** @internal Why a host must not be changed. It then fails at the start of each play. */
   readonly refuse?: (host: string) => PlayError | undefined;
   /** Called before a task changes a host. If the result is false, the task is skipped. If it throws, the task fails. */
   readonly confirm?: ((proposal: Proposal) => Promise<boolean>) & {
@@ -100,8 +89,6 @@ export interface RunOptions extends Selection, OmitOptions {
   readonly ask?: AskSecret;
   /** Accept and save the host key of an unknown host. */
   readonly acceptNew?: boolean;
-  /** False turns off the deprecated `.reveal()` and `instanceof Secret` for strings from encrypted files. Default `true`. */
-  readonly secretStringMethods?: boolean;
   /** Has no effect. */
   readonly strict?: boolean | number;
   /**
@@ -123,7 +110,7 @@ export interface RunOptions extends Selection, OmitOptions {
   readonly cacheDir?: string;
 }
 
-type InternalOption = 'basis' | 'basisOf' | 'earlierPlan' | 'refuse' | 'finished' | 'made' | 'hashKey';
+type InternalOption = 'basis' | 'basisOf' | 'refuse' | 'finished' | 'made' | 'hashKey';
 
 /**
  * The options of a public function, with the `@internal` ones accepted but absent from completion. The compiler allows the
@@ -151,20 +138,11 @@ export interface Selection {
 export interface OmitOptions {
   /** Omit all tasks before the first one with this title. `*` is a wildcard. */
   readonly startAtTask?: string | undefined;
-  /**
-   * @internal How many uses of a role in a play an earlier run finished on a host. Their tasks are omitted.
-   * @deprecated Use `resumeRun` of `ts-play/project`.
-   */
+  /** @internal How many uses of a role in a play an earlier run finished on a host. Their tasks are omitted. */
   readonly finished?: ((play: string, host: string, role: string) => number) | undefined;
-  /**
-   * @internal With `finished`: the field `made` of that run's `role-end` events. A warning names omitted tasks that need other changes.
-   * @deprecated Use `resumeRun` of `ts-play/project`.
-   */
+  /** @internal With `finished`: the field `made` of that run's `role-end` events. A warning names omitted tasks that need other changes. */
   readonly made?: ((play: string, host: string, role: string) => ReadonlySet<string> | undefined) | undefined;
-  /**
-   * @internal Returns the key with which secrets are hashed for `basis` and `made`. Keep it apart from the events.
-   * @deprecated Use `savePlan` or `resumeRun` of `ts-play/project`.
-   */
+  /** @internal Returns the key with which secrets are hashed for `basis` and `made`. Keep it apart from the events. */
   readonly hashKey?: (() => string | undefined) | undefined;
 }
 

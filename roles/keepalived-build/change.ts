@@ -1,4 +1,3 @@
-import { hasResource } from '../domain/resources.ts';
 import {
   action,
   flushHandlers,
@@ -19,6 +18,7 @@ import { keepalivedFaults } from '../domain/keepalived/standby.ts';
 import { awaitVips, electionSeconds, failoverSeconds } from '../domain/keepalived/vip.ts';
 import { askVrrpLines, needsElection, routerIds, vrrpLines } from '../domain/keepalived/vrrp-lines.ts';
 import { type Component, isTakenOutBy, markOf, putBack, takeOut } from '../domain/markers/out-of-service.ts';
+import { hasResource } from '../domain/resources.ts';
 import { keepalived } from '../domain/rolling/brokers/components.ts';
 import {
   isDue,

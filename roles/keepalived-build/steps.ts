@@ -1,4 +1,3 @@
-import { hasResource } from '../domain/resources.ts';
 import { defineHandoff, type Step, type StepBody, type StepContext } from '../../lib/index.ts';
 import { provide } from '../domain/build/provide.ts';
 import { keepalivedNeeds } from '../domain/firewall/proxies.ts';
@@ -9,6 +8,7 @@ import { addressFact, awaitVips, electionSeconds, misplaced } from '../domain/ke
 import { excludeFromUpdates } from '../domain/ownership/automatic-updates.ts';
 import { createdOnHost } from '../domain/ownership/on-host.ts';
 import { recording } from '../domain/ownership/recording.ts';
+import { hasResource } from '../domain/resources.ts';
 import { type ProxySteps, proxySteps } from '../domain/rolling/proxies/steps.ts';
 import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 import { together } from '../domain/together.ts';

@@ -1,4 +1,3 @@
-import { resource } from '../domain/resources.ts';
 import { type Change, defineTask, lines, sh, type TaskType } from '../../lib/index.ts';
 import { askBroker, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { classify } from '../domain/rabbitmq/rules/classify.ts';
@@ -7,6 +6,7 @@ import { BROKER_SERVICE, underLock } from '../domain/rabbitmq/scripts/commands.t
 import { putAside } from '../domain/rabbitmq/scripts/data-folder.ts';
 import { FIRST_START } from '../domain/rabbitmq/tasks/restarted.ts';
 import { writer } from '../domain/rabbitmq/writer/writer.ts';
+import { resource } from '../domain/resources.ts';
 
 export interface FormationWant {
   readonly host: string;

@@ -1,10 +1,10 @@
-import { hasResource, resource } from '../domain/resources.ts';
 import { defineTask, type HostView, type RoleHost, type Task } from '../../lib/index.ts';
 import { brokerWriter } from '../domain/rabbitmq/erlang/call.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 import { wantedMembers } from '../domain/rabbitmq/rules/intent.ts';
 import { USUAL_MEMBERS } from '../domain/rabbitmq/rules/queue-members.ts';
 import { FIRST_START } from '../domain/rabbitmq/tasks/restarted.ts';
+import { hasResource, resource } from '../domain/resources.ts';
 import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { lineOf } from '../domain/settings/rabbitmq/partition-handling.ts';
 import type { PartitionFiles } from './partition-files.ts';

@@ -1,8 +1,8 @@
-import { hasResource, resource } from '../domain/resources.ts';
 import { type Change, defineTask, directory, file, type Task, type TaskType } from '../../lib/index.ts';
 import { brokerWriter } from '../domain/rabbitmq/erlang/call.ts';
 import { askBroker, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { FIRST_START } from '../domain/rabbitmq/tasks/restarted.ts';
+import { hasResource, resource } from '../domain/resources.ts';
 import { KEY } from './partition-files.ts';
 import type { Handling, PartitionPlan } from './partitions.ts';
 import { DROP_INS, PARTITIONS } from './paths.ts';
@@ -26,7 +26,9 @@ export const handlingType: TaskType<HandlingWant, Snapshot> = {
   resources: ({ handling }) => [resource('rabbitmq partition handling', handling)],
   fact: () => askBroker,
   diff({ live }, { handling }, pending): readonly Change[] {
-    const restarts = pending.some((each) => hasResource(each, FIRST_START) || hasResource(each, CONFIGURATION));
+    const restarts = pending.some(
+      (each) => hasResource(each, FIRST_START) || hasResource(each, CONFIGURATION),
+    );
     if (restarts || live?.running !== true || live.partitionHandling === handling) return [];
     return [{ what: KEY, from: live.partitionHandling ?? 'not set', to: handling }];
   },

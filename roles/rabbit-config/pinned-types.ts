@@ -1,8 +1,8 @@
-import { resource } from '../domain/resources.ts';
 import { defineTask, lines, type TaskType } from '../../lib/index.ts';
 import type { Held } from '../domain/rabbitmq/erlang/default-queue-type.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 import { writer } from '../domain/rabbitmq/writer/writer.ts';
+import { resource } from '../domain/resources.ts';
 
 export interface PinnedTypesWant {
   /** The type that `default_queue_type` in rabbitmq.conf gets. */

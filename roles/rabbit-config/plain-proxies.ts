@@ -1,5 +1,5 @@
-import { hasResource } from '../domain/resources.ts';
 import type { HostView, StepContext, Task } from '../../lib/index.ts';
+import { hasResource } from '../domain/resources.ts';
 import { proxyPorts } from '../domain/routes/client-ports.ts';
 import { managesHaproxy } from '../domain/settings/haproxy.ts';
 import { configSettings } from '../domain/settings/rabbitmq/config.ts';
@@ -20,7 +20,7 @@ export function warningOfPlainProxies(
     return tasks;
   const warning = `the brokers get TLS, but connections through the virtual IP stay unencrypted: set haproxy_tls_port to terminate TLS at the proxies, or haproxy_backend_port: ${ports[0]} to pass it through`;
   return tasks.map((task) => {
-    if (!(hasResource(task, `file ${TLS}/certificate.pem`))) return task;
+    if (!hasResource(task, `file ${TLS}/certificate.pem`)) return task;
     return {
       ...task,
       assess(...args) {

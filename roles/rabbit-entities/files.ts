@@ -1,9 +1,9 @@
-import { resourceNames } from '../domain/resources.ts';
 import { few } from '../domain/few.ts';
 import { readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
 import { type Entity, leftOut, lookupsOf } from '../domain/rabbitmq/entities/entity.ts';
 import type { IsTaken } from '../domain/rabbitmq/entities/taken-by-join.ts';
 import type { Entities } from '../domain/rabbitmq/facts/entities.ts';
+import { resourceNames } from '../domain/resources.ts';
 
 /**
  * The entities of a definitions file, without those that the inventory manages. Those get a warning if the cluster has other values

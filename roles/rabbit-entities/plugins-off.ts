@@ -1,6 +1,6 @@
-import { resource } from '../domain/resources.ts';
 import { defineTask } from '../../lib/index.ts';
 import { askPlugins, disablePlugins, type Plugins } from '../domain/rabbitmq/tasks/plugins.ts';
+import { resource } from '../domain/resources.ts';
 
 /** Disables plugins on a node. */
 export const pluginsOff = defineTask<{ readonly names: readonly string[] }, Plugins | undefined>({

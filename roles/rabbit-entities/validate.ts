@@ -1,8 +1,8 @@
-import { resourceName } from '../domain/resources.ts';
 import { isDeepStrictEqual } from 'node:util';
 import type { RoleHost, ValidateContext } from '../../lib/index.ts';
 import { hasDefinitionsFile, readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
 import type { Entity } from '../domain/rabbitmq/entities/entity.ts';
+import { resourceName } from '../domain/resources.ts';
 import type { Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { listedEntities } from './wanted.ts';
 

@@ -1,4 +1,3 @@
-import { hasResource } from '../domain/resources.ts';
 import type { RoleHost } from '../../lib/index.ts';
 import { combined, combinedIfMany } from '../domain/rabbitmq/entities/combined.ts';
 import { definitions, readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
@@ -13,6 +12,7 @@ import {
 import { permission } from '../domain/rabbitmq/entities/permission.ts';
 import type { IsTaken } from '../domain/rabbitmq/entities/taken-by-join.ts';
 import type { Entities } from '../domain/rabbitmq/facts/entities.ts';
+import { hasResource } from '../domain/resources.ts';
 import type { Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import { featureFlags } from './feature-flags.ts';

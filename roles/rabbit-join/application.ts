@@ -1,4 +1,3 @@
-import { hasResource, resource } from '../domain/resources.ts';
 import { defineTask, lines } from '../../lib/index.ts';
 import { BROKER_CHAIN } from '../domain/certificates/renewal.ts';
 import { askBroker, isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
@@ -6,6 +5,7 @@ import { silentText } from '../domain/rabbitmq/facts/unpackaged.ts';
 import { BROKER_HOME, BROKER_SERVICE, underLock } from '../domain/rabbitmq/scripts/commands.ts';
 import { startApplication } from '../domain/rabbitmq/scripts/start-application.ts';
 import { writer } from '../domain/rabbitmq/writer/writer.ts';
+import { hasResource, resource } from '../domain/resources.ts';
 
 export interface ApplicationWant {
   /** Check mode: a broker that doesn't answer may be one that an earlier task would have started, or given its cookie or certificate. */
@@ -26,7 +26,8 @@ export const application = defineTask<ApplicationWant, Snapshot>({
       return [{ what: 'application', from: state.live.pausedWith ? 'paused' : 'stopped', to: 'running' }];
     if (state.foreign) throw new Error(`${state.node} ${silentText(state.foreign)}`);
     const getsAccess = pending.some(
-      (each) => each.type === 'erlang-cookie' || BROKER_CHAIN.some((path) => hasResource(each, `file ${path}`)),
+      (each) =>
+        each.type === 'erlang-cookie' || BROKER_CHAIN.some((path) => hasResource(each, `file ${path}`)),
     );
     if (predicting && (state.silent === undefined || getsAccess)) return [];
     throw new Error(

@@ -1,9 +1,9 @@
-import { resource } from '../domain/resources.ts';
 import { defineTask, type HostView, type Task } from '../../lib/index.ts';
 import { madeInCluster } from '../domain/ownership/in-cluster.ts';
 import { askBroker, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { liveOf } from '../domain/rabbitmq/tasks/running.ts';
 import { writer } from '../domain/rabbitmq/writer/writer.ts';
+import { resource } from '../domain/resources.ts';
 
 /** The cluster name that clients see. */
 export const clusterName = defineTask<{ readonly name: string }, Snapshot>({

@@ -1,4 +1,3 @@
-import { resource } from '../domain/resources.ts';
 import { type Change, defineTask, lines, type Script, type Secret } from '../../lib/index.ts';
 import { userEdits } from '../domain/rabbitmq/entities/user.ts';
 import { askBroker, type BrokerUser, type Live, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
@@ -7,6 +6,7 @@ import { vhostsWithoutAll } from '../domain/rabbitmq/rules/permissions.ts';
 import { recordPassword } from '../domain/rabbitmq/scripts/password-record.ts';
 import { liveOf } from '../domain/rabbitmq/tasks/running.ts';
 import { writer } from '../domain/rabbitmq/writer/writer.ts';
+import { resource } from '../domain/resources.ts';
 import { passwordRefusal } from './administrator.ts';
 
 export type BrokerUserWant =

@@ -1,9 +1,9 @@
-import { hasResource } from '../domain/resources.ts';
 import { defineFact, type HostView, sh, type Task } from '../../lib/index.ts';
 import { proxyStopped } from '../domain/former-proxies/tasks.ts';
 import { serverName } from '../domain/haproxy/names.ts';
 import { CONFIG } from '../domain/haproxy/paths.ts';
 import { socketCommand } from '../domain/haproxy/socket.ts';
+import { hasResource } from '../domain/resources.ts';
 import { KEEPALIVED, statusOf } from '../domain/role-parts.ts';
 import { type Context, isWhole, narrowed } from './scope.ts';
 

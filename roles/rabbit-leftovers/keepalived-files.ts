@@ -1,8 +1,8 @@
-import { hasResource } from '../domain/resources.ts';
 import { defineFact, type HostView, sh } from '../../lib/index.ts';
 import { RESET } from '../domain/keepalived/connections.ts';
 import { isDropIn, keepalivedLinks } from '../domain/keepalived/networkd.ts';
 import { backupDirectory } from '../domain/markers/proxy-backup.ts';
+import { hasResource } from '../domain/resources.ts';
 import { keepalivedSettings, managesKeepalived } from '../domain/settings/keepalived.ts';
 import { type Context, isIn, narrowed } from './scope.ts';
 

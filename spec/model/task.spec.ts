@@ -1,8 +1,8 @@
-import { statesOf } from '../resources.ts';
 import assert from 'node:assert/strict';
 import { defineTask } from '../../lib/model/define-task.ts';
 import { uploadedPath } from '../../lib/model/task.ts';
 import { sh } from '../../lib/util/sh.ts';
+import { statesOf } from '../resources.ts';
 import { action, thing, thingType } from '../run/things.ts';
 
 const reply = (stdout: string, code = 0) => ({ code, stdout, stderr: '' });

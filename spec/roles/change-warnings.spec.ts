@@ -1,4 +1,3 @@
-import { resourcesOf } from '../resources.ts';
 import assert from 'node:assert/strict';
 import { defineFact, defineTask, sh, type Task, type Vars } from '../../lib/index.ts';
 import { noExtraVars } from '../../lib/inventory/vars/extra-vars.ts';
@@ -6,6 +5,7 @@ import { madeInCluster } from '../../roles/domain/ownership/in-cluster.ts';
 import { warnOfOpenConnections } from '../../roles/domain/rabbitmq/entities/open-connections.ts';
 import { warningOfPlainProxies } from '../../roles/rabbit-config/plain-proxies.ts';
 import { knownHost } from '../known-host.ts';
+import { resourcesOf } from '../resources.ts';
 
 const change = defineTask<{ readonly from: string }, string>({
   name: 'change',

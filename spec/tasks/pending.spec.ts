@@ -1,4 +1,3 @@
-import { resourcesOf } from '../resources.ts';
 import assert from 'node:assert/strict';
 import type { Task } from '../../lib/model/task.ts';
 import { sha256Of } from '../../lib/tasks/files/support/checksum.ts';
@@ -13,6 +12,7 @@ import {
   service,
   user,
 } from '../../lib/tasks/index.ts';
+import { resourcesOf } from '../resources.ts';
 
 const isTask = (given: object): given is Task => 'assess' in given;
 
@@ -22,7 +22,10 @@ function changes(
   stdout: string,
   ...earlier: readonly (Record<string, string> | Task)[]
 ): readonly string[] {
-  const pending = earlier.map((each) => ({ task: 'earlier', ...(isTask(each) ? each : { resources: resourcesOf(each) }) }));
+  const pending = earlier.map((each) => ({
+    task: 'earlier',
+    ...(isTask(each) ? each : { resources: resourcesOf(each) }),
+  }));
   return task.assess({ code: 0, stdout, stderr: '' }, pending).changes.map(({ what }) => what);
 }
 

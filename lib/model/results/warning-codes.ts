@@ -2,8 +2,6 @@
 
 interface Warning {
   readonly cause: string;
-  /** A handler may remove the cause, so a task that is checked again after its handlers warns only then. */
-  readonly isAfterHandlers?: true;
 }
 
 /** A likely mistake, which is an error unless the playbook declares its intent. */
@@ -20,8 +18,7 @@ const RULES = {
       "if hosts may be missing, write query(hosts, fact, { allow: ['incomplete-query'] }), or give the play, role or gate allow: ['incomplete-query']",
   },
   'unknown-group': {
-    cause:
-      '`group()` gets a name that the inventory does not have, or a name in the `hosts` of a play differs only by a typo from one that it has.',
+    cause: '`group()` gets a name that the inventory does not have.',
     declaration: "if the group is optional, give the play, role or gate allow: ['unknown-group']",
   },
   'unset-secret': {
@@ -280,9 +277,8 @@ export const WARNING_CODES = {
   ...ADVICE,
   ansible: { cause: 'Ansible or one of its modules reports a warning.' },
   arguments: { cause: 'A task has a doubtful argument or option.' },
-  'check-before-handler': { cause: 'A check has passed before a pending handler ran.' },
   'connection-setting': { cause: 'A connection setting is unsupported or has no effect.' },
-  deprecated: { cause: 'The project uses a deprecated variable or function.' },
+  deprecated: { cause: 'The project uses the former name of a variable.' },
   'gate-query': { cause: 'A failed gate could not read a fact of a host.' },
   'host-lease': { cause: 'The run waits for another run that is changing the host.' },
   'host-order': { cause: 'A play with `serial` begins with a host that has failed in that play.' },
@@ -298,8 +294,7 @@ export const WARNING_CODES = {
     cause:
       'A host has resources of a `pruned` block that its playbook no longer has. The run fails if one of them gives access and no task manages it.',
   },
-  'orphaned-handler': { cause: 'A handler is pending from an earlier run, but no task notifies it.' },
-  'pending-handler': { cause: 'Handlers stay pending after an unchanged task, or in a resumed run.' },
+  'pending-handler': { cause: 'A handler stays pending, and this run may not be the one that must run it.' },
   'plan-comparison': { cause: '`apply` cannot compare a part of the run with the plan.' },
   'play-stopped': { cause: 'A play has stopped before all of its batches finished.' },
   'play-without-hosts': { cause: 'A play has no hosts.' },
@@ -312,10 +307,6 @@ export const WARNING_CODES = {
   'run-refused': { cause: 'A gate has rejected the run before its first change.' },
   'run-stopped': { cause: 'The run stops without starting its remaining plays.' },
   'secret-as-text': { cause: 'Code converts a secret to a string, which gives `***`.' },
-  'stale-mount': {
-    cause: 'A container of `compose` has an old version of a mounted file.',
-    isAfterHandlers: true,
-  },
   'stale-types': { cause: 'The generated types of the variables are outdated.' },
   task: { cause: 'A task type reports something about the state of the host.' },
   'task-order': { cause: 'A task reverts or contradicts an earlier task.' },
@@ -362,11 +353,6 @@ export function isFatal(
   owner?: { readonly allow?: readonly AllowedCode[] | undefined },
 ): boolean {
   return !owner?.allow?.some((allowed) => allowed === code);
-}
-
-/** Whether the warning waits for the pending handlers of its task. */
-export function isAfterHandlers(code: WarningCode): boolean {
-  return 'isAfterHandlers' in WARNING_CODES[code];
 }
 
 /** The text of a warning, followed by the declaration that removes it. */

@@ -59,8 +59,7 @@ export class ResourceBook {
       const wants = disagreement(other, desired);
       if (wants) throw conflict(other, desired, wants);
     }
-    if (held.some(({ state }) => isDeepStrictEqual(state, desired.state)))
-      return;
+    if (held.some(({ state }) => isDeepStrictEqual(state, desired.state))) return;
     this.#set(this.#held, desired.name, [...held, desired]);
     if (desired.kind === 'file') this.#refuseRemovedFolder(desired);
   }

@@ -1,9 +1,9 @@
-import { desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { BUILT_AT } from '../../model/built-at.ts';
 import { isRescue } from '../../model/flow/block.ts';
 import { isInHandler } from '../../model/flow/handler-block.ts';
 import { isOnceBarrier } from '../../model/flow/once.ts';
 import { isHandlerTask, tasksOfHandler } from '../../model/handler.ts';
+import { desiredStatesOf } from '../../model/resources/desired-state.ts';
 import type { TaskRef } from '../../model/results/events.ts';
 import type { Assessment, Task } from '../../model/task.ts';
 import { filePlace, type Place } from '../../util/errors.ts';

@@ -36,9 +36,7 @@ export const linkType: BuiltInType<LinkWant, LinkState> = {
   name: 'link',
   argumentShape: SHAPES.LinkWant,
   title: ({ path, to }) => `link ${path} → ${to}`,
-  resources: ({ path, to }) => [
-    pathResource(path, { exists: true, type: 'link', content: to }),
-  ],
+  resources: ({ path, to }) => [pathResource(path, { exists: true, type: 'link', content: to })],
   predict,
   builtInRemoval: ({ path }) => [removablePath({ path }, 'link')],
   validate({ path, to }) {

@@ -41,9 +41,7 @@ export const packageRepositoryType: TaskType<PackageRepositoryWant, PackageRepos
   name: 'package-repository',
   argumentShape: SHAPES.PackageRepositoryWant,
   title: ({ name, state }) => `package repository ${name}${state === 'absent' ? ' absent' : ''}`,
-  resources: (want) => [
-    { kind: 'package repository', id: want.name, state: desiredStateOf(want) },
-  ],
+  resources: (want) => [{ kind: 'package repository', id: want.name, state: desiredStateOf(want) }],
   leaves: ({ manager }, want) =>
     filesOf(manager, want).files.map(({ path }) =>
       fileResource(path, { state: want.state }, `package repository ${want.name}`),

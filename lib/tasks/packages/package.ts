@@ -110,8 +110,7 @@ function parse({ stdout }: Reply, want: PackageWant): PackageState {
 }
 
 function predict(now: PackageState, want: PackageWant, pending: readonly Pending[]): PackageState {
-  const desiredStates = namesOf(want)
-    .flatMap((name) => pendingStates(pending, 'package', name));
+  const desiredStates = namesOf(want).flatMap((name) => pendingStates(pending, 'package', name));
   if (desiredStates.length === 0) return now;
   const [installed, newer] = [new Map(now.installed), new Map(now.newer)];
   const [broken, held, automatic] = [new Set(now.broken), new Set(now.held), new Set(now.automatic)];

@@ -97,9 +97,7 @@ export function unitPending(
   const all = unitFiles(unit);
   const files = readFiles(unit, path);
   // A service task has made systemd read the files before it.
-  const read = whole
-    ? -1
-    : (pendingStates(pending, 'service', unitId(unit)).at(-1)?.at ?? -1);
+  const read = whole ? -1 : (pendingStates(pending, 'service', unitId(unit)).at(-1)?.at ?? -1);
   return pendingStates(pending, 'file').some(
     ({ id, state, at }) =>
       at > read &&

@@ -49,10 +49,10 @@ export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
         ]
       : [
           pathResource(
-              want.to,
-              { exists: true, type: 'directory', content: `archive ${stampOf(want)}` },
-              want,
-            ),
+            want.to,
+            { exists: true, type: 'directory', content: `archive ${stampOf(want)}` },
+            want,
+          ),
         ],
   leaves: (state, want) =>
     isMerged(want)

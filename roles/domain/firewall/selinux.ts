@@ -1,5 +1,5 @@
-import { resource } from '../resources.ts';
 import { defineFact, defineTask, lines, type Script, sh } from '../../../lib/index.ts';
+import { resource } from '../resources.ts';
 import type { SelinuxWant } from './needs.ts';
 import { askModule, type Edit, type ModuleState, moduleEdits, moduleStateIn } from './policy-module.ts';
 import { type Labels, labelsIn, planPorts } from './port-labels.ts';
@@ -60,7 +60,8 @@ semanage import -f edits </dev/null >/dev/null 2>&1 || semanage import -f edits`
 export const selinux = defineTask<SelinuxWant, Policy>({
   name: 'selinux',
   title: ({ booleans = [], ports = [] }) => `SELinux allows ${[...booleans, ...ports].join(', ')}`,
-  resources: ({ booleans = [], ports = [] }) => [...booleans, ...ports].map((each) => resource(`selinux ${each}`, 'allowed')),
+  resources: ({ booleans = [], ports = [] }) =>
+    [...booleans, ...ports].map((each) => resource(`selinux ${each}`, 'allowed')),
   fact: askPolicy,
   diff: (policy, want) => editsOf(policy, want).map(({ change }) => change),
   apply(want, _changes, policy) {

@@ -1,7 +1,7 @@
-import { resource } from '../resources.ts';
 import { defineTask, lines, sh } from '../../../lib/index.ts';
 import { OUT_FOLDER } from '../markers/out-of-service.ts';
 import { backupDirectory } from '../markers/proxy-backup.ts';
+import { resource } from '../resources.ts';
 import { removeDropIn } from '../rolling/brokers/drain-components.ts';
 import { askProxyServices, type ProxyServices, writeRecord } from './fact.ts';
 

@@ -1,8 +1,8 @@
-import { hasResource } from '../resources.ts';
 import { type HostView, line, type StepContext, type Task } from '../../../lib/index.ts';
 import { askMade, ownItems } from '../ownership/on-host.ts';
 import { hostOfNode } from '../rabbitmq/facts/node-names.ts';
 import { askBroker, knownMembers } from '../rabbitmq/facts/snapshot.ts';
+import { hasResource } from '../resources.ts';
 import { askHostsFile, managedTemplate, writesTemplate } from './hosts-file.ts';
 
 /** Removes the lines of brokers that have left the cluster from cloud-init's template. */

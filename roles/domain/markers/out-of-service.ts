@@ -1,17 +1,17 @@
-import { resource, resourceNames } from '../resources.ts';
 import {
   type Change,
-  type Resource,
   defineFact,
   defineTask,
   type Fact,
   lines,
   type Pending,
+  type Resource,
   type Script,
   sh,
   type Task,
   type TaskType,
 } from '../../../lib/index.ts';
+import { resource, resourceNames } from '../resources.ts';
 
 /**
  * The folder with a mark for each component that was taken out of service on a host. Any later run puts back exactly

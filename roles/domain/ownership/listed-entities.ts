@@ -1,6 +1,6 @@
 import type { HostView } from '../../../lib/index.ts';
-import { entityName } from '../rabbitmq/entities/entity-name.ts';
 import { readDefinitions } from '../rabbitmq/entities/definitions.ts';
+import { entityName } from '../rabbitmq/entities/entity-name.ts';
 import { presentKinds, topicKinds } from '../rabbitmq/entities/kinds.ts';
 import type { ManagedItem } from '../rabbitmq/entities/managed-item.ts';
 import { entitiesSettings, type Vars } from '../settings/rabbitmq/entities.ts';

@@ -1,4 +1,3 @@
-import { resourceNames } from '../../domain/resources.ts';
 import type { HostView, Task } from '../../../lib/index.ts';
 import type { ClusterState, ObservedQueue } from '../../domain/migration/report/cluster-state.ts';
 import type { Evaluation } from '../../domain/migration/report/model.ts';
@@ -13,6 +12,7 @@ import { vhost } from '../../domain/rabbitmq/entities/vhost.ts';
 import type { Entities, Parameter } from '../../domain/rabbitmq/facts/entities.ts';
 import { MIGRATED_PARAMETER, migratedValue } from '../../domain/rabbitmq/facts/migrated.ts';
 import type { Policy } from '../../domain/rabbitmq/facts/snapshot.ts';
+import { resourceNames } from '../../domain/resources.ts';
 import { joinSettings } from '../../domain/settings/rabbitmq/join.ts';
 
 /** The login of the shovels. It exists only during a migration. */

@@ -1,10 +1,10 @@
-import { resource } from '../../domain/resources.ts';
 import { defineTask, lines, type TaskType } from '../../../lib/index.ts';
 import { askQueues, type Health, type QueueHealth, queueTitle } from '../../domain/rabbitmq/facts/health.ts';
 import { type NewMember, placeMembers } from '../../domain/rabbitmq/rules/queue-members.ts';
 import { underLock } from '../../domain/rabbitmq/scripts/commands.ts';
 import type { NodeWant } from '../../domain/rabbitmq/tasks/forgotten.ts';
 import { addMember } from '../../domain/rabbitmq/tasks/queue-members.ts';
+import { resource } from '../../domain/resources.ts';
 
 /**
  * Without this node, quorum queues and streams survive as many lost nodes as before. So they get a member on another

@@ -1,4 +1,3 @@
-import { resource } from '../../domain/resources.ts';
 import { defineTask, lines, sh, type TaskType } from '../../../lib/index.ts';
 import { askBroker, isRunning, knownMembers, type Snapshot } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { underLock } from '../../domain/rabbitmq/scripts/commands.ts';
@@ -6,6 +5,7 @@ import { putAside } from '../../domain/rabbitmq/scripts/data-folder.ts';
 import type { NodeWant } from '../../domain/rabbitmq/tasks/forgotten.ts';
 import { refuseSilent } from '../../domain/rabbitmq/tasks/running.ts';
 import { writer } from '../../domain/rabbitmq/writer/writer.ts';
+import { resource } from '../../domain/resources.ts';
 
 /** The broker's application is stopped. Its VM may still run. */
 export const appStoppedType: TaskType<NodeWant, Snapshot> = {

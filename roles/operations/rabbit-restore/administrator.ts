@@ -1,10 +1,10 @@
-import { hasResource } from '../../domain/resources.ts';
 import { action, type HostView, type StepContext, type Task } from '../../../lib/index.ts';
 import { bookkeeping } from '../../domain/markers/out-of-service.ts';
-import { entityName } from '../../domain/rabbitmq/entities/entity-name.ts';
 import type { Entity } from '../../domain/rabbitmq/entities/entity.ts';
+import { entityName } from '../../domain/rabbitmq/entities/entity-name.ts';
 import type { Entities } from '../../domain/rabbitmq/facts/entities.ts';
 import { recordPassword } from '../../domain/rabbitmq/scripts/password-record.ts';
+import { hasResource } from '../../domain/resources.ts';
 import { joinSettings } from '../../domain/settings/rabbitmq/join.ts';
 
 interface Restore {
@@ -22,7 +22,8 @@ export function recordAdministrator(
   { host, members, restored, state }: Restore,
 ): readonly Task[] {
   const name = host.setting(joinSettings, 'rabbit_admin_user');
-  const changes = restored.find((each) => hasResource(each, entityName('user', name)))?.differences(state) ?? [];
+  const changes =
+    restored.find((each) => hasResource(each, entityName('user', name)))?.differences(state) ?? [];
   if (!changes.some(({ what }) => what === 'user' || what === 'password')) return [];
   warn(
     `the administrator ${name} gets the password from the restored file. If rabbit_admin_password has changed since then, run ts-play site.ts to set the current password again`,

@@ -1,8 +1,8 @@
 import type { StepContext } from '../../../lib/index.ts';
 import { failedError } from '../../domain/errors.ts';
 import { few } from '../../domain/few.ts';
-import { entityName } from '../../domain/rabbitmq/entities/entity-name.ts';
 import { askEntities, type Entity } from '../../domain/rabbitmq/entities/entity.ts';
+import { entityName } from '../../domain/rabbitmq/entities/entity-name.ts';
 import { brokerReader } from '../../domain/rabbitmq/erlang/reader.ts';
 import type { Entities } from '../../domain/rabbitmq/facts/entities.ts';
 

@@ -1,4 +1,3 @@
-import { resource } from '../../domain/resources.ts';
 import { type Change, defineTask, lines, sh, type TaskType, type until } from '../../../lib/index.ts';
 import {
   isRunning,
@@ -9,6 +8,7 @@ import {
 import { BROKER_SERVICE, underLock } from '../../domain/rabbitmq/scripts/commands.ts';
 import { startApplication } from '../../domain/rabbitmq/scripts/start-application.ts';
 import { askBrokerNow } from '../../domain/rabbitmq/states/read.ts';
+import { resource } from '../../domain/resources.ts';
 
 const startUnit = sh`systemctl reset-failed ${BROKER_SERVICE} 2>/dev/null || :
 systemctl --no-block start ${BROKER_SERVICE}

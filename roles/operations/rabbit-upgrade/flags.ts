@@ -1,8 +1,8 @@
-import { resource } from '../../domain/resources.ts';
 import { defineTask, lines, type TaskType } from '../../../lib/index.ts';
 import { brokerReader } from '../../domain/rabbitmq/erlang/reader.ts';
 import { underLock } from '../../domain/rabbitmq/scripts/commands.ts';
 import { writer } from '../../domain/rabbitmq/writer/writer.ts';
+import { resource } from '../../domain/resources.ts';
 
 /** Facts that may prevent an upgrade. */
 export interface Flags {

@@ -1,8 +1,8 @@
-import { hasResource, resource } from '../../domain/resources.ts';
 import { defineTask, type TaskType } from '../../../lib/index.ts';
 import { brokerWriter } from '../../domain/rabbitmq/erlang/call.ts';
 import { askBroker, type Snapshot } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { FIRST_START } from '../../domain/rabbitmq/tasks/restarted.ts';
+import { hasResource, resource } from '../../domain/resources.ts';
 import { TICK_KEY } from '../partition-files.ts';
 
 const setTickTime = brokerWriter<[seconds: number]>('broker_config:set_tick_time');

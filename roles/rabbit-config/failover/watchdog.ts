@@ -1,4 +1,3 @@
-import { hasResource, resource } from '../../domain/resources.ts';
 import { createHash } from 'node:crypto';
 import {
   defineTask,
@@ -16,6 +15,7 @@ import { argumentsOf, callOf } from '../../domain/rabbitmq/erlang/program.ts';
 import { askBroker, type Snapshot } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { configFolder } from '../../domain/rabbitmq/install/tarball.ts';
 import { FIRST_START } from '../../domain/rabbitmq/tasks/restarted.ts';
+import { hasResource, resource } from '../../domain/resources.ts';
 import { CLIENT_WATCHDOG, FAST, hasClientFailover, hasFastFailover } from '../../domain/settings/failover.ts';
 import type { Vars } from '../../domain/settings/rabbitmq/config.ts';
 import { joinSettings } from '../../domain/settings/rabbitmq/join.ts';

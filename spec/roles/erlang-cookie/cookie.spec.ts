@@ -1,4 +1,3 @@
-import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import {
   chmodSync,
@@ -12,6 +11,7 @@ import {
 } from 'node:fs';
 import { secret } from '../../../lib/index.ts';
 import { cookie } from '../../../roles/erlang-cookie/cookie.ts';
+import { statesOf } from '../../resources.ts';
 import { applyOnce, converge, inEveryShell, look, type Sandbox, whats } from '../../support/sandbox.ts';
 import { callsIn } from '../domain/rabbitmq/calls.ts';
 

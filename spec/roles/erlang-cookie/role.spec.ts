@@ -1,9 +1,9 @@
-import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { type RoleHost, Secret, type StepContext, secret, type Task } from '../../../lib/index.ts';
 import { askBootedBroker, askBroker, type Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import type { Vars } from '../../../roles/domain/settings/rabbitmq/cookie.ts';
 import { erlangCookie } from '../../../roles/erlang-cookie/index.ts';
+import { statesOf } from '../../resources.ts';
 import { answer, defaultsOf, down, known, running } from '../domain/rabbitmq/nodes.ts';
 
 const { definition } = erlangCookie;
@@ -46,7 +46,9 @@ async function layout(
 }
 
 const wanted = (tasks: readonly Task[]) =>
-  Object(statesOf(tasks.find(({ type }) => type === 'erlang-cookie'))['file /var/lib/rabbitmq/.erlang.cookie']).content;
+  Object(
+    statesOf(tasks.find(({ type }) => type === 'erlang-cookie'))['file /var/lib/rabbitmq/.erlang.cookie'],
+  ).content;
 const fingerprint = (value: string) => secret(value).fingerprint();
 
 describe('the role erlang-cookie', () => {

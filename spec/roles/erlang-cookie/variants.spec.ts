@@ -1,4 +1,3 @@
-import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { secret } from '../../../lib/index.ts';
 import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
@@ -11,6 +10,7 @@ import { lintCookie } from '../../../roles/erlang-cookie/lint.ts';
 import { reachesAllMembers } from '../../../roles/erlang-cookie/live-change.ts';
 import { forgetReplaced, replacementTasks } from '../../../roles/erlang-cookie/replaced.ts';
 import { sharedCookie } from '../../../roles/erlang-cookie/shared.ts';
+import { statesOf } from '../../resources.ts';
 import { assessed, scriptOf } from '../../support/decisions.ts';
 import { down, running } from '../domain/rabbitmq/nodes.ts';
 import { a, b, c } from '../domain/rabbitmq/views.ts';

@@ -1,4 +1,3 @@
-import { resourcesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import type { Report, StepContext, Task } from '../../../lib/index.ts';
 import { entityName } from '../../../roles/domain/rabbitmq/entities/entity-name.ts';
@@ -10,6 +9,7 @@ import { haPolicy } from '../../../roles/ha-policy/index.ts';
 import { relaxChecks } from '../../../roles/ha-policy/migrated.ts';
 import { policy } from '../../../roles/ha-policy/policy.ts';
 import { possiblePolicy } from '../../../roles/ha-policy/possible.ts';
+import { resourcesOf } from '../../resources.ts';
 import { assessed } from '../../support/decisions.ts';
 import { callsIn } from '../domain/rabbitmq/calls.ts';
 import { answer, down, running } from '../domain/rabbitmq/nodes.ts';
@@ -120,7 +120,10 @@ describe('the step that sets the policy', () => {
     const assess = (...names: string[]) =>
       policy({ ...MIRRORS, vhost: 'v' }).assess(
         answer(running('a')),
-        names.map((name) => ({ task: name, resources: resourcesOf({ [entityName('virtual host', name)]: 'x' }) })),
+        names.map((name) => ({
+          task: name,
+          resources: resourcesOf({ [entityName('virtual host', name)]: 'x' }),
+        })),
       );
     assert.equal(assess('w', 'v').changes.length, 1);
     assert.throws(() => assess('w'), /no virtual host v/);
@@ -172,7 +175,10 @@ describe('the copies of the policy in other virtual hosts', () => {
 
   it('are predicted only for a virtual host that an earlier task creates', async () => {
     const pending = () =>
-      ['x', 'w'].map((name) => ({ task: name, resources: resourcesOf({ [entityName('virtual host', name)]: 'x' }) }));
+      ['x', 'w'].map((name) => ({
+        task: name,
+        resources: resourcesOf({ [entityName('virtual host', name)]: 'x' }),
+      }));
     assert.deepEqual(copiesIn(await outcome(LISTED, {}, occupied(), { pending })), ['w']);
   });
 

@@ -1,10 +1,10 @@
-import { resourcesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { debug, sh, type Task } from '../../../lib/index.ts';
 import type { ServiceState } from '../../../roles/domain/rolling/proxies/change.ts';
 import { keepalivedChange } from '../../../roles/keepalived-build/change.ts';
 import { keepalivedConfig } from '../../../roles/keepalived-build/config.ts';
 import { askSites } from '../../../roles/keepalived-build/site.ts';
+import { resourcesOf } from '../../resources.ts';
 import { keepalivedScene, SECOND_VIP, useSystemd, VIP } from '../proxy-scene.ts';
 import { assertMatches, type Facts, first, ipOutput, titlesOf, useSimulatedClock } from '../scene.ts';
 

@@ -1,4 +1,3 @@
-import { resourcesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -21,6 +20,7 @@ import {
 import { type PartitionView, plans } from '../../../roles/rabbit-config/partitions.ts';
 import { CONF } from '../../../roles/rabbit-config/paths.ts';
 import { knownHost } from '../../known-host.ts';
+import { resourcesOf } from '../../resources.ts';
 import { inEveryShell } from '../../support/sandbox.ts';
 import { answer, appStopped, defaultsOf, down, running } from '../domain/rabbitmq/nodes.ts';
 

@@ -1,4 +1,3 @@
-import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import {
   definedEntities,
@@ -6,6 +5,7 @@ import {
   readDefinitions,
 } from '../../../roles/domain/rabbitmq/entities/definitions.ts';
 import { decoded } from '../../../roles/domain/rabbitmq/entities/definitions-text.ts';
+import { statesOf } from '../../resources.ts';
 import { entities } from '../domain/rabbitmq/entity-state.ts';
 import { user } from '../domain/rabbitmq/nodes.ts';
 

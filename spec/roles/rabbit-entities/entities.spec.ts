@@ -1,4 +1,3 @@
-import { resourcesOf, statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { secret } from '../../../lib/index.ts';
 import { shown } from '../../../roles/domain/rabbitmq/entities/compare.ts';
@@ -26,6 +25,7 @@ import { vhost, vhostAbsent } from '../../../roles/domain/rabbitmq/entities/vhos
 import type { Entities } from '../../../roles/domain/rabbitmq/facts/entities.ts';
 import { writer } from '../../../roles/domain/rabbitmq/writer/writer.ts';
 import { featureFlags } from '../../../roles/rabbit-entities/feature-flags.ts';
+import { resourcesOf, statesOf } from '../../resources.ts';
 import { whats } from '../../support/sandbox.ts';
 import { callsIn } from '../domain/rabbitmq/calls.ts';
 import { entities } from '../domain/rabbitmq/entity-state.ts';
@@ -187,7 +187,12 @@ describe('a user', () => {
     const held = askEntities([]);
     const task = entityTask({ entity, held: () => held });
     const assessed = task.assess(packed(entities({ users })), []);
-    const shownText = JSON.stringify([task.title, statesOf(task), String(task.probe.script), assessed.changes]);
+    const shownText = JSON.stringify([
+      task.title,
+      statesOf(task),
+      String(task.probe.script),
+      assessed.changes,
+    ]);
     assert.ok(!`${shownText}${assessed.apply().script}`.includes('t0p-secret'));
     assert.ok(!task.probe.script.reveal().includes('t0p-secret'));
   });

@@ -1,13 +1,15 @@
-import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { secret, type Task } from '../../../lib/index.ts';
 import { clusterName } from '../../../roles/rabbit-join/cluster-name.ts';
 import { member } from '../../../roles/rabbit-join/membership.ts';
 import { brokerUser } from '../../../roles/rabbit-join/user.ts';
+import { statesOf } from '../../resources.ts';
 
 describe('the resources of the tasks of rabbit-join', () => {
   const hasConflict = (one: Task, other: Task) =>
-    Object.entries(statesOf(one)).some(([key, value]) => key in statesOf(other) && statesOf(other)[key] !== value);
+    Object.entries(statesOf(one)).some(
+      ([key, value]) => key in statesOf(other) && statesOf(other)[key] !== value,
+    );
   const joining = (node: string, nodeType: 'disc' | 'ram') =>
     member({
       founder: { node, members: [] },

@@ -1,4 +1,3 @@
-import { resourcesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { hostsEntry, resolves } from '../../../roles/domain/host-names/names.ts';
 import { SILENT } from '../../../roles/domain/rabbitmq/erlang/evaluate.ts';
@@ -6,6 +5,7 @@ import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts'
 import { plugins } from '../../../roles/domain/rabbitmq/tasks/plugins.ts';
 import { application } from '../../../roles/rabbit-join/application.ts';
 import { clusterName } from '../../../roles/rabbit-join/cluster-name.ts';
+import { resourcesOf } from '../../resources.ts';
 import { callsIn } from '../domain/rabbitmq/calls.ts';
 import { answer, appStopped, down, running } from '../domain/rabbitmq/nodes.ts';
 
@@ -37,7 +37,8 @@ describe("the broker's application", () => {
     const frozen = { ...down('a', ['rabbit@a']), unit: 'active' };
     const silent = reply(`${answer(frozen).stdout}\n${SILENT} Error: timeout`);
     const given = (type: string, states = {}) =>
-      application({ predicting: true }).assess(silent, [{ task: type, type, resources: resourcesOf(states) }]).changes;
+      application({ predicting: true }).assess(silent, [{ task: type, type, resources: resourcesOf(states) }])
+        .changes;
     assert.throws(() => given('file'), /rabbit@a does not answer.*frozen/);
     assert.deepEqual(given('erlang-cookie'), []);
     assert.deepEqual(given('file', { 'file /etc/rabbitmq/tls/certificate.pem': 'present' }), []);

@@ -1,8 +1,8 @@
-import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { secret } from '../../../lib/index.ts';
 import { brokerUser } from '../../../roles/rabbit-join/user.ts';
+import { statesOf } from '../../resources.ts';
 import { HOSTILE, inEveryShell, whats } from '../../support/sandbox.ts';
 import { callsIn } from '../domain/rabbitmq/calls.ts';
 import { answer, appStopped, running, user } from '../domain/rabbitmq/nodes.ts';

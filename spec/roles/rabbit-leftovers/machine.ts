@@ -1,4 +1,3 @@
-import { statesOf } from '../../resources.ts';
 import { readFileSync } from 'node:fs';
 import { type Reply, Secret, type Task } from '../../../lib/index.ts';
 import { trafficText } from '../../../lib/tasks/system/firewall/rules.ts';
@@ -9,6 +8,7 @@ import { WRITTEN } from '../../../roles/domain/rabbitmq/scripts/config-files.ts'
 import { WATCHDOG } from '../../../roles/domain/settings/watchdog.ts';
 import { DETECTOR_HEADER } from '../../../roles/rabbit-config/partition-files.ts';
 import { ADVANCED, CONF, ENV, INTER_NODE, PARTITIONS } from '../../../roles/rabbit-config/paths.ts';
+import { statesOf } from '../../resources.ts';
 import { callsIn } from '../domain/rabbitmq/calls.ts';
 import { running } from '../domain/rabbitmq/nodes.ts';
 import type { Metadata } from './metadata.ts';
@@ -196,5 +196,8 @@ export class Machine {
 
 /** The name and the desired state of each resource. */
 function textsOf(task: Task): readonly (readonly [string, string])[] {
-  return Object.entries(statesOf(task)).map(([name, state]) => [name, typeof state === 'string' ? state : JSON.stringify(state)]);
+  return Object.entries(statesOf(task)).map(([name, state]) => [
+    name,
+    typeof state === 'string' ? state : JSON.stringify(state),
+  ]);
 }

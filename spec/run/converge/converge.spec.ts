@@ -1,10 +1,10 @@
-import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { defineTask } from '../../../lib/model/define-task.ts';
 import type { Handler, Task } from '../../../lib/model/task.ts';
 import { Turns } from '../../../lib/run/converge/turns.ts';
 import { PlayError } from '../../../lib/util/errors.ts';
 import { sh } from '../../../lib/util/sh.ts';
+import { statesOf } from '../../resources.ts';
 import { othersFirst } from '../../support/latch.ts';
 import { action, convergeOn, ThingHost, thing, things, thingType } from '../things.ts';
 

@@ -1,4 +1,3 @@
-import { resourcesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { block } from '../../../lib/model/flow/block.ts';
 import { ResourceBook } from '../../../lib/run/predict/resource-book.ts';
@@ -13,6 +12,7 @@ import {
   user,
 } from '../../../lib/tasks/index.ts';
 import { PlayError } from '../../../lib/util/errors.ts';
+import { resourcesOf } from '../../resources.ts';
 import { thing } from '../things.ts';
 
 describe('ResourceBook', () => {
@@ -81,7 +81,11 @@ describe('ResourceBook', () => {
       [/mode: 0644\n.*mode: u\+x/, conf, permissions({ path, mode: 'u+x' })],
       [/type: file\n.*type: directory/, conf, directory({ path })],
       [/content: lines/, conf, line({ path, line: 'b' })],
-      [/wants mine/, conf, { ...thing({ name: 'x', value: '' }), resources: resourcesOf({ [`file ${path}`]: 'mine' }) }],
+      [
+        /wants mine/,
+        conf,
+        { ...thing({ name: 'x', value: '' }), resources: resourcesOf({ [`file ${path}`]: 'mine' }) },
+      ],
       [/present\n.*absent/, touch({ path }), file({ path, state: 'absent' })],
       [/groups/, user({ name: 'u', groups: ['a'], onlyGroups: true }), user({ name: 'u', groups: ['b'] })],
       [/masked/, service({ name: 'web', state: 'started' }), service({ name: 'web', masked: true })],

@@ -1,9 +1,9 @@
-import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { parseInventory } from '../../../lib/inventory/load.ts';
 import { defineTask } from '../../../lib/model/define-task.ts';
 import type { Pending } from '../../../lib/model/task.ts';
 import { sh } from '../../../lib/util/sh.ts';
+import { statesOf } from '../../resources.ts';
 import { Site } from '../site.ts';
 import { thing, thingType } from '../things.ts';
 

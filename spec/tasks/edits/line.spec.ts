@@ -1,10 +1,10 @@
-import { resourcesOf, statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { ResourceBook } from '../../../lib/run/predict/resource-book.ts';
 import { type LineWant, line } from '../../../lib/tasks/edits/line.ts';
 import { secret } from '../../../lib/util/secrets/secret.ts';
 import { sh } from '../../../lib/util/sh.ts';
+import { resourcesOf, statesOf } from '../../resources.ts';
 import { applyOnce, converge, HOSTILE, inEveryShell, look, whats } from '../../support/sandbox.ts';
 
 const reply = (text: string, stat = `${Buffer.byteLength(text)}:81a4:0:0:root:root`) => ({

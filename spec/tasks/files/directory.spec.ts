@@ -1,8 +1,8 @@
-import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { chmodSync, existsSync, mkdirSync, readdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { directory } from '../../../lib/tasks/files/directory.ts';
+import { statesOf } from '../../resources.ts';
 import { sameVerdicts } from '../../support/joint.ts';
 import { applyOnce, converge, HOSTILE, inEveryShell, look } from '../../support/sandbox.ts';
 
@@ -30,8 +30,12 @@ describe('directory', () => {
   });
 
   it('has the same resource as a file at that path', () => {
-    assert.deepEqual(statesOf(task), { 'file /srv/data': { exists: true, type: 'directory', owner: 'app', mode: '2750' } });
-    const states = ['owner', 'group', 'mode'].map((name) => statesOf(directory({ path: '/a', [name]: '1234' })));
+    assert.deepEqual(statesOf(task), {
+      'file /srv/data': { exists: true, type: 'directory', owner: 'app', mode: '2750' },
+    });
+    const states = ['owner', 'group', 'mode'].map((name) =>
+      statesOf(directory({ path: '/a', [name]: '1234' })),
+    );
     assert.equal(new Set(states.map((each) => JSON.stringify(each['file /a']))).size, 3);
   });
 

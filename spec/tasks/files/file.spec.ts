@@ -1,4 +1,3 @@
-import { resourcesOf, statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import {
   chmodSync,
@@ -17,6 +16,7 @@ import { file } from '../../../lib/tasks/files/file.ts';
 import { sha256Of } from '../../../lib/tasks/files/support/checksum.ts';
 import { secret } from '../../../lib/util/secrets/secret.ts';
 import { sh } from '../../../lib/util/sh.ts';
+import { resourcesOf, statesOf } from '../../resources.ts';
 import { applyOnce, converge, HOSTILE, inEveryShell, look, Sandbox, whats } from '../../support/sandbox.ts';
 
 const reply = (stdout: string) => ({ code: 0, stdout, stderr: '' });

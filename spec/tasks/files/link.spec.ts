@@ -1,7 +1,7 @@
-import { resourcesOf, statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readdirSync, readlinkSync, symlinkSync, writeFileSync } from 'node:fs';
 import { link } from '../../../lib/tasks/files/link.ts';
+import { resourcesOf, statesOf } from '../../resources.ts';
 import { converge, HOSTILE, inEveryShell, look } from '../../support/sandbox.ts';
 
 const reply = (stdout: string) => ({ code: 0, stdout, stderr: '' });
@@ -26,7 +26,9 @@ describe('link', () => {
   });
 
   it('has the same resource as a file at that path', () => {
-    assert.deepEqual(statesOf(task), { 'file /opt/current': { exists: true, type: 'link', content: '/opt/v2' } });
+    assert.deepEqual(statesOf(task), {
+      'file /opt/current': { exists: true, type: 'link', content: '/opt/v2' },
+    });
   });
 
   it('refuses invalid arguments', () => {

@@ -1,7 +1,7 @@
-import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { type PackageWant, packages } from '../../../lib/tasks/packages/package.ts';
+import { statesOf } from '../../resources.ts';
 import { askJointly, sameVerdicts } from '../../support/joint.ts';
 import { applyOnce, converge, inEveryShell, look, type Sandbox } from '../../support/sandbox.ts';
 

@@ -1,9 +1,9 @@
-import { resourcesOf, statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { Pending } from '../../../lib/model/task.ts';
 import { file } from '../../../lib/tasks/files/file.ts';
 import { type ServiceWant, service } from '../../../lib/tasks/services/service.ts';
+import { resourcesOf, statesOf } from '../../resources.ts';
 import { askJointly, sameVerdicts } from '../../support/joint.ts';
 import { applyOnce, converge, inEveryShell, look, type Sandbox } from '../../support/sandbox.ts';
 
@@ -110,7 +110,9 @@ describe('service', () => {
       'enabled: absent → enabled',
       'running: inactive (dead) → started',
     ]);
-    const template = [{ task: 'f', resources: resourcesOf({ 'file /usr/lib/systemd/system/web@.service': 'x' }) }];
+    const template = [
+      { task: 'f', resources: resourcesOf({ 'file /usr/lib/systemd/system/web@.service': 'x' }) },
+    ];
     const instance = service({ name: 'web@one', state: 'started' });
     const stdout = 'LoadState=not-found\nActiveState=inactive';
     assert.equal(instance.assess({ code: 0, stdout, stderr: '' }, template).changes.length, 1);
@@ -183,7 +185,9 @@ describe('service', () => {
   });
 
   it('manages the name without .service', () => {
-    assert.deepEqual(statesOf(service({ name: 'web.service', ...up })), { 'service web': { running: true, enabled: true, masked: false } });
+    assert.deepEqual(statesOf(service({ name: 'web.service', ...up })), {
+      'service web': { running: true, enabled: true, masked: false },
+    });
     assert.deepEqual(statesOf(service({ name: 'web.timer', enabled: false })), {
       'service web.timer': { enabled: false },
     });

@@ -1,7 +1,7 @@
-import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { sysctl } from '../../../lib/tasks/system/sysctl.ts';
+import { statesOf } from '../../resources.ts';
 import { converge, inEveryShell, look, whats } from '../../support/sandbox.ts';
 
 const reply = (stdout: string) => ({ code: 0, stdout, stderr: '' });

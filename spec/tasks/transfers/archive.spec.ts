@@ -1,4 +1,3 @@
-import { statesOf } from '../../resources.ts';
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import {
@@ -22,6 +21,7 @@ import { describeChange } from '../../../lib/run/converge/outcome.ts';
 import { directory } from '../../../lib/tasks/files/directory.ts';
 import { localFile } from '../../../lib/tasks/files/support/checksum.ts';
 import { type ArchiveWant, archive } from '../../../lib/tasks/transfers/archive.ts';
+import { statesOf } from '../../resources.ts';
 import { applyOnce, converge, HOSTILE, inEveryShell, look } from '../../support/sandbox.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ts-play-archive-'));

@@ -73,7 +73,9 @@ export class OrphanedHandlers {
     for (const marker of this.#pending.get(step.host)?.values() ?? []) {
       const { role, name } = namesOf(marker);
       const hasNotified = (task: Task) =>
-        ['', step.play].some((play) => notifierIds(role, name, play, task).some((id) => marker.notifiers.includes(id)));
+        ['', step.play].some((play) =>
+          notifierIds(role, name, play, task).some((id) => marker.notifiers.includes(id)),
+        );
       marker.notifier ??= tasks.find(hasNotified)?.title;
       marker.isSelected ||= tasks.some((task) => hasNotified(task) && selected.includes(task));
       marker.hasHandler ||= tasks

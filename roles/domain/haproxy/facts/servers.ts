@@ -1,13 +1,13 @@
-import { resource } from '../../resources.ts';
 import {
-  type Resource,
   defineFact,
   type HostView,
   type Reply,
+  type Resource,
   type Script,
   type StepContext,
   sh,
 } from '../../../../lib/index.ts';
+import { resource } from '../../resources.ts';
 import { haproxySettings } from '../../settings/haproxy.ts';
 import { clientAddress } from '../client-address.ts';
 import { BACKEND, serverName } from '../names.ts';
@@ -53,7 +53,11 @@ export function brokerNamed({ group }: Pick<StepContext<unknown>, 'group'>, name
  * want different states are refused.
  * @param host the broker, by its name in the inventory
  */
-export function serverResources(host: string, state: AdminState, backend: string = BACKEND): readonly Resource[] {
+export function serverResources(
+  host: string,
+  state: AdminState,
+  backend: string = BACKEND,
+): readonly Resource[] {
   return [resource(`haproxy server ${backend}/${serverName(host)}`, state)];
 }
 

@@ -1,7 +1,7 @@
-import { resource } from '../../resources.ts';
 import { atomicWrite, defineFact, defineTask, lines, sh, type TaskType } from '../../../../lib/index.ts';
 import { brokerWord, brokerWriter } from '../../rabbitmq/erlang/call.ts';
 import { setConfigFiles } from '../../rabbitmq/scripts/config-files.ts';
+import { resource } from '../../resources.ts';
 
 const KEY = 'quorum_queue.property_equivalence.relaxed_checks_on_redeclaration';
 const CONTENT = `# Managed by ts-play: clients may declare migrated queues as classic.\n${KEY} = true`;

@@ -1,6 +1,6 @@
-import { resourceName } from '../../resources.ts';
 import type { Change } from '../../../../lib/index.ts';
 import { memoize } from '../../memoize.ts';
+import { resourceName } from '../../resources.ts';
 import type { Entities } from '../facts/entities.ts';
 import type { MetadataEdit } from '../writer/edits.ts';
 import { type Entity, lookupsOf } from './entity.ts';
@@ -16,7 +16,11 @@ export function combined(title: string, entities: readonly Entity[]): Entity {
   const refusals = memoize((state: Entities) => entities.flatMap(({ refusal }) => refusal?.(state) ?? []));
   return {
     title,
-    resources: [...new Map(entities.flatMap(({ resources }) => resources.map((each) => [resourceName(each), each] as const))).values()],
+    resources: [
+      ...new Map(
+        entities.flatMap(({ resources }) => resources.map((each) => [resourceName(each), each] as const)),
+      ).values(),
+    ],
     lookups: lookupsOf(entities),
     things: () => entities.flatMap(({ things: items }) => items?.() ?? []),
     refusal: (state) => refusals(state).join('\n') || undefined,

@@ -1,4 +1,3 @@
-import { resourceNames } from '../../resources.ts';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import {
@@ -8,6 +7,7 @@ import {
   secret,
   workingDirectory,
 } from '../../../../lib/index.ts';
+import { resourceNames } from '../../resources.ts';
 import { combined } from './combined.ts';
 import { decoded, parsedJson } from './definitions-text.ts';
 import { type Entity, leftOut } from './entity.ts';

@@ -1,15 +1,15 @@
-import { resource } from '../../resources.ts';
 import {
   type Change,
-  type Resource,
   defineFact,
   defineTask,
   type Fact,
   type Pending,
+  type Resource,
   type Secret,
   type Task,
   type TaskOptions,
 } from '../../../../lib/index.ts';
+import { resource } from '../../resources.ts';
 import {
   type Entities,
   type EntityQuery,

@@ -1,14 +1,14 @@
-import { resourceNames } from '../../resources.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { defineHandoff, type HostView, type StepContext } from '../../../../lib/index.ts';
+import { resourceNames } from '../../resources.ts';
 import { reaches } from '../capabilities.ts';
 import type { Cluster } from '../cluster-step.ts';
 import { brokerReader } from '../erlang/reader.ts';
 import type { Entities, Named, Policy } from '../facts/entities.ts';
 import { kindsOf } from '../rules/apply-to.ts';
 import type { MetadataEdit } from '../writer/edits.ts';
-import { entityName } from './entity-name.ts';
 import type { Entity } from './entity.ts';
+import { entityName } from './entity-name.ts';
 
 /** A policy to set, or the name of a policy to remove. */
 export type PolicyChange = Policy | Named;

@@ -1,10 +1,10 @@
-import { resource } from '../../resources.ts';
 import { createHash } from 'node:crypto';
+import { resource } from '../../resources.ts';
 import type { DefinedPolicy, Entities, GlobalParameter, Named, Parameter } from '../facts/entities.ts';
 import { isMigrated } from '../facts/migrated.ts';
-import { entityName } from './entity-name.ts';
 import { partsThatDiffer, same, shown, withSecrets } from './compare.ts';
 import { absent, type Entity } from './entity.ts';
+import { entityName } from './entity-name.ts';
 import type { ManagedItem } from './managed-item.ts';
 
 /** A runtime parameter, such as a shovel or a federation upstream. */
@@ -16,7 +16,12 @@ export function parameter(wanted: Parameter): Entity {
     isMigrated(state, wanted.vhost);
   return {
     title: `parameter ${wanted.component} ${wanted.name} on ${wanted.vhost}`,
-    resources: [resource(entityName('parameter', wanted.vhost, wanted.component, wanted.name), fingerprint(wanted.value))],
+    resources: [
+      resource(
+        entityName('parameter', wanted.vhost, wanted.component, wanted.name),
+        fingerprint(wanted.value),
+      ),
+    ],
     things() {
       const { vhost, component, name, value } = wanted;
       return component === 'vhost-limits'

@@ -1,16 +1,18 @@
-import { resource } from '../../resources.ts';
 import { sh } from '../../../../lib/index.ts';
+import { resource } from '../../resources.ts';
 import type { TopicPermission } from '../facts/entities.ts';
 import type { Permission } from '../facts/snapshot.ts';
-import { entityName } from './entity-name.ts';
 import { partsThatDiffer } from './compare.ts';
 import { absent, type Entity } from './entity.ts';
+import { entityName } from './entity-name.ts';
 
 export function permission(wanted: Permission): Entity {
   const { user, vhost } = wanted;
   return {
     title: `permissions of ${user} on ${vhost}`,
-    resources: [resource(permissionName(user, vhost), [wanted.configure, wanted.write, wanted.read].join(' '))],
+    resources: [
+      resource(permissionName(user, vhost), [wanted.configure, wanted.write, wanted.read].join(' ')),
+    ],
     things: () => [{ what: 'permission', user, vhost }],
     differences({ permissions }) {
       const now = permissions.find((each) => each.user === user && each.vhost === vhost);
@@ -35,7 +37,9 @@ export function topicPermission(wanted: TopicPermission): Entity {
   const { user, vhost, exchange } = wanted;
   return {
     title: `topic permissions of ${user} on ${vhost} ${exchange}`,
-    resources: [resource(entityName('topic permissions', user, vhost, exchange), `${wanted.write} ${wanted.read}`)],
+    resources: [
+      resource(entityName('topic permissions', user, vhost, exchange), `${wanted.write} ${wanted.read}`),
+    ],
     things: () => [{ what: 'topic_permission', user, vhost, exchange }],
     differences({ topicPermissions }) {
       const now = topicPermissions.find(

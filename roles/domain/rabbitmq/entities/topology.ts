@@ -1,6 +1,6 @@
-import { resource } from '../../resources.ts';
 import type { Change } from '../../../../lib/index.ts';
 import { memoize } from '../../memoize.ts';
+import { resource } from '../../resources.ts';
 import { compareVersions } from '../../versions.ts';
 import {
   type Binding,
@@ -12,9 +12,9 @@ import {
   queueType,
 } from '../facts/entities.ts';
 import { isMigrated } from '../facts/migrated.ts';
-import { entityName } from './entity-name.ts';
 import { partsThatDiffer, same } from './compare.ts';
 import { absent, type Entity } from './entity.ts';
+import { entityName } from './entity-name.ts';
 
 export type WantedQueue = Omit<Queue, 'type'> & { readonly type?: string | undefined };
 

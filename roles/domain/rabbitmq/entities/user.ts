@@ -1,12 +1,12 @@
-import { resource } from '../../resources.ts';
 import type { Change } from '../../../../lib/index.ts';
+import { resource } from '../../resources.ts';
 import type { Entities, LimitedUser } from '../facts/entities.ts';
 import type { BrokerUser } from '../facts/snapshot.ts';
 import { hasPassword } from '../rules/password.ts';
 import type { MetadataEdit } from '../writer/edits.ts';
-import { entityName } from './entity-name.ts';
 import { sorted } from './compare.ts';
 import { absent, type Entity, type WantedUser } from './entity.ts';
+import { entityName } from './entity-name.ts';
 
 export type { WantedUser };
 

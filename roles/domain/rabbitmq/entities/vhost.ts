@@ -1,10 +1,10 @@
-import { resource } from '../../resources.ts';
 import type { Change } from '../../../../lib/index.ts';
+import { resource } from '../../resources.ts';
 import { type Held, keptFor } from '../erlang/default-queue-type.ts';
 import { defaultTypeResources, type Entities, queueType, type Vhost } from '../facts/entities.ts';
-import { entityName } from './entity-name.ts';
 import { asWritten, sorted } from './compare.ts';
 import { absent, type Entity } from './entity.ts';
+import { entityName } from './entity-name.ts';
 import type { ManagedItem } from './managed-item.ts';
 
 export interface WantedVhost {
@@ -23,10 +23,12 @@ export function vhost(wanted: WantedVhost): Entity {
     title: `virtual host ${wanted.name}`,
     vhost: wanted.name,
     fixesTypeOf: wanted.default_queue_type && wanted.name,
-    resources: [resource(entityName('virtual host', wanted.name), JSON.stringify(wanted)),
+    resources: [
+      resource(entityName('virtual host', wanted.name), JSON.stringify(wanted)),
       ...(wanted.default_queue_type === undefined
         ? []
-        : defaultTypeResources(wanted.name, wanted.default_queue_type)),],
+        : defaultTypeResources(wanted.name, wanted.default_queue_type)),
+    ],
     ...(wanted.default_queue_type === undefined
       ? {}
       : { lookups: { defaultTypes: [{ vhost: wanted.name, type: wanted.default_queue_type }] } }),

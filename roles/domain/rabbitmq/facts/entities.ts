@@ -1,5 +1,5 @@
-import { resource } from '../../resources.ts';
 import type { Resource } from '../../../../lib/index.ts';
+import { resource } from '../../resources.ts';
 import type { Held } from '../erlang/default-queue-type.ts';
 import { parseExact } from '../erlang/large-integers.ts';
 import { brokerReader } from '../erlang/reader.ts';

@@ -1,8 +1,9 @@
 // Before a run changes a file that the broker reads only when it starts, it keeps a copy. The copies belong to one start of the broker.
 // They go when it has started again and serves clients: until then, the record of the restart holds them.
-import { hasResource } from '../../resources.ts';
+
 import { defineFact, defineTask, lines, type Script, sh, type Task } from '../../../../lib/index.ts';
 import { OUT_FOLDER } from '../../markers/out-of-service.ts';
+import { hasResource } from '../../resources.ts';
 import { brokerWord } from '../erlang/call.ts';
 import { BROKER_SERVICE } from '../scripts/commands.ts';
 

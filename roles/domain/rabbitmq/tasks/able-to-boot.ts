@@ -1,4 +1,3 @@
-import { resource } from '../../resources.ts';
 import {
   type Change,
   defineTask,
@@ -8,6 +7,7 @@ import {
   type Task,
   type TaskType,
 } from '../../../../lib/index.ts';
+import { resource } from '../../resources.ts';
 import { askBroker, isAlone, isRunning, type Snapshot } from '../facts/snapshot.ts';
 import { bootOver, defineBootChecks } from '../scripts/boot.ts';
 import { BROKER_SERVICE, underLock } from '../scripts/commands.ts';

@@ -1,5 +1,5 @@
-import { resource } from '../../resources.ts';
 import { defineFact, defineTask, lines, sh } from '../../../../lib/index.ts';
+import { resource } from '../../resources.ts';
 import { stopUnit } from '../scripts/boot.ts';
 import { BROKER_SERVICE, underLock } from '../scripts/commands.ts';
 

@@ -1,5 +1,5 @@
-import { resource } from '../../resources.ts';
 import { defineFact, defineTask, lines, type TaskType } from '../../../../lib/index.ts';
+import { resource } from '../../resources.ts';
 import { brokerWriter } from '../erlang/call.ts';
 import { askHealth, type Health } from '../facts/health.ts';
 import { underLock } from '../scripts/commands.ts';

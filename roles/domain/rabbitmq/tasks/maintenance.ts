@@ -1,5 +1,5 @@
-import { resource } from '../../resources.ts';
 import { defineFact, defineTask, lines, type TaskType } from '../../../../lib/index.ts';
+import { resource } from '../../resources.ts';
 import { underLock } from '../scripts/commands.ts';
 import { leaveMaintenance, maintenanceMode } from '../scripts/maintenance.ts';
 import { writer } from '../writer/writer.ts';

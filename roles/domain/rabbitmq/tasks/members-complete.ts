@@ -1,5 +1,5 @@
-import { resource, resourceNames } from '../../resources.ts';
 import { defineTask, lines, type Task, until } from '../../../../lib/index.ts';
+import { resource, resourceNames } from '../../resources.ts';
 import { caughtUp, growthScript, parseGrowth } from '../facts/growth.ts';
 import { askQueues, type Health, queueTitle } from '../facts/health.ts';
 import { missingMembers, type NewMember } from '../rules/queue-members.ts';
@@ -22,7 +22,10 @@ export const membersComplete = defineTask<MembersWant, Health>({
   fact: () => askQueues,
   diff(health, want, pending) {
     // An earlier task would have completed them on all nodes.
-    if (want.node !== undefined && pending.some((each) => resourceNames(each, 'complete').includes(nameOf({}))))
+    if (
+      want.node !== undefined &&
+      pending.some((each) => resourceNames(each, 'complete').includes(nameOf({})))
+    )
       return [];
     return newMembers(health, want).map(({ queue, node }) => ({
       what: queueTitle(queue),

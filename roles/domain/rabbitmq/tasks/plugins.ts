@@ -1,5 +1,5 @@
-import { resource } from '../../resources.ts';
 import { defineTask, lines, type Script, sh } from '../../../../lib/index.ts';
+import { resource } from '../../resources.ts';
 import { brokerReader } from '../erlang/reader.ts';
 import { askBroker, isRunning, type Snapshot } from '../facts/snapshot.ts';
 import { writer } from '../writer/writer.ts';

@@ -1,4 +1,3 @@
-import { hasResource, resource } from '../../resources.ts';
 import {
   type Change,
   defineFact,
@@ -9,6 +8,7 @@ import {
   type Script,
   sh,
 } from '../../../../lib/index.ts';
+import { hasResource, resource } from '../../resources.ts';
 import { askPrivatePorts } from '../facts/private-ports.ts';
 import { forgetSettled, isAsRead, readStart } from '../rollback/previous-settings.ts';
 import { explainStart, restartUnit } from '../scripts/boot.ts';
@@ -78,7 +78,9 @@ export function needsRestart(
   if (started === undefined || pending.some((each) => hasResource(each, FIRST_START))) return false;
   if (isMisplaced || started === misplacedSince) return true;
   // Equal timestamps count as changed: the file may have been written after the broker read it.
-  return changed >= started || pending.some((each) => files.some((file) => hasResource(each, `file ${file}`)));
+  return (
+    changed >= started || pending.some((each) => files.some((file) => hasResource(each, `file ${file}`)))
+  );
 }
 
 /**

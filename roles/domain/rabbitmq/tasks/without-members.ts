@@ -1,5 +1,5 @@
-import { resource } from '../../resources.ts';
 import { defineTask, lines, type TaskType } from '../../../../lib/index.ts';
+import { resource } from '../../resources.ts';
 import { askQueues, type Health, type QueueHealth, queueTitle } from '../facts/health.ts';
 import { underLock } from '../scripts/commands.ts';
 import type { NodeWant } from './forgotten.ts';

@@ -1,4 +1,3 @@
-import { hasResource } from '../../resources.ts';
 import type { Gate, HostView, StepContext, Task } from '../../../../lib/index.ts';
 import { brokerOf } from '../../haproxy/facts/servers.ts';
 import { CONFIG } from '../../haproxy/paths.ts';
@@ -6,6 +5,7 @@ import { namesFollowed } from '../../haproxy/tasks/names-followed.ts';
 import { drainStates, lasting } from '../../markers/drained.ts';
 import { isTakenOutBy, putBack, takeOut } from '../../markers/out-of-service.ts';
 import { needsRestart, timesOf } from '../../rabbitmq/tasks/restarted.ts';
+import { hasResource } from '../../resources.ts';
 import {
   isChanging,
   namesOn,

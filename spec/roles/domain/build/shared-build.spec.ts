@@ -1,4 +1,3 @@
-import { statesOf } from '../../../resources.ts';
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -16,6 +15,7 @@ import { cachePath, keep, lookUp } from '../../../../roles/domain/build/cache.ts
 import { artifactPath, fingerprint } from '../../../../roles/domain/build/recipe.ts';
 import { sharedBuild } from '../../../../roles/domain/build/shared-build.ts';
 import { knownHost } from '../../../known-host.ts';
+import { statesOf } from '../../../resources.ts';
 import { bookworm, toolRecipe } from './recipes.ts';
 
 const PLATFORM = 'platform|debian|12|x86_64|glibc 2.36';

@@ -1,7 +1,7 @@
-import { resourcesOf } from '../../../resources.ts';
 import assert from 'node:assert/strict';
 import { sh } from '../../../../lib/index.ts';
 import { putBackType, takenOutType } from '../../../../roles/domain/markers/out-of-service.ts';
+import { resourcesOf } from '../../../resources.ts';
 
 const component = {
   id: 'keepalived',

@@ -1,7 +1,7 @@
-import { resourcesOf } from '../../../../resources.ts';
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { FIRST_START, restarted } from '../../../../../roles/domain/rabbitmq/tasks/restarted.ts';
+import { resourcesOf } from '../../../../resources.ts';
 import { inEveryShell, look } from '../../../../support/sandbox.ts';
 
 inEveryShell('the restart for a changed configuration', (box) => {

@@ -1,4 +1,3 @@
-import { resourcesOf } from '../../../../resources.ts';
 import assert from 'node:assert/strict';
 import type {
   HandoffContext,
@@ -18,6 +17,7 @@ import {
   restartSteps,
 } from '../../../../../roles/domain/rolling/brokers/restart-steps.ts';
 import { knownHost } from '../../../../known-host.ts';
+import { resourcesOf } from '../../../../resources.ts';
 import { answer, context, down, running } from '../../rabbitmq/nodes.ts';
 import { packed } from '../../rabbitmq/packed.ts';
 import { a, b, c, health, queue } from '../../rabbitmq/views.ts';

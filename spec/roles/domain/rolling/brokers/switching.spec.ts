@@ -1,4 +1,3 @@
-import { resourcesOf } from '../../../../resources.ts';
 import assert from 'node:assert/strict';
 import type { NoVars, Pending, Task } from '../../../../../lib/index.ts';
 import { isRescue } from '../../../../../lib/model/flow/block.ts';
@@ -11,6 +10,7 @@ import { Comparison } from '../../../../../roles/domain/shared-settings/compare.
 import { SHARED_SETTINGS } from '../../../../../roles/domain/shared-settings/table.ts';
 import { keepsBrokers } from '../../../../../roles/haproxy-build/keeps-brokers.ts';
 import { reachedByProxies } from '../../../../../roles/rabbit-config/reached.ts';
+import { resourcesOf } from '../../../../resources.ts';
 import { packed } from '../../rabbitmq/packed.ts';
 import { a, b, health } from '../../rabbitmq/views.ts';
 import { type Inventory, Sides } from './sides.ts';
@@ -142,7 +142,9 @@ describe('a setting that brokers and proxies share', () => {
   });
 
   it('is predicted in check mode, in which no broker has changed', async () => {
-    const pending: Pending[] = [{ task: 'take out a', resources: resourcesOf({ 'out of service: server-a': 'yes' }) }];
+    const pending: Pending[] = [
+      { task: 'take out a', resources: resourcesOf({ 'out of service: server-a': 'yes' }) },
+    ];
     const run = three().run(HEADER, pending);
     await tasksOf(restart, run);
     const admitted = await admitReady(run.context, await routesOf(run.context, run.proxies));
