@@ -210,10 +210,6 @@ const FIXED_RULES = {
     cause: 'A merging `archive` without `series` would delete files of an earlier archive.',
     declaration: 'give the task a series to delete such files, or series: false to keep them',
   },
-  'edited-download': {
-    cause: 'The URL of a `download` has changed, and the file was modified after its download.',
-    declaration: 'delete the file to download it again, or set update: true or update: false',
-  },
   'unset-compose-variable': {
     cause: 'A Compose file uses a variable that is not set.',
     declaration: 'set the variable, or give it a default in the Compose file',
@@ -240,11 +236,6 @@ const FIXED_RULES = {
     cause: 'Ansible loads a role that has an `index.ts` and no YAML tasks, and so skips its work.',
     declaration:
       'restore its tasks, or run it in a typed play and remove it from the YAML; if Ansible needs only its variables or handlers, put "- meta: noop" in its tasks/main.yml',
-  },
-  'exposed-credential': {
-    cause:
-      'A file without `mode` would be world-readable, and contains a credential that code has revealed, escaped or cut.',
-    declaration: "set mode, such as '0600', or '0644' to allow it",
   },
   'failed-probe': {
     cause: 'The fact of a custom task type fails, or a custom fact cannot run its program.',

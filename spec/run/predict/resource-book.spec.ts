@@ -82,7 +82,7 @@ describe('ResourceBook', () => {
       [/type: file\n.*type: directory/, conf, directory({ path })],
       [/content: lines/, conf, line({ path, line: 'b' })],
       [
-        /wants mine/,
+        /wants content: mine/,
         conf,
         { ...thing({ name: 'x', value: '' }), resources: resourcesOf({ [`file ${path}`]: 'mine' }) },
       ],

@@ -81,7 +81,11 @@ describe('line', () => {
       { what: 'file', from: 'absent', to: 'present', text: { before: '', after: 'x\n', path: '/f' } },
     ]);
     const pending = [{ task: 'file /f', resources: resourcesOf({ 'file /f': 'abc' }) }];
-    assert.deepEqual(whats(line({ path: '/f', line: 'x' }).assess(missing, pending).changes), ['file']);
+    assert.throws(() => line({ path: '/f', line: 'x' }).assess(missing, pending), /not known yet/);
+    const empty = [
+      { task: 'f', resources: [{ kind: 'file', id: '/f', state: { exists: true, type: 'file', text: '' } }] },
+    ];
+    assert.deepEqual(whats(line({ path: '/f', line: 'x' }).assess(missing, empty).changes), ['line']);
     assert.deepEqual(line({ path: '/f', line: 'x', state: 'absent' }).assess(missing, []).changes, []);
   });
 
@@ -110,11 +114,11 @@ describe('line', () => {
 
   it('conflicts with a task for the whole file, but not with other lines', () => {
     assert.deepEqual(statesOf(line({ path: '/f', line: 'a 1', match: '^a' })), {
-      'file /f': { type: 'file', content: 'lines' },
+      'file /f': { exists: true, type: 'file', content: 'lines' },
       'line /f ^a': 'a 1',
     });
     assert.deepEqual(statesOf(line({ path: '/f', line: 'b', state: 'absent' })), {
-      'file /f': { type: 'file', content: 'lines' },
+      'file /f': { exists: true, type: 'file', content: 'lines' },
       'line /f b': 'absent',
     });
   });
