@@ -31,5 +31,5 @@ jobs:
           if gh release view "$GITHUB_REF_NAME"; then
             gh release upload "$GITHUB_REF_NAME" ts-play-*.tgz
           else
-            gh release create "$GITHUB_REF_NAME" ts-play-*.tgz --verify-tag --notes 'See CHANGELOG.md for the changes, and docs/upgrading.md for the upgrade steps.'
+            gh release create "$GITHUB_REF_NAME" ts-play-*.tgz --verify-tag --notes 'See CHANGELOG.md for the changes and the upgrade steps.'
           fi

@@ -8,12 +8,12 @@ import { manual } from '../support/manual.ts';
 
 const { buildRelease } = await import(join(packageRoot, 'spec/compat/release.mjs'));
 
-/** The commit of 0.2.3. */
-const OLD = '76c2a492';
+/** The commit of 0.5.0. */
+const OLD = 'd823ab28';
 const NPM = { npm_config_yes: 'true', npm_config_prefer_offline: 'true', npm_config_audit: 'false' };
 
 /** Builds the old release, and installs packages from the npm registry. */
-describe('the commands of docs/upgrading.md, in projects from the init of 0.2.3 @full', function () {
+describe('the commands of docs/upgrading.md, in projects from the init of 0.5.0 @full', function () {
   this.timeout('20m');
   const place = new Workplace();
   const read = (path: string) => readFileSync(place.path(path), 'utf8');
@@ -47,25 +47,22 @@ describe('the commands of docs/upgrading.md, in projects from the init of 0.2.3 
   function replacePackage(project: string): void {
     const tarball = `ts-play-${version}.tgz`;
     const output = shell(project, block('Replace the package', 'sh').replace('URL', place.path(tarball)));
-    assert.match(output, /^0\.2\.3\n[\s\S]*no errors in site\.ts/);
+    assert.match(output, /^0\.5\.0\n/);
     assert.deepEqual(readdirSync(place.path(`${project}/vendor`)), [tarball]);
+    const stopped = shell(project, '! npx ts-play site.ts --syntax-check');
+    assert.match(stopped, /unknown setting "strict"[\s\S]*CHANGELOG\.md/);
+    const config = `${project}/ts-play.config.ts`;
+    place.write({ [config]: read(config).replaceAll(/^ *(strict|secretStringMethods):.*\n/gm, '') });
+    assert.match(shell(project, 'npm run schema; npm run check'), /no errors in site\.ts/);
     // The committed files must be enough for another machine.
     assert.equal(shell(project, 'npm ci >/dev/null; npx ts-play --version'), `${version}\n`);
   }
 
-  it('upgrade a playbook, which changes nothing at the newest level, and can undo its old run', () => {
+  it('upgrade a playbook, which changes nothing, and can undo its old run', () => {
     shell('', `${oldCommand} init site`);
     place.write({ 'site/group_vars/web.yml': `greeting_path: ${place.path('greeting.txt')}\n` });
     assert.match(shell('site', 'npm install; npx ts-play site.ts'), /1 changed/);
     replacePackage('site');
-
-    shell('site', block('Raise `strict`', 'sh'));
-    const level = block('Raise `strict`', 'js');
-    shell('', 'site/node_modules/.bin/ts-play init newest');
-    assert.ok(read('newest/ts-play.config.ts').includes(level), 'the page names the level that init writes');
-    const config = read('site/ts-play.config.ts');
-    assert.match(config, /strict: 2,/);
-    place.write({ 'site/ts-play.config.ts': config.replace('strict: 2,', level) });
     assert.match(shell('site', 'npm test; npx ts-play site.ts'), /1 host, nothing changed/);
     shell('site', 'npx ts-play undo --yes; test ! -e ../greeting.txt');
   });
@@ -75,6 +72,8 @@ describe('the commands of docs/upgrading.md, in projects from the init of 0.2.3 
     shell('', `${oldCommand} init cluster --template rabbitmq ${hosts}; cd cluster; npm install`);
     replacePackage('cluster');
 
+    const inventory = 'cluster/inventory.yml';
+    place.write({ [inventory]: read(inventory).replace(/^ *rabbit_defaults:.*\n/m, '') });
     const lint = () => shell('cluster', block('Raise `rabbit_defaults`', 'sh'));
     assert.match(
       lint(),

@@ -1,6 +1,5 @@
 import { basename } from 'node:path';
 import { isRescue } from '../../model/flow/block.ts';
-import { isFatal } from '../../model/results/warning-codes.ts';
 import type { Task } from '../../model/task.ts';
 import type { TaskOrigin } from '../../model/task-origin.ts';
 import type { PlannedStep } from '../prepare/steps/planned-step.ts';
@@ -11,7 +10,7 @@ export function originOf(
   task: Task,
   tasks: readonly Task[],
   host: string,
-  { planned, role, index, allow }: PlannedStep,
+  { planned, role, index }: PlannedStep,
   { playbook, options }: Running,
 ): TaskOrigin {
   const isAmbiguous =
@@ -21,7 +20,6 @@ export function originOf(
   return {
     target: task.options.on ?? host,
     list: isAmbiguous ? undefined : JSON.stringify([playbookName, planned.name, role, index, host]),
-    isFatal: (code) => isFatal(code, { allow }),
     others: tasks
       .filter((other) => other !== task && !isRescue(other))
       .map((other) => ({

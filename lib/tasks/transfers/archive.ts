@@ -76,9 +76,8 @@ export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
       lineage.predecessors.some((each) => each.file === file && each.overlap !== 'never'),
     );
     if (previous.length === 0) return { ...rest, lineage };
-    const needsSeries = want.series === undefined && place.isFatal?.('guessed-series');
     const previousMembers = [...new Set(previous.flatMap(({ members }) => members))];
-    return { ...rest, lineage, previousMembers, ...(needsSeries && { needsSeries }) };
+    return { ...rest, lineage, previousMembers, ...(want.series === undefined && { needsSeries: true }) };
   },
   warnings: ({ missing = [] }, { to, restore }) =>
     missing.length > 0 && restore === undefined
