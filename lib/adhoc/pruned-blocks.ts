@@ -1,17 +1,11 @@
 import type { BlockOrigin } from '../model/flow/pruning.ts';
 import { playSteps } from '../model/operation.ts';
 import type { Playbook } from '../model/play.ts';
+import { isRecordFile, parseRecords } from '../model/pruned/record.ts';
 import { groupsPrefix } from '../tasks/pruned/memberships.ts';
-import { originFile } from '../tasks/pruned/notes.ts';
+import { originFile } from '../tasks/pruned/origins.ts';
 import { type Pruned, pruned } from '../tasks/pruned/pruned.ts';
-import {
-  CREATED,
-  isRecordFile,
-  parseRecords,
-  type Records,
-  recordsFact,
-  updateRecordsTask,
-} from '../tasks/pruned/records.ts';
+import { CREATED, type Records, recordsFact, updateRecordsTask } from '../tasks/pruned/records.ts';
 import { failedError } from '../util/errors.ts';
 import { groupBy } from '../util/group-by.ts';
 import { orUndefined } from '../util/or-undefined.ts';

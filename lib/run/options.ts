@@ -57,7 +57,7 @@ export interface RunOptions extends Selection, OmitOptions {
   readonly diffScripts?: boolean;
   /** In a dry run, check each new content with its `validate` command, in a temporary directory. */
   readonly runValidators?: boolean;
-  /** The `pruned` blocks that may exceed `maxRemoved`, and remove all of their resources, or those of another inventory host. */
+  /** The `pruned` blocks that may exceed `maxRemoved`, or remove the resources of another inventory host. */
   readonly confirmRemoval?: string | readonly string[];
   /** Emit a `script` event for each script that ran on a host. */
   readonly scripts?: boolean;

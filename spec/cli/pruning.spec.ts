@@ -38,7 +38,7 @@ export default { plays: [
     place = new Workplace({ typeCheck: false });
     mkdirSync(place.path('out'));
     place.write({
-      'ts-play.config.json': JSON.stringify({ strict: 4, inventory: 'hosts' }),
+      'ts-play.config.json': JSON.stringify({ inventory: 'hosts' }),
       'package.json': '{ "name": "box" }',
       'accounts.mjs': `export default ${hasAccounts};`,
       hosts: 'a ansible_connection=local',
@@ -62,7 +62,7 @@ export default { plays: [
     await start(true);
     place.write({ 'box.mjs': site('') });
     await run(2, 'box.mjs');
-    assert.match(await run(0, 'plan', 'box.mjs', '-o', 'plan.json'), /removes all of its resources/);
+    assert.match(await run(0, 'plan', 'box.mjs', '-o', 'plan.json'), /removes more than maxRemoved/);
     assert.match(await run(0, 'apply', 'plan.json'), /tried again/);
     assert.equal(out(), '');
   });

@@ -8,8 +8,9 @@ for (const release of releasesSince('af848bc3')) {
   describe(`a pruned block of the release ${release} @full`, function () {
     this.timeout(300_000);
     const site = new Site();
-    const list = (people: string) =>
-      succeeded(site.shell(`. ./team.sh; export PEOPLE=${people}; ts_play team.mjs -i hosts.yml`));
+    const play = (people: string, options = '') =>
+      site.shell(`. ./team.sh; export PEOPLE=${people}; ts_play team.mjs -i hosts.yml ${options}`);
+    const list = (people: string, options = '') => succeeded(play(people, options));
     const accounts = () => site.read('system/etc/passwd').match(/^(?:bob|eve|zoe):x:\d+:\d+/gm);
 
     beforeEach(() => site.restore(release, 'team'));
@@ -19,7 +20,7 @@ for (const release of releasesSince('af848bc3')) {
 
     it('removes every resource that it has created, and runs the stored scripts @ci', () => {
       assert.deepEqual(readdirSync(site.path('host/team')).sort(), ['block', 'conf', 'current', 'data']);
-      list('');
+      list('', '--confirm-removal team');
       const units = ['active', 'enabled'].map((state) => `units/team.service.${state}`);
       for (const name of ['team', 'team.db', 'jobs', ...units])
         assert.ok(!existsSync(site.path(`host/${name}`)), name);
@@ -30,6 +31,9 @@ for (const release of releasesSince('af848bc3')) {
     });
 
     it('keeps the ids of a former user from a new account, and returns them to that user @ci', () => {
+      // The release has not recorded whether eve had a password.
+      assert.match(play('bob,zoe,eve').stdout, /eve, who would return without the old password/);
+      site.write({ 'team.mjs': site.read('team.mjs').replace('createHome: false', "$&, passwordHash: '!'") });
       list('bob,zoe,eve');
       assert.deepEqual(accounts(), ['bob:x:1002:1002', 'zoe:x:1004:1004', 'eve:x:1003:1003']);
     });
@@ -59,11 +63,11 @@ for (const release of releasesSince('af848bc3')) {
     });
 
     it('have a handler that only its own playbook reports after its task has left', () => {
-      const warnings = (playbook: string) =>
-        succeeded(site.shell(`export IS_RETIRED=1; ts_play ${playbook} -i rollout.yml --output json`));
+      const play = (playbook: string) =>
+        site.shell(`export IS_RETIRED=1; ts_play ${playbook} -i rollout.yml --output json`);
       site.write({ 'other.mjs': site.read('join.mjs') });
-      assert.match(warnings('join.mjs'), /"orphaned-handler"/);
-      assert.doesNotMatch(warnings('other.mjs'), /"orphaned-handler"/);
+      assert.match(play('join.mjs').stdout, /"orphaned-handler"/);
+      assert.doesNotMatch(succeeded(play('other.mjs')), /is pending from an earlier run/);
     });
   });
 }
@@ -72,8 +76,9 @@ for (const release of releasesSince('77a4931f'))
   describe(`a pruned block with groups of the release ${release} @ci`, function () {
     this.timeout(300_000);
     const site = new Site();
-    const crew = (variables: string) =>
-      succeeded(site.shell(`. ./team.sh; export ${variables}; ts_play crew.mjs -i hosts.yml`));
+    const play = (variables: string) =>
+      site.shell(`. ./team.sh; export ${variables}; ts_play crew.mjs -i hosts.yml`);
+    const crew = (variables: string) => succeeded(play(variables));
 
     beforeEach(() => site.restore(release, 'crew'));
     after(() => site.dispose());
@@ -84,11 +89,16 @@ for (const release of releasesSince('77a4931f'))
       assert.doesNotMatch(output, /warning/i);
     });
 
-    it('is reported when its playbook has lost it', () =>
-      assert.match(crew('IS_RETIRED=1'), /orphaned-block/));
+    it('fails the playbook that has lost it', () => {
+      const { code, stdout } = play('IS_RETIRED=1');
+      assert.deepEqual([code, /pruned "crew", including user ann/.test(stdout)], [2, true]);
+    });
 
-    it('reports a group that has left the task of a user', () =>
-      assert.match(crew('TEAMS=dev'), /ann.*\bdev\b/));
+    it('removes a group that has left the task of a user', () => {
+      assert.match(site.read('system/etc/group'), /^dev:.*:ann$/m);
+      crew('TEAMS=dev');
+      assert.match(site.read('system/etc/group'), /^dev:.*:$/m);
+    });
 
     it('keeps the gid of a former group from a new group, and returns it to that group', () => {
       const gid = site.read('var/former-users.1/qa:group').trim();

@@ -1,4 +1,4 @@
-// The interface between `pruned` and the engine. A playbook may import an earlier copy of the library, which lacks the optional members.
+// The interface between `pruned` and the engine.
 
 import { type Script, sh } from '../../util/sh.ts';
 import type { Fact } from '../fact.ts';
@@ -48,7 +48,7 @@ export interface BlockOrigin {
 export interface PrunedBlock {
   readonly name: string;
   readonly adopt: boolean;
-  readonly force?: boolean;
+  readonly force: boolean;
   readonly maxRemoved?: number | undefined;
   readonly handlers: readonly Handler[];
   open(context: PruneContext): Pruner;
@@ -61,6 +61,14 @@ export interface Postponed {
   readonly blocks: Set<string>;
 }
 
+/** Resources that stay although they have left a block. They fail the run if one gives access, and otherwise are a warning and drift. */
+export interface Kept {
+  readonly block: string;
+  readonly what: string;
+  readonly next: string;
+  readonly isAccess: boolean;
+}
+
 /** One step on one host. */
 export interface PruneContext {
   readonly host: string;
@@ -70,25 +78,23 @@ export interface PruneContext {
   readonly loginUser: string;
   /** In check mode: the predicted changes of the host's records in this run, by file. */
   readonly predicted: Map<string, string | undefined> | undefined;
-  /** Whether a step may send a command only to record the origin of a block. */
-  readonly recordsOrigins: boolean;
   /** Shared by the host's steps. Undefined if a later step may not run in this process. */
   readonly postponed: Set<Postponed> | undefined;
   isInInventory(host: string): boolean;
   /** Whether an earlier step had this block. */
   isPast(block: string): boolean;
-  /** The host's tasks in the other steps, as far as they are known. Undefined if the run has not loaded all roles. */
+  /** The host's tasks in the other steps, as far as they are known. Undefined if a role that `--role` excludes has an error. */
   otherTasks(): Promise<readonly Task[] | undefined>;
   /** The names of the resources that finished tasks of this run manage. */
   managed(): Iterable<string>;
   query<T>(fact: Fact<T>): Promise<T>;
   /** What follows if this block's removal needs consent. @param end the block's last task */
-  onAccident(end: Task, exceedsLimit?: boolean): 'nothing' | 'warning' | 'error';
+  consent(end: Task, acceptsAllow: boolean): 'nothing' | 'warning' | 'error';
   warn(text: string, code?: WarningCode): void;
-  /** Warns about resources that stay although they have left the block, and counts them as drift from level 4. */
-  keeps(block: string, text: string): void;
-  /** With tags, calls the function at the end of the run, with the output of `grep -r ''` for the records. */
-  afterRun(report: (records: string) => void): void;
+  /** Reports it at the end of the run. */
+  keeps(kept: Kept): void;
+  /** Called if the step has not failed. @param isPruned false if the block may have left a removal undone */
+  ended(block: string, isPruned: boolean): void;
 }
 
 /** Keeps the records of all blocks in a step. */
@@ -96,20 +102,20 @@ export interface Pruner {
   /** Gets each task of the step. Throws if a block can't contain it. */
   add(task: Task): void;
   /** Throws if the block must not start. @param state the state of its last task */
-  begin?(end: Task, state: unknown, all: readonly Task[], isSelected: (task: Task) => boolean): Promise<void>;
+  begin(end: Task, state: unknown, all: readonly Task[], isSelected: (task: Task) => boolean): Promise<void>;
   /** The script that records a change before it is made. */
   before(task: Task, assessment: Assessment): Script | undefined;
   /** The paths of the files that this script creates. */
-  newRecords?(task: Task, assessment: Assessment): readonly string[];
+  newRecords(task: Task, assessment: Assessment): readonly string[];
   done(task: Task, status: Status | 'excluded'): void;
   /** The tasks that follow the last task of a block. @param state the state of that task */
   removals(end: Task, state: unknown, all: readonly Task[]): Promise<readonly Task[]>;
   /** Replaces `removals` if the last task is not selected. */
-  skip?(end: Task, all: readonly Task[]): void;
+  skip(end: Task): void;
   /** For a failed task: the later blocks after which it is tried again, if any. */
-  postpone?(task: Task): readonly string[];
+  postpone(task: Task): readonly string[];
   /** The postponed removals that are due at the end of the step. */
-  retries?(): readonly Task[];
+  retries(): readonly Task[];
   /** The tasks that update the records after the step has succeeded. */
   updates(): readonly Task[];
 }

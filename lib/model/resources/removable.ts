@@ -5,6 +5,7 @@ export interface Removable<State = unknown> {
     | 'path'
     | 'user'
     | 'group'
+    | 'member'
     | 'key'
     | 'line'
     | 'textBlock'

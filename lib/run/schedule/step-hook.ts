@@ -42,7 +42,7 @@ export function stepHook(context: () => PruneContext): StepHook & TaskObserver {
         : undefined;
     },
     beforeChange: (task, assessment) => pruner?.before(task, assessment),
-    newRecords: (task, assessment) => pruner?.newRecords?.(task, assessment) ?? [],
+    newRecords: (task, assessment) => pruner?.newRecords(task, assessment) ?? [],
     afterTask(entry, outcome, step) {
       const own = entry.task.blocks && pruner;
       return own ? afterBlockTask(own, entry, outcome, step) : outcome;
@@ -72,11 +72,9 @@ async function beginBlocks(
   for (const end of step.list.entries.filter((each) => each.isSelected && isEnd(each))) {
     if (!parts.some(({ block }) => block === end.task.blocks?.at(-1)?.block)) continue;
     if (!end.firstAnswer) await step.answers.of(entry);
-    const mayStop =
-      prunedBlockOf(end.task)?.maxRemoved !== undefined || step.isFatal?.('unconfirmed-removal');
-    const answer = end.firstAnswer ?? (mayStop && (await step.answers.alone(end)));
+    const answer = end.firstAnswer ?? (await step.answers.alone(end));
     if (answer)
-      await pruner.begin?.(end.task, assessAnswer(answer, end, step).state, step.list.tasks, step.selected);
+      await pruner.begin(end.task, assessAnswer(answer, end, step).state, step.list.tasks, step.selected);
   }
 }
 
@@ -88,13 +86,13 @@ async function afterBlockTask(
 ): Promise<TaskOutcome> {
   const { task } = entry;
   const { list } = step;
-  const later = (outcome.status === 'failed' && pruner.postpone?.(task)) || [];
+  const later = (outcome.status === 'failed' && pruner.postpone(task)) || [];
   if (later.length > 0) {
     const reason = `it is tried again after pruned "${later.join('" and "')}"`;
     step.warn(`"${task.title}" failed: ${outcome.error?.what}; ${reason}`, 'retry');
     return { ...skipped(reason), durationMs: outcome.durationMs };
   }
-  if (isEnd(entry) && !entry.isSelected) pruner.skip?.(task, list.tasks);
+  if (isEnd(entry) && !entry.isSelected) pruner.skip(task);
   if (!isEnd(entry) || outcome.status !== 'ok') return outcome;
   const failure = await orFailure(entry, step, async () => {
     const tasks = await pruner.removals(task, (await reassess(entry, step)).state, list.tasks);
@@ -105,7 +103,7 @@ async function afterBlockTask(
 
 /** @returns false if one has failed again */
 async function retryRemovals(pruner: Pruner, step: HostStep): Promise<boolean> {
-  const [tasks = [], end] = [pruner.retries?.(), step.list.entries.findLast(isEnd)];
+  const [tasks, end] = [pruner.retries(), step.list.entries.findLast(isEnd)];
   if (tasks.length === 0 || !end) return true;
   // Their first attempt was approved, and a plan has them in that step.
   const { confirmed: _, blocks = [], ...source } = end.task;

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { labelling, newPath, relabel } from '../../model/new-path.ts';
+import { newPath, relabel } from '../../model/new-path.ts';
 import type { Program } from '../../model/programs.ts';
 import { reveal, Secret, secret } from '../../util/secrets/secret.ts';
 import { type Script, sh } from '../../util/sh.ts';
@@ -40,7 +40,7 @@ export function passwordProbe(name: string, hash: string | Secret): Script {
 esac`;
 }
 
-/** Why `password` has no effect. In Ansible, this argument is a hash. Up to 0.2.3, it was ignored with a warning. */
+/** Why `password` has no effect. In Ansible, this argument is a hash. */
 export function passwordProblem({ password, passwordHash }: UserWant): string | false {
   if (password === undefined) return false;
   if (passwordHash !== undefined) return 'passwordHash is also set';
@@ -76,7 +76,7 @@ export function setPassword(want: UserWant): Script | false {
   if (password !== undefined) return sh`printf '%s:%s\n' ${name} ${password} | chpasswd`;
   if (passwordHash === undefined) return false;
   const set = sh`printf '%s:%s\n' ${name} ${hidden(passwordHash)} | chpasswd -e`;
-  return reveal(passwordHash).includes('$') ? set : labelling(set, sh`usermod -p ${passwordHash} ${name}`);
+  return reveal(passwordHash).includes('$') ? set : sh`usermod -p ${passwordHash} ${name}`;
 }
 
 /** Gives `$user` these variables' fields of /etc/shadow, the expiry last. No hash is shorter than 13 characters. */

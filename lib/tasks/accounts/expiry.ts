@@ -19,14 +19,12 @@ export function expiryOf({ name, expires: given }: UserWant): string | undefined
     throw new Error(
       `user ${name}: expires must be a date such as '2030-12-31', or 'never', not '${expires}'`,
     );
+  // It may be a year or a number of days. 0 and 1 are the usual ways to disable an account.
+  if (isTime && Number(expires) > 1 && Number(expires) < FIRST_LIKELY_TIME)
+    throw new Error(
+      `user ${name}: expires: ${expires} is a Unix time in seconds and means ${date}, which would disable the account: write a date such as '2030-12-31', or 1 to disable it`,
+    );
   return date;
-}
-
-/** Warns about a number that may be a year, a date or a number of days. 0 and 1 are the usual ways to disable an account. */
-export function expiryWarnings(want: UserWant): readonly string[] {
-  const time = Number(compactDate(want.expires) ?? want.expires);
-  const text = `user ${want.name}: expires: ${time} is a Unix time in seconds and means ${expiryOf(want)}, which disables the account: write a date such as '2030-12-31'`;
-  return time > 1 && time < FIRST_LIKELY_TIME ? [text] : [];
 }
 
 /** Adds the dashes to a date in the basic format of ISO 8601, such as 20301231. Undefined for any other value. */

@@ -1,9 +1,11 @@
 // useradd reuses ids, so the next account would own the files that a removed account has left.
 
-import { addition } from '../../model/new-path.ts';
 import { type Script, sh } from '../../util/sh.ts';
 
-/** For each removed user, the file `NAME` has lines for its uid and for the gid of its own group. `NAME:group` has a group's gid. */
+/**
+ * For each removed user, the file `NAME` has lines for its uid and for the gid of its own group. The empty file `NAME:no-password.1`
+ * exists if a new user with that name loses no password. `NAME:group` has a group's gid.
+ */
 const DIRECTORY = '/var/lib/ts-play/former-users.1';
 
 /** Prints the lines for an account from a file in /etc. */
@@ -15,6 +17,10 @@ export function rowsOf(name: string, file: string | Script): Script {
 export function withIdsReserved(name: string, remove: Script): Script {
   return sh`mkdir -p ${DIRECTORY}
 { id -u ${name}; [ "$(id -gn ${name})" != ${name} ] || id -g ${name}; } >${DIRECTORY}/${name}
+case $(${rowsOf(name, 'shadow')} | cut -d: -f2) in
+  ?????????????*) rm -f ${noPassword(name)} ;;
+  *) ${recordNoPassword(name)} ;;
+esac
 subuid=$(${rowsOf(name, 'subuid')} 2>/dev/null || :) subgid=$(${rowsOf(name, 'subgid')} 2>/dev/null || :)
 ${remove}
 [ -z "$subuid" ] || [ -n "$(${rowsOf(name, 'subuid')})" ] || printf '%s\n' "$subuid" >>/etc/subuid
@@ -28,9 +34,18 @@ getent group ${name} | cut -d: -f3 >${DIRECTORY}/${name}:group
 ${remove}`;
 }
 
-/** A shell condition: `pruned` has removed a user with this name. */
-export function isFormerUser(name: string): Script {
-  return sh`[ -e ${DIRECTORY}/${name} ]`;
+/** Prints `former` if `pruned` has removed a user with this name, and `password lost` if that user may have had a password. */
+export function formerUserProbe(name: string): Script {
+  return sh`if [ -e ${DIRECTORY}/${name} ]; then echo former; [ -e ${noPassword(name)} ] || echo password lost; fi`;
+}
+
+/** Records that a new user with this name loses no password. */
+export function recordNoPassword(name: string): Script {
+  return sh`: >${noPassword(name)}`;
+}
+
+function noPassword(name: string): Script {
+  return sh`${DIRECTORY}/${name}:no-password.1`;
 }
 
 /** Runs useradd, and takes back the subordinate ids that it adds. Before shadow 4.9, it fails with `-K SUB_UID_COUNT=0`. */
@@ -66,7 +81,7 @@ export function withReservedIds(program: 'useradd' | 'groupadd', name: string, i
   const choose = (kind: string, database: string, old: Script) =>
     sh`if [ -n ${old} ] && ! getent ${database} ${old} >/dev/null; then ${limits(kind, old, true)}
   elif [ -n "$next" ]; then ${limits(kind, sh`"$next"`, isSystem)}; fi`;
-  return addition(sh`[ ! -d ${DIRECTORY} ] || ${program}() {
+  return sh`[ ! -d ${DIRECTORY} ] || ${program}() {
   uid= gid=
   { read -r uid; read -r gid; } 2>/dev/null <${DIRECTORY}/${name} || :
   read -r gid 2>/dev/null <${DIRECTORY}/${name}:group || :
@@ -77,5 +92,5 @@ export function withReservedIds(program: 'useradd' | 'groupadd', name: string, i
   [ -n "$uid" ] && [ -n "$(${rowsOf(name, 'subuid')} 2>/dev/null)" ] || { command ${program} "$@"; return; }
   ${withoutNewSubids(name, sh`command ${program} "$@" || return`)}
 }
-`);
+`;
 }

@@ -2,7 +2,7 @@ import type { Fact, Reply } from '../../model/fact.ts';
 import { sh } from '../../util/sh.ts';
 import { passwordProbe, plainPassword, plainPasswordProbe, removalProbe } from './account.ts';
 import { expiryProbe, parseExpiry } from './expiry.ts';
-import { isFormerUser } from './former-users.ts';
+import { formerUserProbe } from './former-users.ts';
 import type { UserState, UserWant } from './user-state.ts';
 
 /** The account, and what else the task needs to know for its arguments. */
@@ -23,7 +23,7 @@ if u=$(getent passwd ${name}); then
   ${want.state === 'absent' && want.removeHome ? removalProbe(name, sh`${home}`) : sh`:`}
   ${want.passwordHash === undefined ? plain : passwordProbe(name, want.passwordHash)}
   ${want.expires === undefined || want.state === 'absent' ? sh`:` : expiryProbe(name)}
-else echo absent; ${want.state === 'absent' ? sh`:` : sh`! ${isFormerUser(name)} || echo former`}; fi
+else echo absent; ${want.state === 'absent' ? sh`:` : formerUserProbe(name)}; fi
 for g in ${groupsOf(want)}; do
   case $ids in *"($g)"*) ;; *) 
     if row=$(getent group "$g"); then row=\${row%:*}; printf 'gid %s %s\n' "\${row##*:}" "$g"
@@ -43,7 +43,12 @@ function parse({ stdout }: Reply, name: string): UserState {
   const rows = stdout.split('\n');
   const missing = rows.flatMap((line) => /^missing (.+)$/.exec(line)?.[1] ?? []);
   const [passwd = '', id = '', home = ''] = rows;
-  if (passwd === 'absent') return { missing, ...(rows.includes('former') && { isFormer: true }) };
+  if (passwd === 'absent')
+    return {
+      missing,
+      ...(rows.includes('former') && { isFormer: true }),
+      ...(rows.includes('password lost') && { hasLostPassword: true }),
+    };
   if (rows.includes('password unreadable'))
     throw new Error(`can't read the password of ${name}: that needs root and a local user`);
   if (rows.includes('password incomparable'))

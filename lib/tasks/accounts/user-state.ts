@@ -73,4 +73,6 @@ export type UserState = {
   readonly isLocked?: boolean;
   /** The user is missing, because `pruned` has removed it. */
   readonly isFormer?: boolean;
+  /** That user had a password, or the host has no record that it had none. */
+  readonly hasLostPassword?: boolean;
 };

@@ -1,9 +1,10 @@
 import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
-import { addition, newPath } from '../../model/new-path.ts';
+import { newPath } from '../../model/new-path.ts';
 import { willHaveAccount } from '../../model/resources/accounts.ts';
 import { unmarked } from '../../model/results/warning.ts';
 import type { BuiltInType, Change, Pending } from '../../model/task.ts';
+import { failedError } from '../../util/errors.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { refuseMounts } from '../files/support/mounts.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
@@ -11,8 +12,9 @@ import { ACCOUNT, validateName } from '../support/names.ts';
 import { hostPath } from '../support/paths.ts';
 import { isNew } from '../support/removable.ts';
 import { makeHome, passwordProblem, setPassword, userPrograms, validatePasswordHash } from './account.ts';
-import { expiryOf, expiryOption, expiryWarnings } from './expiry.ts';
-import { withReservedIds } from './former-users.ts';
+import { expiryOf, expiryOption } from './expiry.ts';
+import { recordNoPassword, withReservedIds } from './former-users.ts';
+import { removableMember } from './membership.ts';
 import { groupsOf, userFact } from './user-fact.ts';
 import { removeUser } from './user-removal.ts';
 import { userAfter, userResource } from './user-resource.ts';
@@ -38,7 +40,8 @@ export const userType: BuiltInType<UserWant, UserState> = {
   validate,
   programs: userPrograms,
   fact: userFact,
-  builtInRemoval: ({ name, force }, id) => [
+  builtInRemoval: ({ name, force, groups = [] }, id) => [
+    ...[...new Set(groups)].map((group) => removableMember(name, group)),
     { type: 'user', names: [id], want: { name, force }, isCreated: isNew },
   ],
   warnings({ isLocked, isFormer }, want, rule = unmarked) {
@@ -46,13 +49,8 @@ export const userType: BuiltInType<UserWant, UserState> = {
     const unused = problem ? [`the password of user ${want.name} has no effect, because ${problem}`] : [];
     const unlock = `user ${want.name} is locked, and password unlocks it: to keep the lock, write passwordHash: '!' in its place`;
     const unlocked = isLocked && want.state !== 'absent' ? [unlock] : [];
-    const returned = `pruned has removed an earlier user ${want.name}. The new user gets no old password or group, but owns the old files, including SSH keys and crontab. To restore the earlier user instead, delete the new one with userdel, and undo the run that removed the earlier one`;
-    return [
-      ...expiryWarnings(want),
-      ...unlocked,
-      ...(isFormer ? [returned] : []),
-      ...rule('unusable-password', unused),
-    ];
+    const returned = `pruned has removed an earlier user ${want.name}. The new user gets its uid and owns its files, including SSH keys and crontab. If this is another person, choose another name`;
+    return [...unlocked, ...(isFormer ? [returned] : []), ...rule('unusable-password', unused)];
   },
   diff,
   apply,
@@ -78,7 +76,7 @@ function validate(want: UserWant): void {
 }
 
 function diff(
-  { account, missing, aliases, mounts, hasForeignHome, hasOtherPassword }: UserState,
+  { account, missing, aliases, mounts, hasForeignHome, hasOtherPassword, hasLostPassword }: UserState,
   want: UserWant,
   pending: readonly Pending[],
 ): readonly Change[] {
@@ -91,6 +89,10 @@ function diff(
   );
   if (group !== undefined)
     throw new Error(`the host has no group ${group}: add group({ name: '${group}' }) before it`);
+  if (hasLostPassword && (want.password ?? want.passwordHash) === undefined)
+    throw failedError(`pruned has removed the user ${want.name}, who would return without the old password`, {
+      next: "to restore the account, run ts-play undo for the run that removed it; for a new account, give the task a password, or passwordHash: '!' for one run",
+    });
   if (!account) return [{ what: 'user', from: 'absent', to: 'present' }];
   const changes: Change[] = [];
   const compare = (what: string, from: string | number, to: string | number | undefined) => {
@@ -130,7 +132,7 @@ function isHomeWanted(account: Account, want: UserWant): boolean {
   return want.createHome ?? (!want.system && !isPlaceholder && isHomeChanged(account, want));
 }
 
-function apply(want: UserWant, changes: readonly Change[], { account }: UserState): Script {
+function apply(want: UserWant, changes: readonly Change[], { account, hasLostPassword }: UserState): Script {
   const { name } = want;
   // Without a home directory, `userdel -r` removes the user and fails.
   if (want.state === 'absent') return removeUser(want, want.removeHome && account?.hasHome ? ['-r'] : []);
@@ -139,7 +141,13 @@ function apply(want: UserWant, changes: readonly Change[], { account }: UserStat
   // useradd ignores the expiry of a system account.
   const expiry = (want.system && expiryOf(want)) || 'never';
   const expire = expiry !== 'never' && sh`usermod ${expiryOption(expiry)} ${name}`;
-  if (!account) return lines(sh`${reserved}${create(want)}`, expire, password);
+  if (!account)
+    return lines(
+      sh`${reserved}${create(want)}`,
+      expire,
+      password,
+      hasLostPassword === true && recordNoPassword(name),
+    );
   const flags: Readonly<Record<string, string>> = {
     uid: '-u',
     group: '-g',
@@ -187,5 +195,5 @@ function create(want: UserWant): Script {
 useradd "$@" ${args} ${name}`;
   if (!makesHome || home === undefined) return add;
   // Before shadow 4.7, useradd creates no parents. Later, it gives them the label of the home.
-  return newPath(home, sh`${addition(sh`(umask 022; mkdir -p -- ${posix.dirname(home)}); `)}${add}`);
+  return newPath(home, sh`(umask 022; mkdir -p -- ${posix.dirname(home)}); ${add}`);
 }

@@ -1,11 +1,11 @@
 // Recognizes a resource that has left a block only by its id, as when the address of its server is written differently.
 import type { PruneContext } from '../../model/flow/pruning.ts';
+import { type Item, knownItemsOf } from '../../model/pruned/items.ts';
+import { isAccess, type Recorded } from '../../model/pruned/record.ts';
 import type { Task } from '../../model/task.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { type Script, sh } from '../../util/sh.ts';
-import type { Recorded } from './departures.ts';
-import { type Item, knownItemsOf } from './items.ts';
 
 type Located = Pick<Item, 'want'>;
 
@@ -46,10 +46,12 @@ export async function withAliases(
     if (same || error === undefined)
       found.push([file, { ...record, names: [...record.names, ...(same?.names ?? [])] }]);
     else
-      keeps(
+      keeps({
         block,
-        `pruned "${block}" keeps ${record.label}, because it may be the same as ${others[0]?.label}: ${error}`,
-      );
+        what: `pruned "${block}" keeps ${record.label}, because it may be the same as ${others[0]?.label}: ${error}`,
+        next: 'run the playbook again when both servers answer',
+        isAccess: isAccess(record),
+      });
   }
   return found;
 }

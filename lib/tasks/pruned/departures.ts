@@ -1,21 +1,19 @@
 // Decides what happens to the resources that have left a block.
 
+import { argumentsOf } from '../../model/arguments/arguments-of.ts';
 import { prunedBlockOf } from '../../model/flow/pruning.ts';
+import { knownItemsOf } from '../../model/pruned/items.ts';
+import type { PrunedRecord, Recorded } from '../../model/pruned/record.ts';
+import { usesOf } from '../../model/pruned/uses.ts';
 import type { Task } from '../../model/task.ts';
-import { someOf } from '../../util/text/some-of.ts';
-import { CREATED, type PrunedRecord, recordFile } from './records.ts';
-import { usesOf } from './uses.ts';
-
-export type Recorded = readonly [file: string, record: PrunedRecord];
+import { CREATED, recordFile } from './records.ts';
 
 /** The records of a host, as one block sees them. */
 export interface BlockRecords {
   /** The texts of all blocks' files. */
   readonly files: ReadonlyMap<string, string | undefined>;
   readonly records: ReadonlyMap<string, PrunedRecord>;
-  /** The block's records for this host, and for hosts that the inventory does not have. */
-  readonly own: readonly Recorded[];
-  /** Those of them that no task lists, in the order of their removal. */
+  /** The block's records that no task lists, in the order of their removal. They are for this host, or for hosts that the inventory does not have. */
   readonly left: readonly Recorded[];
   isOwned(record: PrunedRecord): boolean;
   /** Writes a file, or removes it. */
@@ -24,8 +22,6 @@ export interface BlockRecords {
 
 export interface Departures {
   readonly removed: readonly Recorded[];
-  /** Another task or block manages them now. */
-  readonly taken: readonly Recorded[];
   /** The block has not created them, and no task concerns them. Their records are unchanged. */
   readonly unowned: readonly Recorded[];
 }
@@ -42,7 +38,7 @@ export function settle(
   managed: ReadonlySet<string>,
 ): Departures {
   const byName = usesOf(tasks);
-  const found: Record<keyof Departures, Recorded[]> = { removed: [], taken: [], unowned: [] };
+  const found: Record<keyof Departures, Recorded[]> = { removed: [], unowned: [] };
   for (const [file, record] of left) {
     const uses = record.names.flatMap((name) => byName.get(name) ?? []);
     // The file name also identifies a damaged record of another block.
@@ -58,10 +54,9 @@ export function settle(
     if (moved === file) continue;
     if (moved && !files.get(moved)) set(moved, JSON.stringify({ ...record, host }));
     if (isOwned(record)) for (const heir of [moved || [], heirs].flat()) set(heir + CREATED, 'true');
-    if (manager || heirs.length > 0 || record.names.some((name) => managed.has(name)))
-      found.taken.push([file, record]);
-    else if (isOwned(record)) found.removed.push([file, record]);
-    else if (uses.length === 0) {
+    const isTaken = manager || heirs.length > 0 || record.names.some((name) => managed.has(name));
+    if (!isTaken && isOwned(record)) found.removed.push([file, record]);
+    else if (!isTaken && uses.length === 0) {
       found.unowned.push([file, record]);
       continue;
     }
@@ -71,9 +66,34 @@ export function settle(
   return found;
 }
 
-export function labelsOf(some: readonly Recorded[]): string {
-  return someOf(
-    some.flatMap(([, { label }]) => label || []),
-    5,
-  );
+/**
+ * Drops what needs no removal of its own: the groups of an account that is removed, or whose task has `onlyGroups`, and the keys that
+ * such a removed account had before the block.
+ * @param tasks those of the block
+ */
+export function withoutImplied(
+  { removed, unowned }: Departures,
+  tasks: readonly Task[],
+  { set }: BlockRecords,
+): Departures {
+  const accounts = accountsIn(removed);
+  const exact = tasks
+    .filter((task) => knownItemsOf(task)?.at(-1)?.type === 'user')
+    .map(argumentsOf)
+    .flatMap(({ name, groups, onlyGroups }) => (groups && onlyGroups ? [name] : []));
+  const isMember = ([, { type, want }]: Recorded) =>
+    type === 'member' && [...accounts, ...exact].includes(want['user']);
+  const isKey = ([, { type, want }]: Recorded) =>
+    type === 'key' && want['path'] === undefined && accounts.includes(want['user']);
+  const implied = unowned.filter((each) => isMember(each) || isKey(each));
+  for (const [file] of implied) set(file);
+  return {
+    removed: removed.filter((each) => !isMember(each)),
+    unowned: unowned.filter((each) => !implied.includes(each)),
+  };
+}
+
+/** The names of the users among these resources. */
+export function accountsIn(some: readonly Recorded[]): readonly unknown[] {
+  return some.flatMap(([, { type, want }]) => (type === 'user' ? [want['name']] : []));
 }

@@ -1,55 +1,31 @@
-// `user` only adds groups, so a user stays in a group that has left the task. A file beside the records lists the groups that the task has had.
+// Reads the files `.groups_HASH`, which list the groups of a user on hosts that have no records of memberships yet.
 
-import { argumentsOf } from '../../model/arguments/arguments-of.ts';
-import type { Task } from '../../model/task.ts';
+import { hashName } from '../../model/pruned/items.ts';
+import type { PrunedRecord, RecordFiles } from '../../model/pruned/record.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
-import { hashName, itemsOf } from './items.ts';
-import { GROUPS, type Records } from './records.ts';
+import { removableMember } from '../accounts/membership.ts';
+import { recordFile } from './records.ts';
 
-/** A user of a block, now or in an earlier run. */
-export interface Membership {
-  readonly file: string;
-  readonly user: string;
-  /** The supplementary groups that the block's tasks list. */
-  readonly listed: readonly string[];
-  /** The groups that the user still has, although they have left the block. */
-  readonly kept: readonly string[];
-}
-
+/** The start of the paths of these files. */
 export function groupsPrefix(block: string, host: string): string {
-  return `${block}/${GROUPS}${hashName(host)}`;
+  return `${block}/.groups_${hashName(host)}`;
 }
 
-/** The arguments of the `user` tasks among these. */
-export function usersIn(
-  tasks: readonly Task[],
-): readonly { name: string; groups?: readonly string[]; onlyGroups?: boolean }[] {
-  return tasks.flatMap((task) => (itemsOf(task)?.[0]?.type === 'user' ? Object(argumentsOf(task)) : []));
-}
-
-/** @param prefix from {@link groupsPrefix} */
-export function membershipsOf(
-  prefix: string,
-  tasks: readonly Task[],
-  { files, members = {} }: Omit<Records, 'directory'>,
-): readonly Membership[] {
-  const users = usersIn(tasks);
-  const recorded = new Map<string, readonly string[]>();
-  for (const [file, text = ''] of files) {
-    const stored = file.startsWith(prefix) && orUndefined(() => JSON.parse(text));
-    if (stored) recorded.set(stored.user, stored.groups);
+/** The changes that replace these files with records. */
+export function convertedGroups(block: string, host: string, files: RecordFiles): RecordFiles {
+  const changes = new Map<string, string | undefined>();
+  for (const [file, text] of files) {
+    if (text === undefined || !file.startsWith(groupsPrefix(block, host))) continue;
+    const { user = '', groups = [] }: { user?: string; groups?: string[] } =
+      orUndefined(() => JSON.parse(text)) ?? {};
+    for (const group of groups) {
+      const { isCreated: _, names, ...item } = removableMember(user, group);
+      const place = { host, order: 0, names: names.map(hashName) };
+      const record: PrunedRecord = { version: 2, ...place, ...item, handlers: [], hasSecrets: false };
+      const target = recordFile(block, record);
+      if (!files.get(target)) changes.set(target, JSON.stringify(record));
+    }
+    changes.set(file, undefined);
   }
-  return [...new Set([...users.map(({ name }) => name), ...recorded.keys()])].map((user) => {
-    const listed = users.flatMap(({ name, groups = [] }) => (name === user ? groups : []));
-    const kept = (recorded.get(user) ?? []).filter(
-      (group) => !listed.includes(group) && members[group]?.includes(user),
-    );
-    return { file: prefix + hashName(user), user, listed, kept };
-  });
-}
-
-/** The content of the user's file; undefined if it needs none. */
-export function membershipText({ user, listed, kept }: Membership): string | undefined {
-  const groups = [...new Set([...listed, ...kept])].sort();
-  return groups.length > 0 ? JSON.stringify({ version: 1, user, groups }) : undefined;
+  return changes;
 }

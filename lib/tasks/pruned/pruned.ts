@@ -6,12 +6,12 @@ import { type PrunedBlock, prunedBlockOf } from '../../model/flow/pruning.ts';
 import { isUnmade } from '../../model/flow/renewal.ts';
 import { asHandler } from '../../model/flow/task-handler.ts';
 import { flatTasks, type TaskList } from '../../model/flow/task-list.ts';
+import { requireRemovable } from '../../model/pruned/items.ts';
 import type { Handler, Task, TaskHandler } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
 import { sha256Of } from '../../util/sha256.ts';
 import type { WithUndefined } from '../../util/with-undefined.ts';
 import { validateName } from '../support/names.ts';
-import { requireRemovable } from './items.ts';
 import { StepPruner } from './pruner.ts';
 import { type Records, recordsFact } from './records.ts';
 
@@ -25,7 +25,7 @@ export interface Pruned {
   readonly adopt?: boolean | undefined;
   /**
    * The most resources of each kind, such as accounts or files, that a run may remove from a host without `--confirm-removal`.
-   * The keys of a removed account do not count. It applies at every `strict` level.
+   * The keys, groups, cron jobs and units of a removed account do not count. Default `1`.
    */
   readonly maxRemoved?: NonNegativeInteger | undefined;
   /** Terminate the sessions and processes of each user that the block removes. */
@@ -63,7 +63,7 @@ const end = defineTask<{ readonly name: string; readonly list: string }, Records
  * @throws PlayError `input` for a task whose resource can't be removed
  */
 export function pruned(given: WithUndefined<Pruned>): readonly Task[] {
-  const { value, warnings } = checkShape(given as Pruned, SHAPE, { subject: 'pruned', owner: 'pruned' });
+  const { value, warnings } = checkShape(given as Pruned, SHAPE, { subject: 'pruned' });
   const { name, adopt = false, force = false, maxRemoved, handlers = [] } = value;
   const block: PrunedBlock = {
     name,

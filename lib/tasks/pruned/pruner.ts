@@ -3,20 +3,20 @@ import type { Postponed, PruneContext, PrunedBlock, Pruner } from '../../model/f
 import { isOnRequest, knownHandlers, prunedBlockOf } from '../../model/flow/pruning.ts';
 import { continuationTitle } from '../../model/flow/with-result.ts';
 import { isHandlerTask } from '../../model/handler.ts';
+import { hashName, type Item, itemsOf, requireRemovable } from '../../model/pruned/items.ts';
+import { type PrunedRecord, parseRecords, type Recorded } from '../../model/pruned/record.ts';
 import type { Assessment, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
-import type { Script } from '../../util/sh.ts';
+import { type Script, sh } from '../../util/sh.ts';
 import { withAliases } from './aliases.ts';
-import { checkConsent, type Proposal } from './consent.ts';
-import { type BlockRecords, type Departures, type Recorded, settle } from './departures.ts';
-import { hashName, type Item, itemsOf, requireRemovable } from './items.ts';
-import { reportPartialRun, reportUnowned } from './kept.ts';
-import { Notes, staleOrigins } from './notes.ts';
-import type { PrunedRecord, Records } from './records.ts';
+import { checkConsent } from './consent.ts';
+import { type BlockRecords, settle, withoutImplied } from './departures.ts';
+import { reportUnowned } from './kept.ts';
+import { convertedGroups } from './memberships.ts';
+import { originFile, staleOrigins } from './origins.ts';
 import {
   CREATED,
-  filesIn,
-  parseRecords,
+  type Records,
   recordFile,
   recordOf,
   requireIntact,
@@ -35,7 +35,10 @@ export class StepPruner implements Pruner {
   readonly #statuses = new Map<Task, string>();
   /** The changes that wait for the end of the step. */
   readonly #updates = new Map<string, string | undefined>();
-  readonly #notes: Notes;
+  /** The origins that differ on the host. */
+  readonly #origins = new Map<string, string>();
+  /** The blocks whose removals have begun. */
+  readonly #pruned = new Set<PrunedBlock | undefined>();
   /** The files that each block has found at its start. */
   readonly #found = new Map<PrunedBlock, Records['files']>();
   /** The blocks that have ended. Further tasks are their removals. */
@@ -47,7 +50,6 @@ export class StepPruner implements Pruner {
 
   constructor(context: PruneContext) {
     this.#context = context;
-    this.#notes = new Notes(context);
     this.#postponed = context.postponed ?? new Set();
   }
 
@@ -71,15 +73,15 @@ export class StepPruner implements Pruner {
     const block = prunedBlockOf(end) as PrunedBlock;
     const view = this.#view(end, state as Records, false);
     this.#found.set(block, new Map(view.files));
-    if (view.left.length === 0 || this.#context.onAccident(end, block.maxRemoved !== undefined) !== 'error')
+    if (view.left.length === 0 || this.#context.consent(end, block.maxRemoved === undefined) !== 'error')
       return;
     const isWhole = this.#tasksOf(end).every((task) => isSelected(task) || isOnRequest(task));
     const others = isWhole && (await this.#context.otherTasks());
     // The end of the block shows the warnings.
     const silent = { ...this.#context, warn: () => {}, keeps: () => {} };
     if (!others) return;
-    const departures = await this.#settle(block, view, [...all, ...others], silent);
-    checkConsent(end, this.#proposal(end, view, departures), silent);
+    const { removed } = await this.#settle(end, view, [...all, ...others], silent);
+    checkConsent(end, removed, silent);
   }
 
   done(task: Task, status: string): void {
@@ -89,8 +91,11 @@ export class StepPruner implements Pruner {
   before(task: Task, assessment: Assessment): Script | undefined {
     const files = this.#filesBefore(task, assessment);
     for (const [file, text] of files) this.#context.predicted?.set(file, text);
-    const { name = '' } = prunedBlockOf(task) ?? {};
-    return files.size > 0 ? writeRecords(files, this.#notes.before(name, task)) : undefined;
+    const origin = originFile(prunedBlockOf(task)?.name ?? '', this.#context.host);
+    const text = this.#origins.get(origin);
+    // It starts no program, because it precedes each change of a first run.
+    const writeOrigin = text === undefined ? undefined : sh`printf '%s\n' ${text} >"$records"/${origin}`;
+    return files.size > 0 ? writeRecords(files, writeOrigin) : undefined;
   }
 
   newRecords(task: Task, assessment: Assessment): readonly string[] {
@@ -120,17 +125,12 @@ export class StepPruner implements Pruner {
     const isPartial = this.#tasksOf(end).some(
       (task) => !isOnRequest(task) && this.#hasStatus(task, 'excluded', 'ignored', 'rescued', 'failed'),
     );
-    const noted = { name: block.name, tasks: this.#tasksOf(end), state: state as Records };
+    if (view.left.length === 0) this.#pruned.add(block);
     const others = view.left.length > 0 && !isPartial && (await this.#context.otherTasks());
-    if (!others) {
-      await this.#notes.reportGroups(noted, all, view.left);
-      reportPartialRun(block.name, view.left, all, this.#context);
-      return [];
-    }
+    if (!others) return [];
     const known = [...all, ...others];
-    const departures = await this.#settle(block, view, known, this.#context);
-    checkConsent(end, this.#proposal(end, view, departures), this.#context);
-    await this.#notes.reportGroups(noted, all, [...departures.removed, ...departures.unowned]);
+    const departures = await this.#settle(end, view, known, this.#context);
+    checkConsent(end, departures.removed, this.#context);
     for (const [file] of await reportUnowned(block.name, departures.unowned, known, this.#context))
       view.set(file);
     for (const file of staleOrigins(block.name, view.files)) view.set(file);
@@ -139,16 +139,12 @@ export class StepPruner implements Pruner {
     const later = this.#laterBlocks(this.#context.postponed ? known : all, view);
     for (const [file, task] of later.length > 0 ? tasks : [])
       this.#retriable.set(task.title, { file, task, blocks: new Set(later) });
+    this.#pruned.add(block);
     return tasks.map(([, task]) => task);
   }
 
-  skip(end: Task, all: readonly Task[]): void {
-    const block = prunedBlockOf(end) as PrunedBlock;
-    this.#ended.add(block);
-    this.#context.afterRun((text) => {
-      const records = parseRecords(filesIn(text));
-      reportPartialRun(block.name, this.#unlisted(end, this.#own(block.name, records)), all, this.#context);
-    });
+  skip(end: Task): void {
+    this.#ended.add(prunedBlockOf(end));
   }
 
   postpone(task: Task): readonly string[] {
@@ -180,11 +176,23 @@ export class StepPruner implements Pruner {
     const isDeclined = [...this.#statuses].some(
       ([task, status]) => status === 'skipped' && prunedBlockOf(task) && !this.#members.has(task),
     );
-    const files = new Map<string, string | undefined>([...this.#notes.changes, ...this.#updates]);
-    const isNeeded = this.#updates.size > 0 || (files.size > 0 && this.#context.recordsOrigins);
+    for (const block of new Set([...this.#members.keys()].map(prunedBlockOf)))
+      if (block) this.#context.ended(block.name, this.#pruned.has(block) && !this.#hasOpenRemoval(block));
+    const files = new Map<string, string | undefined>([...this.#origins, ...this.#updates]);
+    const isNeeded = this.#updates.size > 0 || (files.size > 0 && !this.#context.predicted);
     return !isNeeded || hasFailed || isDeclined
       ? []
       : [updateRecordsTask({ directory: this.#directory, files }, this.#updates.size > 0)];
+  }
+
+  /** Whether a removal has failed or was declined, although the host goes on. */
+  #hasOpenRemoval(block: PrunedBlock): boolean {
+    return [...this.#statuses].some(
+      ([task, status]) =>
+        prunedBlockOf(task) === block &&
+        !this.#members.has(task) &&
+        !['ok', 'changed', 'unknown'].includes(status),
+    );
   }
 
   /**
@@ -193,32 +201,38 @@ export class StepPruner implements Pruner {
    */
   #view(end: Task, state: Records, isFinal: boolean): BlockRecords {
     const { directory, files: onHost } = state;
-    const { predicted } = this.#context;
+    const { predicted, host, origin } = this.#context;
     const block = prunedBlockOf(end) as PrunedBlock;
     const files = new Map([...onHost, ...(predicted ?? []), ...this.#updates]);
+    const set: BlockRecords['set'] = (file, text) => {
+      if (files.get(file) === text) return;
+      for (const map of isFinal ? [files, this.#updates, predicted] : [files]) map?.set(file, text);
+    };
+    for (const [file, text] of convertedGroups(block.name, host, files)) set(file, text);
     const records = parseRecords(files);
     const listed = this.#filesOf(end);
     requireIntact(block.name, { directory, files }, records, listed);
     this.#directory = directory;
-    this.#notes.update(
-      { name: block.name, tasks: this.#tasksOf(end), state },
-      listed.size > 0 && end.follows?.[0],
-    );
+    const [noted, text] = [
+      originFile(block.name, host),
+      JSON.stringify({ ...origin, follows: end.follows?.[0] }),
+    ];
+    if (listed.size > 0 && onHost.get(noted) !== text) this.#origins.set(noted, text);
+    else this.#origins.delete(noted);
     const created = new Set(
       [...records].flatMap(([file, { names }]) => (files.get(file + CREATED) === undefined ? [] : names)),
     );
-    const own = this.#own(block.name, records);
     return {
       files,
       records,
-      own,
-      left: this.#unlisted(end, own),
-      isOwned: ({ names, want }) =>
-        block.adopt || want['adopt'] === true || names.some((name) => created.has(name)),
-      set: (file, text) => {
-        if (files.get(file) === text) return;
-        for (const map of isFinal ? [files, this.#updates, predicted] : [files]) map?.set(file, text);
-      },
+      left: this.#unlisted(end, this.#own(block.name, records)),
+      // The groups of an account belong to it.
+      isOwned: ({ type, names, want }) =>
+        block.adopt ||
+        want['adopt'] === true ||
+        names.some((name) => created.has(name)) ||
+        (type === 'member' && created.has(hashName(`user ${want['user']}`))),
+      set,
     };
   }
 
@@ -254,15 +268,10 @@ export class StepPruner implements Pruner {
     }
   }
 
-  async #settle(block: PrunedBlock, view: BlockRecords, tasks: readonly Task[], context: PruneContext) {
-    const left = await withAliases(block.name, view.left, tasks, context);
-    return settle({ ...view, left }, context.host, tasks, new Set([...context.managed()].map(hashName)));
-  }
-
-  #proposal(end: Task, { own, left }: BlockRecords, { removed, taken }: Departures): Proposal {
-    const [found, gone] = [this.#found.get(prunedBlockOf(end) as PrunedBlock), new Map(left)];
-    const staying = own.filter(([file]) => !gone.has(file) && (!found || found.get(file)));
-    return { removed, kept: [...staying, ...taken], hasItems: this.#filesOf(end).size > 0 };
+  async #settle(end: Task, view: BlockRecords, tasks: readonly Task[], context: PruneContext) {
+    const left = await withAliases((prunedBlockOf(end) as PrunedBlock).name, view.left, tasks, context);
+    const managed = new Set([...context.managed()].map(hashName));
+    return withoutImplied(settle({ ...view, left }, context.host, tasks, managed), this.#tasksOf(end), view);
   }
 
   /** The names of the blocks that are still to come, and have records that their tasks do not list. */

@@ -1,50 +1,27 @@
 // Each block has a directory with two files for each resource: `ID` has a line of JSON, and `ID.created` exists if the block has
-// created the resource. It also has the block's origins and groups. The directory is outside /var/lib/ts-play, so that `undo` restores the records with the resources.
+// created the resource. It also has the block's origins. The directory is outside /var/lib/ts-play, so that `undo` restores the records with the resources.
 
 import { defineTask } from '../../model/define-task.ts';
 import type { Fact } from '../../model/fact.ts';
 import { setRecords } from '../../model/flow/pruning.ts';
 import { handlerTasks } from '../../model/flow/task-handler.ts';
 import { notified } from '../../model/handler.ts';
+import type { Item } from '../../model/pruned/items.ts';
+import { filesIn, isRecordFile, type PrunedRecord, type RecordFiles } from '../../model/pruned/record.ts';
 import { RECORDS_UPDATE } from '../../model/results/events.ts';
-import { type StoredOptions, storedOptions } from '../../model/stored-handler.ts';
+import { storedOptions } from '../../model/stored-handler.ts';
 import type { Task } from '../../model/task.ts';
-import { orUndefined } from '../../util/or-undefined.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { lines, Script, sh } from '../../util/sh.ts';
 import { sha256Of } from '../../util/sha256.ts';
 import { fetchedResource } from '../support/path-resource.ts';
-import type { Item } from './items.ts';
 
-export const FORMAT = 1;
 export const CREATED = '.created';
-/** The prefix of the files with a user's groups. */
-export const GROUPS = '.groups_';
-
-/** The record of one resource. */
-export interface PrunedRecord extends Omit<Item, 'isCreated'> {
-  readonly version: number;
-  /** The inventory name. One machine may have several. */
-  readonly host: string;
-  /** Its position in the list. */
-  readonly order: number;
-  readonly as?: string | undefined;
-  /** A handler with tasks has no script. */
-  readonly handlers: readonly (StoredOptions & { readonly name: string; readonly script?: string })[];
-  readonly hasSecrets: boolean;
-  /** For a follow-up task of `withResult`: the name of the first task's resource, or an empty string. */
-  readonly source?: string | undefined;
-}
-
-/** The content of files, by their path within the directory of all blocks. Undefined stands for a removal. */
-export type RecordFiles = ReadonlyMap<string, string | undefined>;
 
 export interface Records {
   readonly directory: string;
   readonly files: RecordFiles;
-  /** The users of each local group, if a block has recorded groups. */
-  readonly members?: Readonly<Record<string, readonly string[]>>;
 }
 
 /** The second search finds empty files, such as a power failure leaves. */
@@ -54,48 +31,18 @@ export function recordsFact(): Fact<Records> {
     isPrivate: true,
     script: sh`${setRecords}
 echo "$records"
-[ ! -e "$records" ] || { cd "$records" && { grep -ra '' . || [ $? = 1 ]; } && find . -type f -size 0 | sed 's/$/:/'; } || exit
-for file in "$records"/*/${GROUPS}*; do [ ! -e "$file" ] || sed -n 's/^\([^:]*\):.*:\(..*\)/members \1:\2/p' /etc/group; break; done`,
+[ ! -e "$records" ] || { cd "$records" && { grep -ra '' . || [ $? = 1 ]; } && find . -type f -size 0 | sed 's/$/:/'; } || exit`,
     parse({ code, stdout, stderr }) {
       const [directory = ''] = stdout.split('\n');
       if (code !== 0) throw new Error(`can't read the records in ${directory}: ${stderr}`);
-      const groups = [...stdout.matchAll(/^members (.*):(.*)/gm)].map(([, name, users = '']) => [
-        name,
-        users.split(','),
-      ]);
-      return {
-        directory,
-        files: filesIn(stdout),
-        ...(groups.length > 0 && { members: Object.fromEntries(groups) }),
-      };
+      return { directory, files: filesIn(stdout) };
     },
   };
 }
 
-/** Reads the output of grep. */
-export function filesIn(text: string): RecordFiles {
-  const rows = [...text.matchAll(/^\.\/([\w.-]+\/\.?\w+(?:\.created)?):([^\n]*)/gm)];
-  return new Map(rows.map(([, file = '', row]) => [file, row] as const).sort());
-}
-
-export function isRecordFile(file: string): boolean {
-  return /\/\w+$/.test(file);
-}
-
-/** Omits damaged records, and records of a later format. */
-export function parseRecords(files: RecordFiles): ReadonlyMap<string, PrunedRecord> {
-  const records = new Map<string, PrunedRecord>();
-  for (const [file, text] of files) {
-    const record: PrunedRecord | undefined =
-      text && isRecordFile(file) ? orUndefined(() => JSON.parse(text)) : undefined;
-    if (record?.version === FORMAT && Array.isArray(record.names)) records.set(file, record);
-  }
-  return records;
-}
-
 /**
  * @param listed the files of the block's tasks, which replace an empty record
- * @throws Error if {@link parseRecords} has omitted a record of the block
+ * @throws Error if `parseRecords` has omitted a record of the block
  */
 export function requireIntact(
   block: string,
@@ -133,7 +80,7 @@ ${lines(...writes, ...removals, afterwards)}
 )`;
 }
 
-/** @param isChange false if only origins and groups differ */
+/** @param isChange false if only origins differ */
 export const updateRecordsTask = ({ directory, files }: Records, isChange: boolean): Task =>
   defineTask<object, Records>({
     name: 'pruned records',
@@ -173,7 +120,7 @@ export function recordOf(
     typeof value === 'string' || value instanceof Script || value instanceof Secret ? open(value) : value,
   ]);
   return {
-    version: FORMAT,
+    version: type === 'member' ? 2 : 1,
     ...place,
     names,
     label,

@@ -1,11 +1,14 @@
 import { argumentsOf } from '../../model/arguments/arguments-of.ts';
 import { defineTask } from '../../model/define-task.ts';
 import type { PruneContext, PrunedBlock } from '../../model/flow/pruning.ts';
+import { knownItemsOf } from '../../model/pruned/items.ts';
+import type { PrunedRecord, Recorded } from '../../model/pruned/record.ts';
 import { storedOptions } from '../../model/stored-handler.ts';
 import type { Handler, Task, WrittenTaskOptions } from '../../model/task.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { authorizedKey } from '../accounts/authorized-key.ts';
+import { removeMember } from '../accounts/membership.ts';
 import { cron } from '../cron/cron.ts';
 import { line } from '../edits/line.ts';
 import { textBlock } from '../edits/text-block.ts';
@@ -13,9 +16,6 @@ import { reload, restart } from '../services/handlers.ts';
 import { service } from '../services/service.ts';
 import { NO_STATE } from '../support/no-state.ts';
 import { ruleRemovalType } from '../system/firewall.ts';
-import type { Recorded } from './departures.ts';
-import { knownItemsOf } from './items.ts';
-import type { PrunedRecord } from './records.ts';
 import { removeGroup, removeUser } from './remove-account.ts';
 import { isOnlyUnitFile, removePath, unitOf } from './remove-path.ts';
 
@@ -110,6 +110,15 @@ export function removalTask(
   if (type === 'firewall') {
     const listed = tasks.filter((task) => !task.options.on && knownItemsOf(task)?.[0]?.type === type);
     return defineTask(ruleRemovalType)({ label, rule: stored, listed: listed.map(argumentsOf) }, options);
+  }
+  if (type === 'member') {
+    const [user, group] = [String(stored['user']), String(stored['group'])];
+    const listed = tasks
+      .flatMap((task) => (!task.options.on && knownItemsOf(task)) || [])
+      .flatMap((item) =>
+        item.type === type && item.want['user'] === user ? String(item.want['group']) : [],
+      );
+    return removeMember({ user, group, listed }, options);
   }
   if (type === 'script') return scriptTask(record, 'absent', isCheck, options);
   const want = {

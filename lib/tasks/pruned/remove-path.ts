@@ -1,5 +1,7 @@
 import { defineTask } from '../../model/define-task.ts';
+import { isAccess } from '../../model/pruned/record.ts';
 import type { Change } from '../../model/task.ts';
+import { failedError } from '../../util/errors.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { DIFF_LIMIT, readableText } from '../files/support/content.ts';
 import { unitFiles } from '../services/unit.ts';
@@ -57,10 +59,15 @@ else echo absent; fi`,
     obstacle(found, want) && want.kind !== 'emptied'
       ? [`pruned keeps ${want.path}, because ${obstacle(found, want)}`]
       : [],
-  diff: (found, want) =>
-    found.type === 'absent' || obstacle(found, want)
-      ? []
-      : [{ what: found.type, from: 'present', to: 'absent', ...(found.text && { text: found.text }) }],
+  diff(found, want) {
+    const reason = obstacle(found, want);
+    if (reason && isAccess({ type: 'path', want: { ...want } }))
+      throw failedError(`${want.path} has left the list and may still give access, but ${reason}`, {
+        next: 'delete it on the host; to keep it, move its task outside the block for one run',
+      });
+    if (reason || found.type === 'absent') return [];
+    return [{ what: found.type, from: 'present', to: 'absent', ...(found.text && { text: found.text }) }];
+  },
   undo({ path }, { isActive }) {
     const unit = isActive && unitOf(path);
     return unit ? { repeat: { name: `start ${unit}`, script: sh`systemctl start -- ${unit}` } } : {};

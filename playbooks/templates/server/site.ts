@@ -62,9 +62,9 @@ const baseline = definePlay({
     }),
 
     // A person who leaves the list loses the account, the keys and the sudo rule. The home directory stays.
+    // Two people at once need --confirm-removal team.
     pruned({
       name: 'team',
-      maxRemoved: 1, // More people at once need --confirm-removal team.
       adopt: true, // Also for a listed person whose account existed before.
       tasks: Object.entries(vars.team).map(([name, key]) => [
         user({ name, shell: '/bin/bash', force: true }),
@@ -92,7 +92,7 @@ const baseline = definePlay({
           },
           { notify: reload('ssh') },
         ),
-        // A port that leaves the list is closed.
+        // A port that leaves the list is closed. Two at once need --confirm-removal open-ports.
         pruned({
           name: 'open-ports',
           adopt: true,

@@ -218,11 +218,11 @@ describe('the next attempt of a run on Temporal @full', function () {
       log(`end-${name}`),
     ];
     const playbook = { plays: [logging('p', { serial: 1, tasks })] };
-    const [folder, strict] = [place.path('.'), { ...options, strict: true }];
-    const first = await attempted(without(undefined, playbook), strict, { folder, changes: 4 });
+    const folder = place.path('.');
+    const first = await attempted(without(undefined, playbook), options, { folder, changes: 4 });
     assert.match(String(first.ending), LEFT);
     assert.deepEqual(Object.values(unpack<Checkpoint>(first.stored ?? '').once?.hosts ?? {}), ['a']);
-    await attempted(without('a', playbook), strict, { folder, left: first.stored });
+    await attempted(without('a', playbook), options, { folder, left: first.stored });
     assert.equal(takeLog(), 'begin-a migrate end-a begin-b end-b');
   });
 
@@ -251,7 +251,11 @@ describe('the next attempt of a run on Temporal @full', function () {
         logging('p', {
           hosts: 'a',
           tasks: [
-            ...pruned({ name, tasks: names.map((each) => file({ path: place.path(each), content: '' })) }),
+            ...pruned({
+              name,
+              maxRemoved: 2,
+              tasks: names.map((each) => file({ path: place.path(each), content: '' })),
+            }),
             log('end'),
           ],
         }),

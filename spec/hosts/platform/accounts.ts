@@ -109,7 +109,7 @@ export function describeAccounts(tier = ''): void {
       const account = 'grep ^ops: /etc/passwd /etc/shadow';
       const before = await host(`usermod -p '!!' ops; ${account}`);
       const script = action({ title: 'script', run: sh`usermod -p '*' -e 1 ops` });
-      assert.match((await playAsOps([script], { strict: 3 })).said, /login were rolled back/);
+      assert.match((await playAsOps([script])).said, /login were rolled back/);
       assert.equal(await host(account), before);
       await isOpen();
     });

@@ -117,15 +117,13 @@ describe('a host with only the listed programs @full', function () {
     });
 
     it('restore the keys that a script has deleted, and name them', async () => {
-      const { said } = await play([script(sh`rm -r ~ops/.ssh`)], { strict: 3 });
+      const { said } = await play([script(sh`rm -r ~ops/.ssh`)]);
       assert.match(said, /were rolled back.*valid again in \/home\/ops\/.ssh\/authorized_keys/s);
       await isOpen();
     });
 
     it('restore the configuration that sshd had loaded, and keep the replaced one', async () => {
-      const { said } = await play([script(sh`echo AllowUsers nobody >${SSHD}; systemctl restart ssh`)], {
-        strict: 3,
-      });
+      const { said } = await play([script(sh`echo AllowUsers nobody >${SSHD}; systemctl restart ssh`)]);
       assert.match(said, /were rolled back/);
       const replaced = /replaced files are in (\S+)/.exec(said)?.[1];
       assert.equal(
@@ -143,7 +141,7 @@ describe('a host with only the listed programs @full', function () {
           `rm -r /run/ts-play-login.2; mkdir /run/ts-play-login.1; sleep 1; cd /
 tar -cf /run/ts-play-login.1/sshd etc/ssh/sshd_config etc/ssh/sshd_config.d; echo AllowUsers nobody >${SSHD}`,
         );
-        const { said } = await play([service({ name: 'ssh', state: 'restarted' })], { strict: 3 });
+        const { said } = await play([service({ name: 'ssh', state: 'restarted' })]);
         assert.match(said, /were rolled back/);
         await isOpen();
       });
@@ -151,14 +149,14 @@ tar -cf /run/ts-play-login.1/sshd etc/ssh/sshd_config etc/ssh/sshd_config.d; ech
 
     it('say that a copy is missing', async () => {
       await on(HOST, 'cp -a ~ops/.ssh /run/zz-ssh');
-      const { said } = await play([script(sh`rm -r ~ops/.ssh /run/ts-play-login.2`)], { strict: 3 });
+      const { said } = await play([script(sh`rm -r ~ops/.ssh /run/ts-play-login.2`)]);
       await on(HOST, 'mv /run/zz-ssh ~ops/.ssh');
       assert.match(said, /could not be restored.*no copy of \/home\/ops\/.ssh\/authorized_keys/s);
     });
 
     it('restore the keys that a task has replaced', async () => {
       const keys = authorizedKey({ user: 'ops', key: publicKey(1), exclusive: true });
-      assert.match((await play([keys], { strict: 3 })).said, /were rolled back/);
+      assert.match((await play([keys])).said, /were rolled back/);
       await isOpen();
     });
 

@@ -64,7 +64,7 @@ export async function perform(playbook: Playbook, options: Partial<RunOptions> =
   const login = { ansible_connection: 'lab', lab_name: LAB, ansible_user: 'root' };
   const inventory = await loadInventory({ all: { hosts: { [HOST]: login } } });
   const onEvent = (event: RunEvent) => void events.push(event);
-  const { exitCode } = await run(playbook, { inventory, undo: true, strict: 4, onEvent, ...options });
+  const { exitCode } = await run(playbook, { inventory, undo: true, onEvent, ...options });
   return { exitCode, events, said: saidIn(events) };
 }
 

@@ -72,7 +72,8 @@ export function describeFirewallRules(): void {
         await host(add('8003'));
         const other = (wants: readonly FirewallWant[]) => ports(wants, { name: 'other' });
         await quiet([ports([{ port: [8001, 8003] }]), other([{ port: 8001 }])]);
-        const { said } = await succeeds(play([ports([]), other([{ port: 8001 }])]));
+        const { exitCode, said } = await play([ports([]), other([{ port: 8001 }])]);
+        assert.equal(exitCode, 2);
         assert.match(said, /keeps firewall rule 8003\/tcp, which it has not created/);
         assert.equal(await rules(), '8001/tcp 8003/tcp');
         await quiet([ports([], { adopt: true }), other([])]);

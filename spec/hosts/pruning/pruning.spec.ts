@@ -22,7 +22,7 @@ import { describeFirewallRules } from './firewall.ts';
 const BOTH = ['zza', 'zzb'];
 const undo = () => perform(undoPlaybook('all'));
 const customers = (people: readonly string[]) =>
-  block('customers', people, (name) => [accountOf(name), serviceOf(name)]);
+  block('customers', people, (name) => [accountOf(name), serviceOf(name)], { maxRemoved: 2 });
 const accessOf = (people: readonly string[]) => `${`${people.join(' ')}\n`.repeat(4)}end`.trim();
 
 describe('pruned on a host @full', function () {
@@ -53,58 +53,86 @@ describe('pruned on a host @full', function () {
   it('counts a leaver with two keys and a unit as one removal, and stops for two leavers @ci', async () => {
     const second = (user: string) => authorizedKey({ user, key: KEY.replace(/C$/, 'D') });
     const unit = (name: string) => [accountOf(name).slice(0, 2), second(name), serviceOf(name)];
-    const team = (people: readonly string[]) => block('team', people, unit, { maxRemoved: 1 });
+    const team = (people: readonly string[]) => block('team', people, unit);
     await succeeds(play(team(BOTH)));
     const before = await access();
-    assert.deepEqual([(await play(team([]), { strict: false })).exitCode, await access()], [2, before]);
+    assert.deepEqual([(await play(team([]))).exitCode, await access()], [2, before]);
     await succeeds(play(team(['zza'])));
     assert.equal(await host('grep -o ^zz. /etc/passwd'), 'zza');
   });
 
-  it('gives a returning name its ids, but no password or group, and says so', async () => {
-    await succeeds(play(block('team', BOTH, accountOf)));
+  it('gives a returning name its ids, and needs a declaration if its password is lost @ci', async () => {
+    const team = (people: readonly string[], more = {}) =>
+      block('team', people, (name) => [user({ name, ...more })]);
+    await succeeds(play(team(BOTH)));
     const ids = () => host('id zzb; grep ^zzb: /etc/subuid /etc/subgid');
     const before = await ids();
+    await succeeds(play(team(['zza'])));
+    assert.match((await succeeds(play(team(BOTH)))).said, /earlier user zzb/);
     await host('echo zzb:chosen | chpasswd; usermod -aG adm zzb');
-    await succeeds(play(block('team', ['zza'], accountOf)));
-    assert.match(
-      (await succeeds(play(block('team', BOTH, accountOf)))).said,
-      /earlier user zzb.*no old password/,
-    );
+    await succeeds(play(team(['zza'])));
+    for (const check of [true, false]) {
+      const { exitCode, events } = await play(team(BOTH), { check });
+      assert.match(JSON.stringify(events), /without the old password.*ts-play undo.*passwordHash/);
+      assert.deepEqual([exitCode, await host('getent passwd zzb || echo gone')], [2, 'gone']);
+    }
+    await succeeds(play(team(BOTH, { passwordHash: '!' })));
     assert.deepEqual([await ids(), await host('getent shadow zzb | cut -d: -f2')], [before, '!']);
-    assert.equal((await succeeds(play(block('team', BOTH, accountOf)))).said, '');
+    assert.equal((await succeeds(play(team(BOTH)))).said, '');
+    await host('userdel zzb');
+    await succeeds(play(team(BOTH)));
   });
 
-  it('restores a user after a mistyped name, as its warning advises', async () => {
+  it('restores a user after a mistyped name, as its error advises', async () => {
     await succeeds(play(customers(BOTH)));
     await host('echo zzb:chosen | chpasswd; usermod -aG adm zzb');
     const account = () => host('getent shadow zzb; id zzb; systemctl is-active zzb');
     const before = await account();
-    const { events } = await succeeds(play(customers(['zza', 'zzx'])));
-    const [id] = events.flatMap((event) => (event.type === 'applying' && event.record?.id) || []);
-    assert.match((await succeeds(play(customers(BOTH)))).said, /delete the new one with userdel/);
-    await host('systemctl stop zzb; userdel zzb');
-    await perform(undoPlaybook('all', { id }));
+    await succeeds(play(customers(['zza', 'zzx'])));
+    assert.match((await play(customers(BOTH))).said, /without the old password/);
+    await undo();
     await succeeds(play(customers(BOTH)));
     assert.equal(await account(), before);
   });
 
-  it('names a group that has left a user, until the user has left the group @ci', async () => {
-    const admin = (groups: string[], more = {}) =>
-      block('team', ['zza'], (name) => [user({ name, groups, ...more })]);
-    await succeeds(play(admin(['sudo', 'adm']), { strict: 3 }));
+  const groupsOf = (name: string) => host(`id -nG ${name} | tr ' ' '\\n' | grep -v ^zz | sort | xargs`);
+  const admin = (groups: string[], more = {}, ofBlock = {}) =>
+    block('team', ['zza'], (name) => [user({ name, groups, ...more })], ofBlock);
+
+  it('removes the groups that have left a user, but no other, and undo restores them @ci', async () => {
+    await succeeds(play(admin(['sudo', 'adm', 'users'])));
     await host('gpasswd -a zza mail');
-    assert.equal((await succeeds(play(admin(['sudo', 'adm']), { drift: true }))).said, '');
-    for (const _ of [1, 2])
-      assert.match((await succeeds(play(admin(['adm'])))).said, /^user zza stays in sudo, which/);
+    assert.equal((await succeeds(play(admin(['sudo', 'adm', 'users'])))).said, '');
     assert.equal((await play(admin(['adm']), { drift: true })).exitCode, 2);
     for (const check of [true, false])
-      assert.equal((await succeeds(play(admin(['adm'], { onlyGroups: true }), { check }))).said, '');
+      assert.equal((await succeeds(play(admin(['adm']), { check }))).said, '');
+    assert.equal(await groupsOf('zza'), 'adm mail');
+    await succeeds(play(admin(['adm']), { drift: true }));
+    await succeeds(undo());
+    assert.equal(await groupsOf('zza'), 'adm mail sudo users');
+    await succeeds(play(admin(['adm'], { onlyGroups: true })));
     await host('gpasswd -a zza sudo');
-    assert.equal((await succeeds(play(admin(['adm']), { drift: true }))).said, '');
+    assert.equal((await succeeds(play(admin(['adm'])))).said, '');
+    assert.equal(await groupsOf('zza'), 'adm sudo');
   });
 
-  it('names the groups of a user who has moved to another block, unless that block lists them', async () => {
+  it('fails for a group that an account had before the block, until the block adopts it @ci', async () => {
+    await host('useradd -G sudo zza');
+    await succeeds(play(admin(['sudo', 'adm'])));
+    const { exitCode, said } = await play(admin([]));
+    assert.match(said, /keeps membership of zza in sudo, which it has not created/);
+    assert.deepEqual([exitCode, await groupsOf('zza')], [2, 'sudo']);
+    await succeeds(play(admin([], {}, { adopt: true })));
+    assert.equal(await groupsOf('zza'), '');
+  });
+
+  it('keeps a group that the list now has under another name', async () => {
+    await succeeds(play(admin(['sudo'])));
+    await succeeds(play(admin([await host('getent group sudo | cut -d: -f3')])));
+    assert.equal(await groupsOf('zza'), 'sudo');
+  });
+
+  it('removes the groups of a user who has moved to another block, unless that block lists them', async () => {
     const inGroups =
       (...groups: string[]) =>
       (name: string) => [user({ name, groups })];
@@ -113,12 +141,9 @@ describe('pruned on a host @full', function () {
       block('developers', developers, inGroups('adm')),
     ];
     await succeeds(play(teams([...BOTH, 'zzc'], [])));
-    for (const _ of [1, 2])
-      assert.match(
-        (await succeeds(play(teams(['zza'], ['zzb'])))).said,
-        /^user zzb stays in sudo, which[^\n]*$/,
-      );
-    await host('gpasswd -d zzb sudo');
+    assert.match((await play(teams(['zza'], ['zzb', 'zzc']))).said, /more than maxRemoved/);
+    await succeeds(play(teams(['zza'], ['zzb'])));
+    assert.equal(await groupsOf('zzb'), 'adm');
     assert.equal((await succeeds(play(teams(['zza'], ['zzb']), { drift: true }))).said, '');
   });
 
@@ -182,7 +207,7 @@ describe('pruned on a host @full', function () {
     ];
     await host("printf '[Service]\\nExecStart=/bin/sleep 7777\\n' >/run/systemd/system/zzother.service");
     await succeeds(play(block('units', [...BOTH, 'zzother'], unit)));
-    await succeeds(play(block('units', ['zza'], unit)));
+    await succeeds(play(block('units', ['zza'], unit, { maxRemoved: 2 })));
     const state = () =>
       host(
         'echo $(systemctl is-active zzb) $(tr -d "\\0" </proc/$(systemctl show -P MainPID zzother)/cmdline)',
@@ -207,7 +232,7 @@ describe('pruned on a host @full', function () {
       const base = file({ path: '/srv/zzmotd', content: 'x' }, { tags: ['always', 'users', 'apps'] });
       const log: string[] = [];
       let [name, people]: [string | undefined, string[]] = ['one', []];
-      const tasks = () => [base, name !== undefined && block(name, people, of)];
+      const tasks = () => [base, name !== undefined && block(name, people, of, { maxRemoved: 2 })];
       for (let round = 0; round < 8; round += 1) {
         if (random(4) === 0) name = ['one', 'two', undefined][random(3)];
         people = name === undefined ? [] : ['zza', 'zzb', 'zzc'].filter(() => random(3) > 0);
@@ -225,9 +250,10 @@ describe('pruned on a host @full', function () {
         assert.ok(found === accessOf(people) || exitCode === 2, `${log.join('\n')}\n${found}`);
       }
       const confirmRemoval = ['one', 'two'];
-      await succeeds(play(tasks(), { confirmRemoval }));
+      await play(tasks(), { confirmRemoval });
       for (const other of confirmRemoval)
         if (other !== name) await succeeds(perform(resolveBlock('all', 'remove', { name: other })));
+      await succeeds(play(tasks(), { confirmRemoval }));
       await succeeds(play(tasks(), { drift: true }));
       assert.equal(await access(), accessOf(people), log.join('\n'));
       assert.equal(

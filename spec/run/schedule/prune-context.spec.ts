@@ -62,7 +62,20 @@ describe('a file that has left a pruned block @ci', () => {
     assert.equal(await changes([{ roles: [list(), steps] }]), 'f');
   });
 
-  it('stays if the run is limited to some roles', async () => {
-    assert.equal(await changes([{ roles: [list(), other()] }], { roles: ['list'] }), 'f');
+  it('is removed by a run of only the role that has the block', async () => {
+    const unrelated = defineRole({ name: 'other', tasks: [file({ path: world().at('g'), content: '' })] });
+    assert.equal(await changes([{ roles: [list(), unrelated()] }], { roles: ['list'] }), 'changed,');
+  });
+
+  it('stays if a role, or a task of a play, that --role excludes manages it', async () => {
+    for (const plays of [[{ roles: [list(), other()] }], [{ tasks: write }, { roles: [list()] }]]) {
+      assert.equal(await changes(plays, { roles: ['list'] }), 'f');
+      await world().change(pruned({ name: 'list', adopt: true, tasks: write() }));
+    }
+  });
+
+  it('stays if a role that --role excludes has an error', async () => {
+    const broken = defineRole({ name: 'broken', tasks: () => assert.fail('no list') });
+    assert.equal(await changes([{ roles: [list(), broken()] }], { roles: ['list'] }), 'f');
   });
 });

@@ -30,7 +30,7 @@ describe('the removals of a step @ci', () => {
   async function run(tasks: TaskList, options: Partial<RunOptions> = {}, play: Partial<Play> = {}) {
     const played = await world().run(
       { plays: [{ ...definePlay({ name: 'p', hosts: 'all', tasks }), ...play }] },
-      { strict: 4, playbookName: 'site.ts', undo: false, ...options },
+      { playbookName: 'site.ts', undo: false, ...options },
     );
     const codes = played.events.flatMap((event) => (event.type === 'warning' ? event.code : []));
     return { ...played, outcome: [played.exitCode, world().sh('echo $(ls)'), ...codes].join() };
@@ -42,11 +42,11 @@ describe('the removals of a step @ci', () => {
 
     it('stop the block before its first change, also after an earlier change, and can be rescued', async () => {
       assert.equal((await run([write('x'), list('c')])).outcome, '2,a b x');
-      assert.equal((await run(block({ tasks: list('c'), rescue: [write('y')] }))).outcome, '0,a b x y');
+      assert.equal((await run(block({ tasks: list('c'), rescue: [write('y')] }))).outcome, '0,a b x y,task');
     });
 
-    it('are only a warning below level 4, in a plan and in drift', async () => {
-      for (const options of [{ ...DRY, strict: 3 }, { ...DRY, basis: true }, { drift: true }] as const) {
+    it('are only a warning in a plan and in drift', async () => {
+      for (const options of [{ ...DRY, basis: true }, { drift: true }] as const) {
         const { events, outcome } = await run(list('c'), options);
         assert.match(outcome, /,a b,unconfirmed-removal$/);
         assert.ok(!events.some((event) => 'error' in event));
@@ -59,7 +59,7 @@ describe('the removals of a step @ci', () => {
         await run(list('c'), { ...DRY, confirmRemoval: 'other' }),
         await run(list('c'), { ...DRY, confirmRemoval: ['other', 'list'] }),
         await run(list('c'), DRY, { allow }),
-        await run(list('c', { maxRemoved: 1 }), { ...DRY, strict: 3 }, { allow }),
+        await run(list('c', { maxRemoved: 1 }), DRY, { allow }),
         await run(list('c'), { refuse: () => undefined }),
       ];
       assert.deepEqual(
@@ -67,18 +67,14 @@ describe('the removals of a step @ci', () => {
         ['2,a b', '0,a b', '0,a b', '2,a b', '0,c'],
       );
     });
-
-    it('stop at maxRemoved after an earlier change, at any level', async () => {
-      assert.equal((await run([write('x'), list('c', { maxRemoved: 1 })], { strict: 3 })).outcome, '2,a b x');
-    });
   });
 
   it('are named if tags prevent them', async () => {
-    const tags = { tags: ['t'] };
-    await run(list('ab', {}, tags));
-    const { said, outcome } = await run(list('a', {}, tags), { ...tags, strict: 3 });
-    assert.equal(outcome, '0,a b,task');
-    assert.match(said, /keeps \S+b until/);
+    await run(list('ac'));
+    const tasks = [write('a', { tags: ['t'] }), write('b')];
+    const { said, outcome } = await run(pruned({ name: 'list', tasks }), { tags: ['t'] });
+    assert.equal(outcome, '0,a c,task');
+    assert.match(said, /keeps \S+c until/);
   });
 
   it('are named at the end of a run whose tags exclude the whole block', async () => {
@@ -101,18 +97,14 @@ describe('the removals of a step @ci', () => {
     assert.equal(removals.length, 1);
   });
 
-  it('name a block without an origin only at level 4, and not as drift', async () => {
+  it('name a block without an origin, but not as drift', async () => {
     await run(list('a'));
     world().sh('rm ../ts-play-pruned/list/.origin*');
     const other = pruned({ name: 'other', tasks: [] });
-    const outcomes = [
-      await run(other, { drift: true }),
-      await run(other, { ...DRY, strict: 3 }),
-      await run(other, { ...DRY, playbookName: '' }),
-    ];
+    const outcomes = [await run(other, { drift: true }), await run(other, { ...DRY, playbookName: '' })];
     assert.deepEqual(
       outcomes.map(({ outcome }) => outcome),
-      ['0,a,orphaned-block', '0,a', '0,a'],
+      ['0,a,orphaned-block', '0,a'],
     );
   });
 
@@ -152,11 +144,7 @@ describe('the login after a step that may have closed it @quick', () => {
   simulateSleep();
   const firewall = (options = {}) => script({ title: 'close', run: sh`iptables -F` }, options);
   /** Only the first login to each host works. */
-  async function run(
-    play: Partial<Play>,
-    strict: 2 | 3,
-    failure: Partial<PlayError> = { code: 'login-refused' },
-  ) {
+  async function run(play: Partial<Play>, failure: Partial<PlayError> = { code: 'login-refused' }) {
     const [site, known] = [new Site(), new Set<string>()];
     const connect: RunOptions['connect'] = async ({ name }) => {
       if (known.has(name)) throw new PlayError({ kind: 'unreachable', what: 'refused', code: failure.code });
@@ -166,7 +154,6 @@ describe('the login after a step that may have closed it @quick', () => {
     const later = { hosts: 'h1', tasks: [action({ name: 'later' })] };
     const { exitCode } = await site.run([{ hosts: 'h1', tasks: [firewall()], ...play }, later], {
       connect,
-      strict,
     });
     const warnings = site.of('warning');
     const outcome = [
@@ -177,11 +164,10 @@ describe('the login after a step that may have closed it @quick', () => {
     return { site, outcome: outcome.join(), text: warnings[0]?.text ?? '' };
   }
 
-  it('fails as a task of its own at level 3, which no block rescues', async () => {
-    const { site, outcome } = await run(
-      { tasks: block({ tasks: [firewall()], rescue: [action({ name: 'r' })] }) },
-      3,
-    );
+  it('fails as a task of its own, which no block rescues', async () => {
+    const { site, outcome } = await run({
+      tasks: block({ tasks: [firewall()], rescue: [action({ name: 'r' })] }),
+    });
     const { task, status, changes, error } = site.of('task').at(-1) ?? {};
     assert.deepEqual(
       [outcome, site.of('role').at(-1)?.tasks, task, status, changes],
@@ -190,18 +176,21 @@ describe('the login after a step that may have closed it @quick', () => {
     assert.match(error?.what ?? '', /new login failed after "close"/);
   });
 
-  it('causes a warning at the end of the run below level 3', async () => {
-    const { outcome, text } = await run({}, 2);
+  it('causes a warning at the end of the run if the play allows it', async () => {
+    const { outcome, text } = await run({ allow: ['lock-out'] });
     assert.equal(outcome, '0,later,lock-out h1');
-    assert.match(text, /^you may be locked out: .*"close"/);
-    assert.match((await run({}, 2, { code: 'connection-settings' })).text, /can't be tested after "close"/);
+    assert.match(text, /^a new login fails after "close"/);
+    assert.match(
+      (await run({ allow: ['lock-out'] }, { code: 'connection-settings' })).text,
+      /can't be tested after "close"/,
+    );
   });
 
   it('causes a warning about the host of the change if the play or the role allows it', async () => {
     const allow = ['lock-out'] as const;
-    assert.equal((await run({ allow, tasks: [firewall({ on: 'h9' })] }, 3)).outcome, '0,later,lock-out h9');
+    assert.equal((await run({ allow, tasks: [firewall({ on: 'h9' })] })).outcome, '0,later,lock-out h9');
     const roles = [defineRole({ name: 'r', allow, tasks: [firewall()] })()];
-    assert.equal((await run({ roles, tasks: [] }, 3)).outcome, '0,later,lock-out h1');
+    assert.equal((await run({ roles, tasks: [] })).outcome, '0,later,lock-out h1');
   });
 
   it('becomes root if only a task has done so', async () => {
@@ -217,7 +206,6 @@ describe('the login after a step that may have closed it @quick', () => {
       };
       await new Site().run([{ hosts: 'h1', tasks: [firewall(options)] }], {
         connect,
-        strict: 3,
         user: 'ops',
       });
       assert.deepEqual([logins.length, logins[1]?.commands.join().includes('sudo')], [2, expected]);
@@ -246,7 +234,7 @@ describe('the login after a step that may have closed it @quick', () => {
     const tasks = [script({ title: 'unknown', run: sh`:` })];
     const roles = [defineRole({ name: 'r', selfContained: true, tasks })()];
     assert.deepEqual(
-      [(await run({ roles, tasks: [] }, 3)).outcome, (await run({ tasks }, 3)).outcome],
+      [(await run({ roles, tasks: [] })).outcome, (await run({ tasks })).outcome],
       ['0,later', '2'],
     );
   });

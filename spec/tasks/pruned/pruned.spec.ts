@@ -5,7 +5,6 @@ import {
   block,
   check,
   definePlaybook,
-  defineRole,
   defineTask,
   directory,
   fail,
@@ -29,7 +28,7 @@ describe('pruned', () => {
   const at = (name: string) => world().at(name);
   const ls = () => world().sh('echo $(find . -mindepth 1 | cut -c3- | sort)');
   const write = (name: string, options = {}) => file({ path: at(name), content: name }, options);
-  const list = (tasks: TaskList, more = {}) => pruned({ name: 'list', tasks, ...more });
+  const list = (tasks: TaskList, more = {}) => pruned({ name: 'list', maxRemoved: 9, tasks, ...more });
   const plays = (...lists: TaskList[]) =>
     definePlaybook({ plays: lists.map((tasks, n) => ({ name: `p${n}`, hosts: 'all', tasks })) });
 
@@ -73,7 +72,7 @@ describe('pruned', () => {
 
   it('names an account that it has not created, and never removes the login user', async () => {
     await world().change(list([user({ name: userInfo().username })]));
-    assert.match((await world().change(list([]), { check: true })).said, /keeps user .* adopt: true/);
+    assert.match((await world().play(list([]), { check: true })).said, /keeps user .* not created/);
     assert.match(
       (await world().play(list([], { adopt: true }), { check: true })).said,
       /nothing is removed, because the run logs in as/,
@@ -103,7 +102,7 @@ describe('pruned', () => {
     const inventory = parseInventory('all: { hosts: { one: {}, two: {} } }', 'hosts.yml');
     for (const limit of ['one', 'two']) await world().change(list([write(limit)]), { inventory, limit });
     assert.equal(ls(), 'one two');
-    await world().change(list([]));
+    await world().change(list([]), { confirmRemoval: 'list' });
     assert.equal(ls(), '');
   });
 
@@ -166,15 +165,6 @@ describe('pruned', () => {
           ],
         }),
       ),
-    'a run of one role': () =>
-      world().run(
-        {
-          plays: [
-            { name: 'p', hosts: 'all', roles: [defineRole({ name: 'r', steps: [() => () => list([])] })()] },
-          ],
-        },
-        { roles: ['r'] },
-      ),
   }))
     it(`removes nothing because of ${cause}`, async () => {
       await world().change(list([write('a')]));
@@ -219,7 +209,7 @@ describe('pruned', () => {
     ])
       assert.throws(() => list([task]), /pruned "list" can't remove/);
     await world().change(list([write('a')]));
-    world().sh(`sed -i 's/"version":1/"version":2/' ../ts-play-pruned/list/*`);
+    world().sh(`sed -i 's/"version":1/"version":3/' ../ts-play-pruned/list/*`);
     assert.match((await world().play(list([]))).said, /from a newer ts-play/);
     assert.equal(ls(), 'a');
   });
@@ -260,7 +250,7 @@ describe('pruned', () => {
         return plays(
           ...['one', 'two'].map((name, n) => [
             tagged,
-            pruned({ name, tasks: lists[n] ?? [], handlers: [notify] }),
+            pruned({ name, maxRemoved: 9, tasks: lists[n] ?? [], handlers: [notify] }),
           ]),
         );
       };

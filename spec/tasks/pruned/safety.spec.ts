@@ -1,6 +1,5 @@
 // A removal that looks like an accident needs consent, and a resource that stays is named.
 import assert from 'node:assert/strict';
-import { userInfo } from 'node:os';
 import { listBlocks, resolveBlock } from '../../../lib/adhoc/pruned-blocks.ts';
 import {
   action,
@@ -17,7 +16,6 @@ import {
   sh,
   type TaskList,
   unpruned,
-  user,
   withResult,
 } from '../../../lib/index.ts';
 import { eachWorld } from '../../undo/world.ts';
@@ -32,7 +30,7 @@ describe('a pruned block @ci', () => {
   const run = (tasks: TaskList, options: Partial<RunOptions> = {}, play: Partial<Play> = {}) =>
     world().run(
       { plays: [{ ...definePlay({ name: 'p', hosts: 'all', tasks }), ...play }] },
-      { strict: 4, playbookName: 'site.ts', ...options },
+      { playbookName: 'site.ts', ...options },
     );
   /** Requires exit code 0 and no warning. */
   async function quiet(...given: Parameters<typeof run>) {
@@ -42,22 +40,16 @@ describe('a pruned block @ci', () => {
   }
   const inventoryOf = (host: string) => parseInventory(`all: { hosts: { ${host}: {} } }`, 'hosts.yml');
 
-  describe('that would remove all of its resources', () => {
+  describe('without maxRemoved', () => {
     beforeEach(() => quiet(list('ab')));
 
     it('fails before its first change, also in a dry run @quick', async () => {
       for (const check of [true, false]) {
         const { exitCode, said } = await run(list('c'), { check });
-        assert.match(said, /would remove all of its resources: \S+b, \S+a/);
+        assert.match(said, /would remove more than maxRemoved: 1 allows: \S+b, \S+a/);
         assert.deepEqual([exitCode, ls()], [2, 'a b']);
       }
       assert.deepEqual([(await run(list(''))).exitCode, ls()], [2, 'a b']);
-    });
-
-    it('only warns below level 4', async () => {
-      const { exitCode, said } = await run(list('c'), { strict: 3 });
-      assert.match(said, /removes all of its resources/);
-      assert.deepEqual([exitCode, ls()], [0, 'c']);
     });
 
     it('accepts the option only with its own name', async () => {
@@ -83,19 +75,17 @@ describe('a pruned block @ci', () => {
     });
   });
 
-  it('replaces its only resource without consent, but does not lose it', async () => {
-    for (const names of 'ab') await quiet(list(names));
-    assert.deepEqual([(await run(list(''))).exitCode, ls()], [2, 'b']);
+  it('replaces and removes its only resource without consent', async () => {
+    for (const names of ['a', 'b', '']) await quiet(list(names));
+    assert.equal(ls(), '');
   });
 
-  it('warns if all of two or more resources of one kind leave', async () => {
+  it('keeps a list that has come back short, also beside a fixed task', async () => {
     const block = (names: string) =>
       pruned({ name: 'list', tasks: [directory({ path: at('d') }), [...names].map((each) => write(each))] });
-    for (const names of ['abc', 'a', '', 'ab']) await quiet(block(names));
-    await quiet(block(''), { check: true, confirmRemoval: 'list' });
-    const { exitCode, said } = await run(block(''));
-    assert.match(said, /^pruned "list" removes all of its resources of one kind.*\/b, \S+\/a;[^\n]*$/);
-    assert.deepEqual([exitCode, ls()], [0, 'd']);
+    await quiet(block('abc'));
+    for (const names of ['a', ''])
+      assert.deepEqual([(await run(block(names))).exitCode, ls()], [2, 'a b c d']);
   });
 
   describe('with maxRemoved', () => {
@@ -112,8 +102,8 @@ describe('a pruned block @ci', () => {
       assert.equal(world().sh('ls -A'), '');
     });
 
-    it('fails beyond it before any change, at every level and despite allow @quick', async () => {
-      for (const options of [{ strict: false }, { check: true }, {}]) {
+    it('fails beyond it before any change, despite allow @quick', async () => {
+      for (const options of [{ check: true }, {}]) {
         const { exitCode, events } = await run(limited('ax'), options, { allow: ['unconfirmed-removal'] });
         assert.match(JSON.stringify(events), /more than maxRemoved: 1 allows.*add --confirm-removal list/);
         assert.deepEqual([exitCode, ls()], [2, 'a b c']);
@@ -158,23 +148,14 @@ describe('a pruned block @ci', () => {
   describe('that its playbook has lost', () => {
     const renamed = () => list('a', 'new');
 
-    it('is named without a round trip, and is drift at level 4 @quick', async () => {
-      await quiet(list('ab'), { strict: 3 });
+    it('is named without a round trip, and is drift @quick', async () => {
+      await quiet(list('ab'));
       assert.match(
         (await run(renamed())).said,
         /resources of pruned "list".*pruned-blocks here.* --remove list/,
       );
-      const drifts = [
-        await run(renamed(), { drift: true, strict: 3 }),
-        await run(renamed(), { drift: true }),
-      ];
-      assert.deepEqual(
-        drifts.map(({ exitCode, roundTrips, said }) => [exitCode, roundTrips, said.includes('"list"')]),
-        [
-          [0, 1, true],
-          [2, 1, true],
-        ],
-      );
+      const { exitCode, roundTrips, said } = await run(renamed(), { drift: true });
+      assert.deepEqual([exitCode, roundTrips, said.includes('"list"')], [2, 1, true]);
     });
 
     it('is listed, and removed without what another block has', async () => {
@@ -186,7 +167,7 @@ describe('a pruned block @ci', () => {
         (await world().run(resolveBlock('all', 'remove', { name: 'lust' }))).said,
         /no block lust/,
       );
-      await world().run(resolveBlock('all', 'remove', { name: 'list' }), { strict: 4 });
+      await world().run(resolveBlock('all', 'remove', { name: 'list' }));
       assert.equal(ls(), 'a');
       await quiet(renamed(), { drift: true });
     });
@@ -246,12 +227,12 @@ describe('a pruned block @ci', () => {
       assert.match((await run([write('a')])).said, /pruned "list"/);
     });
 
-    it('gets no further command below level 4 for records without an origin', async () => {
+    it('is named after a run has given its records an origin', async () => {
       await quiet(list('ab'));
       world().sh('rm ../ts-play-pruned/list/.origin*');
-      assert.equal((await quiet(list('ab'), { strict: 3 })).roundTrips, 1);
       await quiet(list('ab'), { drift: true });
-      assert.match((await run(renamed())).said, /pruned "list"/);
+      await quiet(list('ab'));
+      assert.match((await run([write('a')])).said, /pruned "list"/);
     });
   });
 
@@ -259,10 +240,7 @@ describe('a pruned block @ci', () => {
     const tagged = (names: string) => list(names, 'list', { tags: ['t'] });
     beforeEach(() => quiet(tagged('ab')));
 
-    it('prunes at level 4 if all of its tasks are selected', async () => {
-      const { said, roundTrips } = await run(tagged('a'), { tags: ['t'], strict: 3 });
-      assert.match(said, /keeps \S+b until/);
-      assert.deepEqual([ls(), roundTrips], ['a b', 1]);
+    it('prunes if all of its tasks are selected', async () => {
       await quiet(tagged('a'), { tags: ['t'] });
       assert.equal(ls(), 'a');
     });
@@ -272,21 +250,14 @@ describe('a pruned block @ci', () => {
       const other = check({ that: 'c', probe: sh`:`, holds: () => true }, { tags: ['other'] });
       await quiet([tagged('ab'), other], options);
       assert.equal((await run([tagged('a'), other], options)).exitCode, 2);
-      assert.equal((await run([tagged('a'), other], { ...options, strict: 3 })).exitCode, 0);
     });
-  });
-
-  it('counts an account that it has not adopted as drift at level 4', async () => {
-    await quiet(pruned({ name: 'list', tasks: [user({ name: userInfo().username })] }));
-    assert.equal((await run(list(''), { drift: true, strict: 3 })).exitCode, 0);
-    assert.equal((await run(list(''), { drift: true })).exitCode, 2);
   });
 
   for (const size of [0, 40])
     it(`fails alone, and before any change, for a record of ${size} bytes`, async () => {
       await quiet(list('ab'));
       world().sh(`truncate -s ${size} $(grep -l '/b"' ../ts-play-pruned/list/*)`);
-      const { exitCode, said } = await run([list('x', 'other'), list('ac')], { strict: 3 });
+      const { exitCode, said } = await run([list('x', 'other'), list('ac')]);
       assert.match(said, /is damaged/);
       assert.deepEqual([exitCode, ls()], [2, 'a b x']);
     });
@@ -339,7 +310,8 @@ describe('a pruned block @ci', () => {
         const alone = await go(false, 'abc');
         assert.deepEqual([alone.exitCode, /tried again/.test(alone.said)], [2, false]);
         assert.deepEqual([(await go(false, 'ab')).exitCode, ls()], [2, 'a b f k']);
-        assert.deepEqual([(await go(false, 'a')).exitCode, ls()], [0, 'a k']);
+        const last = await run([list('a'), first(false)], { confirmRemoval: 'list' });
+        assert.deepEqual([last.exitCode, ls()], [0, 'a k']);
       });
     }
   });
@@ -362,7 +334,9 @@ describe('a pruned block @ci', () => {
     const closed = file({ path: at('p'), content: 'key=zz-private\nzz-word\n', mode: '0600' });
     await quiet(pruned({ name: 'list', tasks: [write('a'), write('b'), secret, closed] }));
     world().sh('echo manual edit >>b');
-    const shown = JSON.stringify((await quiet(list('a'), { check: true, diff: true })).events);
+    const shown = JSON.stringify(
+      (await quiet(list('a'), { check: true, diff: true, confirmRemoval: 'list' })).events,
+    );
     assert.match(shown, /-manual edit/);
     assert.doesNotMatch(shown, /zz-/);
   });
@@ -371,7 +345,7 @@ describe('a pruned block @ci', () => {
     const files = Array.from({ length: 120 }, (_, n) => write(`d/${n}`));
     await quiet(pruned({ name: 'list', tasks: [write('a'), directory({ path: at('d') }), files] }));
     const before = world().state();
-    const { roundTrips } = await quiet(list('a'));
+    const { roundTrips } = await quiet(list('a'), { confirmRemoval: 'list' });
     assert.equal(ls(), 'a');
     assert.ok(roundTrips <= 10, `${roundTrips} round trips`);
     await world().undo();

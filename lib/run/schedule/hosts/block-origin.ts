@@ -29,7 +29,7 @@ export function isOwnOrigin({ playbook, project, file, location }: BlockOrigin, 
   const own = originOf(run);
   if (playbook === '' || own.project !== project) return false;
   const isSameFile = playbook === own.playbook && file === own.file;
-  // 0.4.0 and saved plans store no location, so only the name of the file can decide.
+  // An origin from a saved plan has no location, so only the name of the file can decide.
   if (own.location !== location) return location === undefined && isSameFile;
   const root = packageOf(run.options.playbookName ?? '')?.root;
   return isSameFile || !!(root && file && !existsSync(join(root, file)));

@@ -261,7 +261,7 @@ export class Pool {
       notices: this.orphans.withMarkers(
         host.name,
         this.failedTurns,
-        this.blocks.withBlocks(host.name, run, pendingTimers(customStore(run.undo), warn('rollback-timer'))),
+        this.blocks.withBlocks(host.name, pendingTimers(customStore(run.undo), warn('rollback-timer'))),
       ),
       onWait: warn('host-lease'),
       onSlowQuery: emit,

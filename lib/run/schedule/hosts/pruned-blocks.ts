@@ -1,17 +1,20 @@
-// A `pruned` block removes nothing once its playbook has lost it, or if tags exclude it.
+// Reports what has left the `pruned` blocks of a host, but is still there at the end of the run.
 
 import type { Notices } from '../../../host/payloads.ts';
-import type { BlockOrigin, Postponed } from '../../../model/flow/pruning.ts';
+import type { BlockOrigin, Kept, Postponed } from '../../../model/flow/pruning.ts';
 import { ORIGIN, prunedBlockOf, ROOT_RECORDS, setRecords } from '../../../model/flow/pruning.ts';
 import { continuationTitle } from '../../../model/flow/with-result.ts';
+import { filesIn, isAccess, labelsOf, parseRecords, type Recorded } from '../../../model/pruned/record.ts';
+import { usesOf } from '../../../model/pruned/uses.ts';
 import type { Listener } from '../../../model/results/events.ts';
 import type { WarningCode } from '../../../model/results/warning-codes.ts';
 import type { Task } from '../../../model/task.ts';
+import { failedError } from '../../../util/errors.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { inventoryOption } from '../../../util/inventory-option.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
 import { lines, quote, sh } from '../../../util/sh.ts';
-import type { RunOptions } from '../../options.ts';
+import { eventError } from '../../emit.ts';
 import { isOwnOrigin, type Named, originOf } from './block-origin.ts';
 
 /** Reports each block that has records, with each of its origins. It starts no program. */
@@ -28,13 +31,19 @@ const reportRecords = sh`[ ! -d "$records" ] || (cd "$records" && IFS='
 /** What a run has learned about the blocks of one host. */
 class HostBlocks {
   readonly found: { readonly name: string; readonly isRoot: boolean; readonly origin?: BlockOrigin }[] = [];
-  /** Only in a run with tags. */
+  /** The output of `grep -r ''` for the records, when the run has connected. */
   readonly records = new Set<string>();
   /** The names of the blocks, and the titles of the follow-up tasks, in the steps that have run. */
   readonly names = new Set<string>();
   readonly continuations = new Set<string>();
   readonly postponed = new Set<Postponed>();
-  readonly reports: ((records: string) => void)[] = [];
+  readonly kept: Kept[] = [];
+  /** The blocks of the steps that have not failed, and whether each has made its removals. */
+  readonly ended = new Map<string, boolean>();
+  /** The tasks of the steps, selected or not, once the host is known to have a block. */
+  readonly tasks: Task[] = [];
+  /** The tasks that `--role` excludes. */
+  excluded: readonly Task[] | undefined;
   isPlayed = false;
 }
 
@@ -50,14 +59,9 @@ export class PrunedBlocks {
   }
 
   /** Adds the search for blocks to the notices of a session, so that it costs no round trip. */
-  withBlocks(host: string, run: Pick<RunOptions, 'tags' | 'skipTags'>, others: Notices): Notices {
+  withBlocks(host: string, others: Notices): Notices {
     return {
-      script: lines(
-        reportBlocks,
-        hasTags(run) && reportRecords,
-        sh`unset records machine block row`,
-        others.script,
-      ),
+      script: lines(reportBlocks, reportRecords, sh`unset records machine block row`, others.script),
       onNotice: (text) => {
         const [, directory, name, origin = ''] = /^block (.*?)\/([\w.-]+)(?: (\{.*)?)?$/.exec(text) ?? [];
         if (name !== undefined) {
@@ -75,6 +79,7 @@ export class PrunedBlocks {
     for (const task of tasks) {
       const block = task.blocks && prunedBlockOf(task);
       if (block) own.names.add(block.name);
+      if (own.found.length + own.names.size > 0) own.tasks.push(task);
       if (task.continuation) own.continuations.add(continuationTitle(task));
     }
   }
@@ -82,51 +87,77 @@ export class PrunedBlocks {
   /** Call it at the end of the run. @param hasSeenAll whether it has seen all steps of its playbook */
   warn(run: Run, hasSeenAll: boolean): void {
     for (const [host, own] of this.#hosts) {
-      for (const report of own.reports) report([...own.records].join('\n'));
-      if (hasSeenAll && own.isPlayed && own.found.length > 0) warnOfOrphans(host, own, run);
+      for (const kept of own.kept) reportKept(run, host, kept, 'task');
+      const excluded = own.excluded?.flatMap((task) => prunedBlockOf(task)?.name ?? []) ?? [];
+      for (const block of new Set([...own.ended.keys(), ...excluded])) {
+        const left = own.ended.get(block) ? [] : unlisted(block, host, own, run);
+        // A block that `--role` excludes is no concern of this run, unless it leaves access.
+        if (left.some(([, record]) => own.ended.has(block) || isAccess(record)))
+          reportUnpruned(block, host, left, run);
+      }
+      if (hasSeenAll && own.isPlayed) reportOrphans(host, own, run);
     }
   }
 }
 
-export function hasTags({ tags = [], skipTags = [] }: Pick<RunOptions, 'tags' | 'skipTags'>): boolean {
-  return tags.length + skipTags.length > 0;
+/** The resources of a block that no task names. A follow-up task of `withResult` stays as long as its first task. */
+function unlisted(block: string, host: string, own: HostBlocks, { options }: Run): readonly Recorded[] {
+  const records = [...parseRecords(filesIn([...own.records].join('\n')))].filter(
+    ([file, record]) =>
+      file.startsWith(`${block}/`) &&
+      record.label &&
+      (record.host === host || !options.inventory.hosts.has(record.host)),
+  );
+  if (records.length === 0) return [];
+  const tasks = [...own.tasks, ...(own.excluded ?? [])];
+  const uses = usesOf(tasks);
+  // The tasks include the block's removals, which have not succeeded.
+  const isNamed = (name: string) =>
+    uses.get(name)?.some(({ how, task }) => how !== 'removes' || prunedBlockOf(task)?.name !== block);
+  const hasSource = (source: string) =>
+    source
+      ? uses.has(source)
+      : tasks.some((task) => task.continuation && prunedBlockOf(task)?.name === block);
+  return records
+    .filter(([, { names, source }]) => !names.some(isNamed) && !(source !== undefined && hasSource(source)))
+    .sort(([, a], [, b]) => Number(isAccess(b)) - Number(isAccess(a)) || b.order - a.order);
 }
 
-/** Whether a resource that a block keeps counts as drift, and a run always records the origins of its blocks. */
-export function isThorough(_: RunOptions): boolean {
-  return true;
+function reportUnpruned(block: string, host: string, left: readonly Recorded[], run: Run): void {
+  const what = `pruned "${block}" keeps ${labelsOf(left)} until a run in which all its tasks and removals succeed`;
+  const next =
+    'run the playbook without --tags, --skip-tags, --start-at-task and --role, and correct any task of the block that fails';
+  reportKept(run, host, { block, what, next, isAccess: left.some(([, record]) => isAccess(record)) }, 'task');
 }
 
-/** Warns about resources that have left a block and stay on the host. */
-export function reportKept(
-  { emit, options }: Run,
-  host: string,
-  block: string,
-  text: string,
-  code: WarningCode,
-): void {
-  emit({ type: 'warning', code, host, text });
-  if (!options.drift || !isThorough(options)) return;
-  const ref = { id: `${host}:${text}`, play: 'pruned blocks', role: block, host, task: `pruned ${block}` };
-  const changes = [{ what: 'unlisted resources', from: 'present', to: 'absent' }];
-  emit({ type: 'task', ...ref, status: 'would change', changes, durationMs: 0 });
-}
-
-function warnOfOrphans(host: string, { found, names, continuations }: HostBlocks, run: Run): void {
-  const reported = new Set(names);
-  for (const { name, isRoot, origin } of found) {
+function reportOrphans(host: string, own: HostBlocks, run: Run): void {
+  const reported = new Set(own.names);
+  for (const { name: block, isRoot, origin } of own.found) {
     const isOwn =
       origin !== undefined &&
       isOwnOrigin(origin, run) &&
       (origin.host === host || !run.options.inventory.hosts.has(origin.host)) &&
-      !continuations.has(origin.follows ?? '');
-    // The records of 0.3.0 have no origin. From level 4, the next run of their playbook adds it.
-    const mayBeOwn = !origin && names.size > 0 && isThorough(run.options) && originOf(run).playbook !== '';
-    if (reported.has(name) || !(isOwn || mayBeOwn)) continue;
-    reported.add(name);
+      !own.continuations.has(origin.follows ?? '');
+    // Records without an origin get one in the next run of their playbook.
+    const mayBeOwn = !origin && own.names.size > 0 && originOf(run).playbook !== '';
+    if (reported.has(block) || !(isOwn || mayBeOwn)) continue;
+    reported.add(block);
+    const access = unlisted(block, host, own, run).filter(([, record]) => isAccess(record));
+    const including = access.length > 0 ? `, including ${labelsOf(access)}` : '';
+    const what = `the host has resources of pruned "${block}"${including}, but the playbook does not have that block for it`;
     const command = `ts-play pruned-blocks ${quote(host)}${isRoot ? ' -b' : ''}${inventoryOption()}`;
-    const text = `the host has resources of pruned "${name}", but the playbook does not have that block for it. If another playbook has the block, run that one with strict: 4. Otherwise list them with ${command}, and add --remove ${name} or --forget ${name}`;
-    if (isOwn) reportKept(run, host, name, text, 'orphaned-block');
-    else run.emit({ type: 'warning', code: 'orphaned-block', host, text });
+    const next = `if another playbook has the block, run that one; otherwise list them with ${command}, and add --remove ${block} or --forget ${block}`;
+    if (isOwn) reportKept(run, host, { block, what, next, isAccess: access.length > 0 }, 'orphaned-block');
+    else run.emit({ type: 'warning', code: 'orphaned-block', host, text: `${what}: ${next}` });
   }
+}
+
+function reportKept({ emit, options }: Run, host: string, kept: Kept, code: WarningCode): void {
+  const { block, what, next } = kept;
+  const ref = { id: `${host}:${what}`, play: 'pruned blocks', role: block, host, task: `pruned ${block}` };
+  const result = { type: 'task', ...ref, changes: [], durationMs: 0 } as const;
+  if (kept.isAccess) emit({ ...result, status: 'failed', error: eventError(failedError(what, { next })) });
+  else emit({ type: 'warning', code, host, text: `${what}: ${next}` });
+  const changes = [{ what: 'unlisted resources', from: 'present', to: 'absent' }];
+  if (options.drift && !kept.isAccess) emit({ ...result, status: 'would change', changes });
 }

@@ -29,7 +29,7 @@ describe('a pruned block that a host has, but the playbook has not', () => {
     (await run(...given)).warnings.some(({ code }) => code === 'orphaned-block');
 
   it('is named once, with the command that lists it', async () => {
-    const { warnings, exitCode } = await run([block(), block({ host: 'renamed' })], { strict: 4 });
+    const { warnings, exitCode } = await run([block(), block({ host: 'renamed' })]);
     assert.deepEqual(
       [warnings.map(({ code, host }) => [code, host]), exitCode],
       [[['orphaned-block', 'h1']], 0],
@@ -38,15 +38,14 @@ describe('a pruned block that a host has, but the playbook has not', () => {
     assert.match((await run([block({}, '/home/ops/pruned')])).warnings[0]?.text ?? '', /pruned-blocks h1, /);
   });
 
-  it('is drift from level 4', async () => {
-    const { site, exitCode } = await run([block()], { drift: true, strict: 4 });
+  it('is drift', async () => {
+    const { site, exitCode } = await run([block()], { drift: true });
     const { play, role, host, task, status, changes } = site.of('task').at(-1) ?? {};
     assert.deepEqual(
       [exitCode, play, role, host, task, status],
       [2, 'pruned blocks', 'old-1.0', 'h1', 'pruned old-1.0', 'would change'],
     );
     assert.deepEqual(changes, [{ what: 'unlisted resources', from: 'present', to: 'absent' }]);
-    assert.equal((await run([block()], { drift: true, strict: 3 })).exitCode, 0);
   });
 
   it('is named for a host that has left the inventory, but not for another host of the machine', async () => {
@@ -59,8 +58,7 @@ describe('a pruned block that a host has, but the playbook has not', () => {
   it('is not named by another playbook, or without a valid origin', async () => {
     assert.ok(!(await isNamed([block({ playbook: 'apps' })])));
     assert.ok(!(await isNamed([block({ playbook: '' })], { playbookName: '' })));
-    for (const rest of ['', ' {broken'])
-      assert.ok(!(await isNamed([`block ${ROOT_RECORDS}/old${rest}`], { strict: 4 })));
+    for (const rest of ['', ' {broken']) assert.ok(!(await isNamed([`block ${ROOT_RECORDS}/old${rest}`])));
   });
 
   it('is not named by a run that has not seen all steps on its host', async () => {

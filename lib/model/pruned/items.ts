@@ -1,18 +1,19 @@
 // What each task creates.
 
-import { argumentsOf } from '../../model/arguments/arguments-of.ts';
-import { BUILT_IN_REMOVAL, REMOVAL } from '../../model/flow/pruning.ts';
-import { MISTAKE } from '../../model/mistakes/unknown-keys.ts';
-import type { Removable } from '../../model/resources/removable.ts';
-import { nameOf } from '../../model/resources/resource.ts';
-import { isReadOnly } from '../../model/resources/reversible.ts';
-import type { Task, TaskType } from '../../model/task.ts';
 import { currentStack } from '../../util/caller.ts';
 import { inputError } from '../../util/errors.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
 import { sha256Of } from '../../util/sha256.ts';
 import { ownPlace } from '../../util/stack.ts';
+import { argumentsOf } from '../arguments/arguments-of.ts';
+import { BUILT_IN_REMOVAL, REMOVAL } from '../flow/pruning.ts';
+import { MISTAKE } from '../mistakes/unknown-keys.ts';
+import type { Removable } from '../resources/removable.ts';
+import { nameOf } from '../resources/resource.ts';
+import { isReadOnly } from '../resources/reversible.ts';
+import type { Task, TaskType } from '../task.ts';
+import { hasTrait } from '../type-traits.ts';
 
 /** One removable resource of a task, with hashes as its names. */
 export type Item = Required<Removable>;
@@ -21,7 +22,7 @@ export const hashName = (name: string): string => sha256Of(name, 16);
 
 /** @throws PlayError `input` unless the block can remove what the task creates */
 export function requireRemovable(task: Task, block: string): void {
-  if (task?.options && (task.type === 'pruned' || isReadOnly(task))) return;
+  if (task?.options && (hasTrait(task, 'endsPrunedBlock') || isReadOnly(task))) return;
   const option = task?.options?.once ? 'once' : task?.options?.on !== undefined && 'on';
   if (task?.options && !option && !task.always && itemsOf(task)) return;
   throw inputError(

@@ -1,7 +1,7 @@
-import { desiredStatesOf } from '../../model/resources/desired-state.ts';
-import { parentsOf } from '../../model/resources/resource.ts';
-import type { Task } from '../../model/task.ts';
 import { groupBy } from '../../util/group-by.ts';
+import { desiredStatesOf } from '../resources/desired-state.ts';
+import { parentsOf } from '../resources/resource.ts';
+import type { Task } from '../task.ts';
 import { hashName, knownItemsOf } from './items.ts';
 
 interface Use {
@@ -23,6 +23,7 @@ export function usesOf(tasks: readonly Task[]): ReadonlyMap<string, readonly Use
         ...desiredStates.flatMap(({ kind, id, state }) =>
           kind === 'file' && state['exists'] !== false ? id : [],
         ),
+        // biome-ignore lint/plugin: It is the type of a removal, and each custom task type has `script`.
         ...(items ?? []).flatMap(({ type, want }) => (type === 'path' ? String(want['path']) : [])),
       ];
       return [
