@@ -83,9 +83,9 @@ describe('help @ci', () => {
     withResult: /^ {2}stdout \(string\)/m,
     facts: /^Usage: ts-play facts .*^ {2}network\.interfaces\[\]\.mtu \(number\)/ms,
     rabbit_defaults: /\(cluster variable\).*^ {2}type: /ms,
-    'lock-out': /^ {2}level: 3\n {2}cause: A new login/m,
+    'lock-out': /^ {2}cause: A new login/m,
     'vip-slow': /\(lint rule\)\n\n {2}problem: The virtual IP/,
-    strict: /\(setting\).*TS_PLAY_STRICT/s,
+    diffScripts: /\(setting\).*TS_PLAY_DIFF_SCRIPTS/s,
   }))
     it(`prints the reference of ${name}`, async () => {
       const { code, stdout } = await place.run('help', name);

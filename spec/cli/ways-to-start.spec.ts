@@ -2,9 +2,8 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { debug, loadInventory, type RunEvent, run } from '../../lib/index.ts';
+import { loadInventory } from '../../lib/index.ts';
 import { packageRoot } from '../../lib/util/package.ts';
-import { saidIn } from '../undo/world.ts';
 import { Workplace } from './command.ts';
 
 describe('the way of starting a run @ci', () => {
@@ -84,26 +83,6 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks }] });`
     place.write({ 'state/temporal/later.json': JSON.stringify(detached) });
     assert.match((await place.run('resume')).stderr, /ts-play attach later, then ts-play resume;.* resume 1/);
     assert.equal(readFileSync(place.path('calls'), 'utf8'), 'x');
-  });
-
-  it('warns if run ignores a configuration, unless it gets strict', async () => {
-    const said = async (options = {}) => {
-      const events: RunEvent[] = [];
-      await run(
-        { plays: [{ name: 'p', hosts: 'all', tasks: [debug('x')] }] },
-        {
-          inventory: 'hosts.yml',
-          cwd: place.folder,
-          onEvent: (event) => void events.push(event),
-          ...options,
-        },
-      );
-      return saidIn(events);
-    };
-    assert.equal(await said(), '');
-    place.write({ 'ts-play.config.mjs': 'export default { strict: 3 };' });
-    assert.match(await said(), /run does not read .*ts-play.config.mjs/);
-    assert.equal(await said({ strict: false }), '');
   });
 
   it("warns if the playbook's group_vars override an inventory's values", async () => {

@@ -151,18 +151,18 @@ describe('undo and confirmed on a real host @full', function () {
     ],
     'a stopped sshd': [service({ name: 'ssh', state: 'stopped' })],
   }))
-    it(`restore the login at level 3 after ${cause}${cause === 'an account' ? ' @ci' : ''}`, async () => {
+    it(`restore the login after ${cause}${cause === 'an account' ? ' @ci' : ''}`, async () => {
       const account = 'grep ^ops: /etc/passwd /etc/shadow; id ops';
       const before = await on(HOST, `usermod -aG users ops; ${account}`);
-      const { exitCode, said } = await play(tasks, { strict: 3, undo: cause !== 'keys' });
+      const { exitCode, said } = await play(tasks, { undo: cause !== 'keys' });
       assert.match(said, /the changes to the login were rolled back/);
       assert.deepEqual([exitCode, await on(HOST, account)], [2, before]);
       await isOpen();
     });
 
-  it('restore the login at level 3 after a configuration of an earlier run, also if only tasks become root @ci', async () => {
+  it('restore the login after a configuration of an earlier run, also if only tasks become root @ci', async () => {
     for (const become of [true, false]) {
-      const options = { strict: 3, become } as const;
+      const options = { become } as const;
       await on(HOST, 'systemctl reset-failed ssh; systemctl restart ssh; rm -rf /run/ts-play-login.2');
       await play([file({ path: SSHD, content: 'AllowUsers nobody\n' }, { as: 'root' })], options);
       const { said } = await play([service({ name: 'ssh', state: 'restarted' }, { as: 'root' })], options);
@@ -175,11 +175,9 @@ describe('undo and confirmed on a real host @full', function () {
     }
   });
 
-  it('stop at level 3 at a guard whose program sudo does not find @ci', async () => {
+  it('stop at a guard whose program sudo does not find @ci', async () => {
     const guarded = (program: string) =>
-      play([command({ run: sh`touch /tmp/zz-ran`, unless: sh`sudo -u plain ${program} /tmp/zz-ran` })], {
-        strict: 3,
-      });
+      play([command({ run: sh`touch /tmp/zz-ran`, unless: sh`sudo -u plain ${program} /tmp/zz-ran` })]);
     assert.match((await guarded('zz-missing')).said, /exit code 127/);
     await on(HOST, '! test -e /tmp/zz-ran');
     assert.deepEqual(await guarded('stat'), OK);

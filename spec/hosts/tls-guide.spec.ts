@@ -31,8 +31,7 @@ describe('the TLS pages of the manual, on real hosts @full', function () {
 
   let cwd = '';
   let inventory = '';
-  const run = (playbook: string, ...args: readonly string[]) =>
-    play(playbook, args, { cwd, env: { TS_PLAY_STRICT: '4' } });
+  const run = (playbook: string, ...args: readonly string[]) => play(playbook, args, { cwd });
   const pids = () => mainPids('rabbitmq-server', BROKERS);
 
   function addVariables(heading: string): Promise<void> {

@@ -33,7 +33,7 @@ describe("the manual's playbooks for a clustered service @ci", () => {
     for (const name of HOSTS) mkdirSync(place.path(name));
     for (const name of ['appctl', 'lbctl']) writeFileSync(place.path(name), CONTROL, { mode: 0o755 });
     place.write({
-      'ts-play.config.json': '{ "strict": 2, "inventory": ["inventory.yml", "local.yml"] }',
+      'ts-play.config.json': '{ "inventory": ["inventory.yml", "local.yml"] }',
       'local.yml': 'all: { vars: { ansible_connection: local } }',
     });
   });

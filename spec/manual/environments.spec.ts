@@ -29,7 +29,6 @@ describe("the manual's CI jobs, with an sshd on loopback @ci", () => {
       writeFiles(page, runner.folder);
       runner.write({
         known_hosts: `[127.0.0.1]:${sshd.port} ${read('host.pub')}`,
-        'ts-play.config.json': '{ "strict": 2 }',
       });
       for (const target of ['staging', 'production']) await writeVault(runner, target, `${target}-k7x9`);
     }

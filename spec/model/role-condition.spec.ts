@@ -13,7 +13,6 @@ async function tasksOf(use: RoleUse): Promise<readonly string[]> {
   const done: string[] = [];
   const { exitCode } = await run(definePlaybook({ plays: [{ name: 'p', hosts: 'all', roles: [use] }] }), {
     inventory,
-    strict: 4,
     onEvent: (event) =>
       void (event.type === 'task' && event.status === 'ok' && done.push(`${event.host} ${event.task}`)),
   });

@@ -46,7 +46,7 @@ async function outcome(plays: readonly Partial<Play>[], options: Partial<RunOpti
   const fails = { code: 3, stdout: '', stderr: 'no answer' };
   const site = new Site((_, { code }) => (code.includes('ask-master') ? fails : undefined), ['h9']);
   const all = plays.map((play) => ({ hosts: 'h1', ...play }));
-  await site.run(all, { strict: 4, ...options }).catch(() => {});
+  await site.run(all, options).catch(() => {});
   return [
     site.host('h1').values.get('t') ?? 'unchanged',
     ...site.of('warning').map(({ code }) => code),
@@ -84,11 +84,6 @@ describe('the option allow', () => {
       'a play for its role',
       (allow) => [{ allow, roles: [stepOf(({ hosts, query }) => query(hosts, broken))] }],
     ],
-    [
-      'failed-fact',
-      'a query',
-      (allow) => [{ roles: [stepOf(({ hosts, query }) => query(hosts, broken, { allow }))] }],
-    ],
     ['unknown-group', 'a play for its gate', (allow) => [{ allow, gates: [gateOf()], tasks }]],
     [
       'unknown-group',
@@ -123,9 +118,23 @@ describe('the option allow', () => {
     assert.match(await outcome([{ roles }, { allow: ['unknown-group'], roles }]), /^unchanged/);
   });
 
+  for (const [code, next] of [
+    ['failed-once', /^remove it from allow; .*ignoreFailure: true/],
+    ['unshared-result', /^remove it from allow; .*shared: true/],
+    ['failed-probe', /^remove it from allow; .*exitCodes/],
+  ] as const)
+    it(`rejects ${code}, and names its declaration`, async () => {
+      const allow = [code as never];
+      await assert.rejects(new Site().run([{ allow, tasks }]), {
+        what: `allow of play "p1" cannot have the rule ${code}`,
+        next,
+      });
+      assert.throws(() => stepOf(() => true, allow), { next });
+    });
+
   it('lists the rules if a play has another word', async () => {
     await assert.rejects(new Site().run([{ allow: ['empty-results' as never], tasks }]), {
-      what: 'allow of play "p1" must be a list of rules of strict mode',
+      what: 'allow of play "p1" must be a list of rule codes',
       next: /empty-result,/,
     });
   });

@@ -150,10 +150,16 @@ describe('sources that an earlier task builds @ci', () => {
       assert.deepEqual([exitCode, site.output, warnings().length], [0, '7', 1]);
     });
 
-    it('are rejected before contact with strict', async () => {
-      const tasks = [stop(), ...withResult(query, () => []), copy()];
-      await assert.rejects(site.play({ tasks }, '', { strict: true }), /dist\/v/);
-      assert.deepEqual(site.contacted, []);
+    it('cause no warning if the play allows missing-source', async () => {
+      const built = withResult(query, ({ stdout }) => [build(stdout.trim(), {})]);
+      const { exitCode } = await site.play({ allow: ['missing-source'], tasks: [stop(), ...built, copy()] });
+      assert.deepEqual([exitCode, site.output, warnings()], [0, '7', []]);
+    });
+
+    it('fail their task if no earlier task creates them', async () => {
+      const result = await site.play({ tasks: [stop(), ...withResult(query, () => []), copy()] });
+      assert.deepEqual([result.exitCode, result.warnings.map(({ code }) => code)], [2, ['missing-source']]);
+      assert.match(result.errors[0]?.what ?? '', /dist\/v/);
     });
 
     it('cause a warning before the first change if a later step reads them', async () => {

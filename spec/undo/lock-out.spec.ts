@@ -38,7 +38,7 @@ describe('the rule lock-out @full', () => {
   const run = (plays: Partial<Play>[], options: Partial<RunOptions> = {}) =>
     world().run(
       { plays: plays.map((play, i) => ({ name: `p${i}`, hosts: 'all', ...play })) },
-      { connect, strict: 3, ...options },
+      { connect, ...options },
     );
   const inventory = parseInventory(
     'all: { hosts: { here: , there: }, vars: { ansible_connection: local } }',
@@ -119,12 +119,6 @@ describe('the rule lock-out @full', () => {
       ]);
       if (how === 'the test') assert.match(JSON.stringify(events), /confirmed\(\{ login.*allow: /);
     });
-
-  it('only warns at level 2', async () => {
-    const { exitCode, said } = await run([{ tasks: [keys('bad')] }], { strict: 2 });
-    assert.deepEqual([exitCode, world().sh('cat .ssh/here')], [0, 'bad']);
-    assert.match(said, /you may be locked out/);
-  });
 
   const allow = ['lock-out'] as const;
   for (const [who, play] of Object.entries({

@@ -54,7 +54,7 @@ cp key.pub .ssh/former; touch .ssh/own`);
         action({ title: 'work', run: script }),
       ];
       const events: RunEvent[] = [];
-      const options = { inventory, strict: 3, undo: world().store, journal: false } as const;
+      const options = { inventory, undo: world().store, journal: false } as const;
       const plays = [{ name: 'p', hosts: 'all', tasks }];
       const { exitCode } = await run({ plays }, { ...options, onEvent: (event) => void events.push(event) });
       return `${exitCode}, ${world().sh('wc -l <.ssh/former')} keys: ${saidIn(events)}`;

@@ -27,8 +27,7 @@ describe('undo after a failed run without changes @full', () => {
     await start('one.mjs', [write()]);
   });
 
-  async function undo(strict = 4, run?: number | string, request: Partial<RunRequest> = {}) {
-    world().sh(`echo 'export default { strict: ${strict} }' >../ts-play.config.mjs`);
+  async function undo(run?: number | string, request: Partial<RunRequest> = {}) {
     const events: RunEvent[] = [];
     const { exitCode, errors } = await undoRun(
       run,
@@ -53,12 +52,12 @@ describe('undo after a failed run without changes @full', () => {
       start('two.mjs', [refused()]).then(() => world().sh('rm ../one.mjs')),
   };
   for (const [title, prepare] of Object.entries(STOPPED))
-    it(`stops at level 4, and names the command for the other run, after ${title}`, async () => {
+    it(`stops, and names the command for the other run, after ${title}`, async () => {
       await prepare();
       const { exitCode, content, command, said } = await undo();
       assert.deepEqual([exitCode, content, command], [2, 'new', '1'], said);
-      assert.match(said, /belongs to one\.mjs\nwith strict level 4, other-playbook is an error/);
-      assert.deepEqual(await undo(4, command), { exitCode: 0, content: 'old', command: undefined, said: '' });
+      assert.match(said, /belongs to one\.mjs\nthis breaks the rule other-playbook/);
+      assert.deepEqual(await undo(command), { exitCode: 0, content: 'old', command: undefined, said: '' });
     });
 
   const rename = () => world().sh('rm ../one.mjs');
@@ -77,7 +76,7 @@ describe('undo after a failed run without changes @full', () => {
     'a failure with another inventory': () => start('two.mjs', [refused()], { inventory: 'staging' }),
   };
   for (const [title, prepare] of Object.entries(CORRECT))
-    it(`continues at level 4 after ${title}`, async () => {
+    it(`continues after ${title}`, async () => {
       await prepare();
       const { exitCode, content, said } = await undo();
       assert.deepEqual([exitCode, content], [0, 'old'], said);
@@ -88,28 +87,17 @@ describe('undo after a failed run without changes @full', () => {
     assert.deepEqual([(await undo()).exitCode, world().sh('ls; cat f')], [0, 'f\nnew']);
   });
 
-  for (const failing of [invalid, refused])
-    it(`only warns at level 3 if a task is ${failing.name}`, async () => {
-      await start('two.mjs', [failing()]);
-      const { exitCode, content, said } = await undo(3);
-      assert.deepEqual([exitCode, content], [0, 'old']);
-      assert.match(
-        said,
-        /^undo includes the earlier run of one\.mjs at \S+, because the last run has failed without a change$/,
-      );
-    });
-
   describe('without a journal', () => {
     it('stops, and names the records of the other run', async () => {
       await start('two.mjs', [invalid()]);
-      const { exitCode, content, command } = await undo(4, undefined, { journal: false });
+      const { exitCode, content, command } = await undo(undefined, { journal: false });
       assert.deepEqual([exitCode, content], [2, 'new']);
-      assert.equal((await undo(4, command, { journal: false })).content, 'old');
+      assert.equal((await undo(command, { journal: false })).content, 'old');
     });
 
     it('continues after a failure of the same playbook in a second checkout', async () => {
       await start('/builds/7/one.mjs', [invalid()]);
-      assert.equal((await undo(4, undefined, { journal: false })).content, 'old');
+      assert.equal((await undo(undefined, { journal: false })).content, 'old');
     });
   });
 });

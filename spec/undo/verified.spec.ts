@@ -15,10 +15,7 @@ describe('the result of undo @ci', () => {
     ]);
     world().sh('echo edited >g');
     const asked: unknown[] = [];
-    const { exitCode, said } = await world().undo(
-      { approve: (all) => asked.push(all) > 0 },
-      { strict: true },
-    );
+    const { exitCode, said } = await world().undo({ approve: (all) => asked.push(all) > 0 });
     assert.deepEqual([exitCode, asked.length, world().sh('cat f g')], [2, 1, 'old\nedited']);
     assert.match(said, /g: it has changed since the run/);
   });

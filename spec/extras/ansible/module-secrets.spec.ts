@@ -128,7 +128,7 @@ describe('the no_log values of ansibleModule @full', function () {
       'site.mjs': playbook(`client('exit'), ansibleModule('issuer', {})`),
     });
     chmodSync(project.path('bin/ansible'), 0o755);
-    const env = { PATH: `${project.path('bin')}:${process.env['PATH']}`, TS_PLAY_STRICT: '4' };
+    const env = { PATH: `${project.path('bin')}:${process.env['PATH']}` };
     const { code, stdout, stderr } = await project.within(
       () => project.run('site.mjs', '-i', 'hosts', '--check'),
       env,

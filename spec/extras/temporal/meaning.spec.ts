@@ -133,14 +133,14 @@ describe('a run through workers @full', function () {
     assert.deepEqual(unsliced, []);
   });
 
-  it('stops the other slices and batches with strict after a task with once has failed', async () => {
+  it('stops the other slices and batches after a task with once has failed', async () => {
     const play = (failing: string) => ({
       hosts: 'up',
       serial: 4,
       maxFailed: 6,
       tasks: [item('migrate', failing), item('log')],
     });
-    const { same, unsliced } = await compare(fixed([play('none'), play('h1')], { strict: true }));
+    const { same, unsliced } = await compare(fixed([play('none'), play('h1')]));
     assert.equal(same.log.filter((line) => line.startsWith('p0own')).length, 7);
     assert.deepEqual(
       same.log.filter((line) => line.startsWith('p1own')),
@@ -159,14 +159,11 @@ describe('a run through workers @full', function () {
 
   it('gives a task with once to the first host that reaches its step, in any batch or slice', async () => {
     const { same } = await compare({
-      ...fixed(
-        [
-          { hosts: 'up', serial: 2, only: 'h3 h4 h5', steps: [[item('once')]] },
-          { hosts: 'odd', tasks: [item('facts', 'h1', 'h2')] },
-          { hosts: 'odd', strategy: 'free', steps: [[item('fail', 'h1')]], tasks: [item('once')] },
-        ],
-        { strict: true },
-      ),
+      ...fixed([
+        { hosts: 'up', serial: 2, only: 'h3 h4 h5', steps: [[item('once')]] },
+        { hosts: 'odd', tasks: [item('facts', 'h1', 'h2')] },
+        { hosts: 'odd', strategy: 'free', steps: [[item('fail', 'h1')]], tasks: [item('once')] },
+      ]),
       slice: 1,
     });
     assert.deepEqual(
@@ -190,12 +187,12 @@ export default { plays: [{ name: 'meet', hosts: 'all', tasks: ({ name, facts }) 
     assert.equal(code, 0, output);
   });
 
-  it('stops all hosts for anyErrorsFatal at level 3', async () => {
+  it('stops all hosts for anyErrorsFatal', async () => {
     const play = { hosts: 'odd', anyErrorsFatal: true, tasks: [item('fail', 'h1')] };
-    assert.deepEqual((await compare(fixed([play], { strict: 3, forks: 1 }))).same.log, ['p0own h1 fail']);
+    assert.deepEqual((await compare(fixed([play], { forks: 1 }))).same.log, ['p0own h1 fail']);
   });
 
-  it('ends at level 2 after a play in which every host has failed, unless the play allows that', async () => {
+  it('ends after a play in which every host has failed, unless the play allows that', async () => {
     const failing = (host: string) => ({ hosts: host, tasks: [item('fail', host)] });
     const last = { hosts: 'h3', tasks: [item('log')] };
     const plays = [
@@ -204,7 +201,7 @@ export default { plays: [{ name: 'meet', hosts: 'all', tasks: ({ name, facts }) 
       last,
       { ...last, always: true },
     ];
-    const { same } = await compare(fixed(plays, { strict: 2 }));
+    const { same } = await compare(fixed(plays));
     assert.deepEqual(same.log, ['p0own h1 fail', 'p1own h2 fail', 'p3own h3 log']);
   });
 

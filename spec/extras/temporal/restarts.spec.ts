@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { chmodSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { seededBytes } from '../../support/seeded-bytes.ts';
 import { type Program, useFleet } from './support/fleet.ts';
@@ -52,21 +52,19 @@ export default { plays: [${plays}] };`,
     assert.ok(readFileSync(join(fleet().out, 'large'), 'utf8') === large);
   });
 
-  it('gives all zones the values of the first worker, and names the task that differs from the client', async () => {
-    const play = `{ name: 'release', hosts: 'e1,w1', tasks: [log('by-' + process.env.WORKER)] }`;
+  it('names the task that differs from the client, and changes no host', async () => {
+    const { code, output } = await submit(
+      `{ name: 'release', hosts: 'e1,w1', tasks: [log('by-' + process.env.WORKER)] }`,
+    ).ended;
+    assert.deepEqual([code, fleet().lines('log')], [1, []], output);
+    assert.match(output, /the task "by-main" on e1 differs .* reads WORKER from the environment.* with -e/s);
+  });
+
+  it('gives all zones the values of the first worker if they may differ', async () => {
+    const play = `{ name: 'release', hosts: 'e1,w1', allow: ['temporal-values'], tasks: [log('by-' + process.env.WORKER)] }`;
     const { code, output } = await submit(play).ended;
     assert.deepEqual([code, fleet().lines('log').toSorted()], [0, ['by-main main', 'by-main west']], output);
-    assert.match(
-      output,
-      /warning: the task "by-main" on e1 differs .* reads WORKER from the environment.* with -e/,
-    );
     assert.match(output, /unsliced .* other values on a worker of the task queue "west"/);
-    fleet().clear();
-    fleet().write({ 'ts-play.config.json': '{ "strict": true }' });
-    const strict = await submit(play).ended;
-    rmSync(join(fleet().project, 'ts-play.config.json'));
-    assert.deepEqual([strict.code, fleet().lines('log')], [1, []], strict.output);
-    assert.match(strict.output, /the task "by-main" on e1 differs/);
   });
 
   it("warns if the first worker's inventory lists fewer hosts than the client's", async () => {

@@ -21,8 +21,8 @@ const inventory = parseInventory(
   "all: {children: {web: {hosts: {'w[1:30]': }}, db: {hosts: {d: }}}}",
   'i.yml',
 );
-const prepared = (play: Partial<Play>, strict = true) =>
-  prepareRun({ plays: [{ name: 'p', hosts: 'all', ...play }] }, { inventory, strict }, true);
+const prepared = (play: Partial<Play>) =>
+  prepareRun({ plays: [{ name: 'p', hosts: 'all', ...play }] }, { inventory }, true);
 const valuesIn = (play: () => Partial<Play>) => asRun(async () => valuesOf(await prepared(play())));
 const write = (content: string) => file({ path: '/a', content }, { title: 'a' });
 
@@ -96,10 +96,10 @@ describe('the values of a playbook on Temporal @ci', () => {
       assert.equal(firstDifference(first, await valuesAt(1, 'two')), expected);
     });
 
-  it('do not call a step that takes an argument without strict', async () => {
+  it('do not call a step that takes an argument, if its role allows early-error', async () => {
     let count = 0;
-    const roles = [playSteps('r', [(_) => void count++])];
-    await asRun(async () => valuesOf(await prepared({ roles }, false)));
+    const roles = [playSteps('r', [(_) => void count++], { allow: ['early-error'] })];
+    await asRun(async () => valuesOf(await prepared({ roles })));
     assert.equal(count, 0);
   });
 

@@ -25,7 +25,7 @@ function tasksOf(host: string, items: readonly Item[] = []): readonly Task[] {
   });
 }
 
-describe('failure handling at strict level 2 @ci', () => {
+describe('failure handling @ci', () => {
   for (const [title, { plays, result }] of Object.entries(SCENARIOS))
     it(`runs the expected tasks if ${title}`, async () => {
       const ran = new Map<string, string>();
@@ -40,7 +40,7 @@ describe('failure handling at strict level 2 @ci', () => {
       const own = plays.map(
         (play): Partial<Play> => ({ ...play, tasks: ({ name }) => tasksOf(name, play.tasks) }),
       );
-      const { exitCode } = await site.run(own, { strict: 2 });
+      const { exitCode } = await site.run(own);
       assert.equal([...names.map((name) => ran.get(name)), exitCode].join('|'), result);
     });
 });

@@ -30,13 +30,13 @@ describe('a play in batches', () => {
     );
   });
 
-  it("shows a gate's warning once, and continues in strict mode", async () => {
+  it("shows a gate's warning once, and continues", async () => {
     const site = new Site();
     const gate = recordingGate([], ({ warn }) => {
       warn?.('a doubt');
       return [];
     });
-    assert.equal((await site.run([{ serial: 1, gates: [gate], tasks }], { strict: 4 })).exitCode, 0);
+    assert.equal((await site.run([{ serial: 1, gates: [gate], tasks }])).exitCode, 0);
     assert.deepEqual(
       site.of('warning').map(({ text }) => text),
       ['a doubt'],

@@ -5,36 +5,32 @@ import { Site } from '../site.ts';
 import { action, thing } from '../things.ts';
 
 /** What h2 has run after a play whose only host has failed, followed by the codes of the warnings. */
-async function outcome(strict: boolean | number, first: Partial<Play> = {}, second: Partial<Play> = {}) {
+async function outcome(first: Partial<Play> = {}, second: Partial<Play> = {}) {
   const site = new Site((_, { code }) => (code.includes('do migrate') ? { code: 1 } : undefined));
   const plays = [
     { hosts: 'h1', tasks: [action({ name: 'migrate' })], ...first },
     { hosts: 'h2', tasks: [action({ name: 'deploy' })], ...second },
   ];
-  assert.equal((await site.run(plays, { strict })).exitCode, 2);
+  assert.equal((await site.run(plays)).exitCode, 2);
   return [...site.host('h2').done, ...site.of('warning').map(({ code }) => code)];
 }
 
 describe('a play in which every host has failed', () => {
-  it('ends the run at level 2, also if it tolerates unreachable hosts', async () => {
+  it('ends the run, also if it tolerates unreachable hosts', async () => {
     for (const play of [{}, { ignoreUnreachable: true, maxFailed: 1 }])
-      assert.deepEqual(await outcome(2, play), ['failed-play', 'run-stopped']);
-  });
-
-  it('causes a warning below level 2', async () => {
-    for (const strict of [false, true]) assert.deepEqual(await outcome(strict), ['deploy', 'failed-play']);
+      assert.deepEqual(await outcome(play), ['failed-play', 'run-stopped']);
   });
 
   it('causes no warning if later plays have no host left', async () => {
-    assert.deepEqual(await outcome(2, {}, { hosts: 'h1' }), []);
+    assert.deepEqual(await outcome({}, { hosts: 'h1' }), []);
   });
 
   it('lets later plays run with allow or always', async () => {
-    assert.deepEqual(await outcome(2, { allow: ['failed-play'] }), ['deploy']);
-    assert.deepEqual(await outcome(2, {}, { always: true }), ['deploy']);
+    assert.deepEqual(await outcome({ allow: ['failed-play'] }), ['deploy']);
+    assert.deepEqual(await outcome({}, { always: true }), ['deploy']);
   });
 
-  it('also ends the run at level 2 if only its first batch has failed, unless maxFailed tolerates that', async () => {
+  it('also ends the run if only its first batch has failed, unless maxFailed tolerates that', async () => {
     async function later(more: Partial<Play>) {
       const site = new Site((host, { code }) =>
         host === 'h1' && code.includes('do a') ? { code: 1 } : undefined,
@@ -43,7 +39,7 @@ describe('a play in which every host has failed', () => {
         { serial: 1, tasks: [action({ name: 'a' })], ...more },
         { hosts: 'h9', tasks: [action({ name: 'later' })] },
       ];
-      await site.run(plays, { strict: 2 });
+      await site.run(plays);
       const warning = site.of('warning').find(({ code }) => code === 'failed-play');
       return [site.host('h9').done, /^all hosts (.*?) play/.exec(warning?.text ?? '')?.[1]];
     }
@@ -70,7 +66,7 @@ describe('a play in which every host has failed', () => {
           { serial: 1, tasks, ...more },
           { hosts: 'h9', tasks },
         ],
-        { strict: 2, ...options },
+        { ...options },
       );
       assert.equal(
         site
@@ -91,17 +87,17 @@ describe('a play in which every host has failed', () => {
     ];
     const failing = new Site((_, { code }) => (code.includes('do migrate') ? { code: 1 } : undefined));
     await failing.run(plays);
-    assert.deepEqual([...failing.host('h2').done], ['announce', 'deploy', 'reopen']);
+    assert.deepEqual([...failing.host('h2').done], ['announce', 'reopen']);
     const progress = new Progress();
     for (const event of failing.events) progress.take(event);
     const repaired = new Site();
     await repaired.run(plays, { finished: (...role) => progress.finished(...role) });
-    assert.deepEqual([...repaired.host('h2').done], ['reopen']);
+    assert.deepEqual([...repaired.host('h2').done], ['deploy', 'reopen']);
   });
 
   it('is rejected if it allows a word that is no rule', async () => {
     await assert.rejects(
-      outcome(2, { allow: ['failed-plays' as 'failed-play'] }),
+      outcome({ allow: ['failed-plays' as 'failed-play'] }),
       ({ what, next }: { what: string; next: string }) =>
         /^allow of play/.test(what) && next.includes('failed-play'),
     );

@@ -17,7 +17,6 @@ describe('a play after a handler with oneAtATime has failed on its last host', (
     const connect = withNotices(site, { h3: [`marker /owed/web--restart@2.a.b ${turn},`] });
     const { errors } = await site.run([...before, { serial: 1, roles: roles(), ...play }], {
       connect,
-      strict: 3,
       ...options,
     });
     const order = site.of('role-end').flatMap(({ host, role }) => (role === 'web' ? host : []));
@@ -31,7 +30,6 @@ describe('a play after a handler with oneAtATime has failed on its last host', (
   });
 
   const fixed: Record<string, readonly [Partial<Play>, Partial<RunOptions>]> = {
-    'below level 3': [{}, { strict: 2 }],
     'in check mode': [{}, { check: true }],
     'for a saved plan': [{}, { refuse: () => undefined }],
     'with the declaration': [{ allow: ['failed-host-later'] }, {}],

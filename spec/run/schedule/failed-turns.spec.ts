@@ -67,11 +67,11 @@ describe('the run after a handler with oneAtATime has failed on the second host 
     assert.equal(await restarts(set('very good'), { forks: 1 }), 'ab 0');
   });
 
-  it('begins the batches with that host at level 3 @ci', async () => {
-    assert.equal(await restarts({ ...set('bad'), serial: 1 }, { strict: 3 }), 'b 2');
+  it('begins the batches with that host @ci', async () => {
+    assert.equal(await restarts({ ...set('bad'), serial: 1 }), 'b 2');
     const said: string[] = [];
     const onEvent: RunOptions['onEvent'] = (event) => event.type === 'warning' && said.push(event.text);
-    assert.equal(await restarts({ ...set('good'), serial: 1 }, { strict: 3, onEvent }), 'ba 0');
+    assert.equal(await restarts({ ...set('good'), serial: 1 }, { onEvent }), 'ba 0');
     assert.match(said.join(), /play "p" changes its order, and begins with b, where "restart .*" has failed/);
   });
 
@@ -81,7 +81,7 @@ describe('the run after a handler with oneAtATime has failed on the second host 
       const notify = { name: `reload ${name}`, script, oneAtATime: 'the proxy' };
       return [file({ path: place.path(`proxy-${name}`), content: '' }, { notify })];
     };
-    assert.equal(await restarts({ tasks, serial: 1 }, { strict: 3 }), 'ab 0');
+    assert.equal(await restarts({ tasks, serial: 1 }), 'ab 0');
   });
 
   it('holds the other host if that host fails before its handler @ci', async () => {

@@ -5,7 +5,6 @@ import type { Play } from '../../../lib/model/play.ts';
 import { names, role, Site } from '../site.ts';
 import { action } from '../things.ts';
 
-const LEVEL = { strict: 3 } as const;
 const act = (name: string, options = {}) => action({ name }, options);
 const done = (site: Site) => names.map((name) => site.host(name).done.join());
 const count = (site: Site, code: string) => site.of('warning').filter((each) => each.code === code).length;
@@ -15,7 +14,7 @@ async function until(holds: () => boolean): Promise<void> {
 
 describe('a failure in a play with anyErrorsFatal', () => {
   /** The action `check` fails on h1 while it is running on the other hosts. */
-  async function run(play: Partial<Play>, strict: 2 | 3 = 3, later: readonly Partial<Play>[] = []) {
+  async function run(play: Partial<Play>, later: readonly Partial<Play>[] = []) {
     let begun = 0;
     const site: Site = new Site(async (host, { code }) => {
       if (host === 'h1' && code.includes('do slow')) await until(() => site.host('h3').done.includes('slow'));
@@ -26,7 +25,7 @@ describe('a failure in a play with anyErrorsFatal', () => {
       );
       return host === 'h1' ? { code: 1 } : undefined;
     });
-    const { hosts } = await site.run([{ anyErrorsFatal: true, ...play }, ...later], { strict });
+    const { hosts } = await site.run([{ anyErrorsFatal: true, ...play }, ...later]);
     return { site, done: done(site), outcomes: names.map((name) => hosts[name]?.outcome) };
   }
   const tasks = [act('check'), act('deploy')];
@@ -44,27 +43,12 @@ describe('a failure in a play with anyErrorsFatal', () => {
     assert.ok(!site.of('role-end').some(({ ok }) => ok));
   });
 
-  it('only warns below level 3, and not with the declaration', async () => {
+  it('lets the other hosts finish with the declaration', async () => {
     const allow = ['change-after-failure'] as const;
-    for (const [play, strict, warnings] of [
-      [{ tasks }, 2, 1],
-      [{ tasks, allow }, 3, 0],
-      [
-        {
-          roles: [
-            playSteps(
-              'r',
-              tasks.map((task) => () => () => [task]),
-              { allow },
-            ),
-          ],
-        },
-        3,
-        0,
-      ],
-    ] as const) {
-      const { site, done } = await run(play, strict);
-      assert.deepEqual([done[1], count(site, 'change-after-failure')], ['check,deploy', warnings]);
+    const steps = tasks.map((task) => () => () => [task]);
+    for (const play of [{ tasks, allow }, { roles: [playSteps('r', steps, { allow })] }]) {
+      const { site, done } = await run(play);
+      assert.deepEqual([done[1], count(site, 'change-after-failure')], ['check,deploy', 0]);
     }
   });
 
@@ -82,14 +66,13 @@ describe('a failure in a play with anyErrorsFatal', () => {
     assert.deepEqual((await run({ tasks, serial: 1, maxFailed: 1 })).done, ['', '', '']);
   });
 
-  it('does not announce a later role, unless the level is lower or the play lets the hosts finish', async () => {
-    for (const [anyErrorsFatal, strict, expected] of [
-      [true, 3, false],
-      [true, 2, true],
-      [false, 3, true],
+  it('does not announce a later role, unless the play lets the hosts finish', async () => {
+    for (const [anyErrorsFatal, expected] of [
+      [true, false],
+      [false, true],
     ] as const) {
       const roles = ['check', 'deploy'].map((name) => role(name, () => () => [act(name)])());
-      const { site } = await run({ anyErrorsFatal, roles }, strict);
+      const { site } = await run({ anyErrorsFatal, roles });
       assert.equal(
         site.of('role').some(({ role }) => role === 'deploy'),
         expected,
@@ -103,9 +86,7 @@ describe('a failure in a play with anyErrorsFatal', () => {
       ...block({ tasks, always: [act('slow', { notify }), flushHandlers()] }),
       ...block({ tasks: [act('other')], always: [act('never')] }),
     ];
-    const { done } = await run({ tasks: own, undo: [act('undo')] }, 3, [
-      { always: true, tasks: [act('end')] },
-    ]);
+    const { done } = await run({ tasks: own, undo: [act('undo')] }, [{ always: true, tasks: [act('end')] }]);
     assert.deepEqual(done.slice(0, 2), ['slow,restart,undo,end', 'check,slow,restart,undo,end']);
   });
 
@@ -121,7 +102,7 @@ describe('a failure in a play with anyErrorsFatal', () => {
     ])
       assert.equal((await run({ tasks: [...first, act('deploy')] })).done[1], 'check,deploy');
     const site = new Site(undefined, ['h1']);
-    await site.run([{ anyErrorsFatal: true, tasks }], LEVEL);
+    await site.run([{ anyErrorsFatal: true, tasks }]);
     assert.equal(done(site)[1], 'check,deploy');
   });
 });
@@ -129,35 +110,28 @@ describe('a failure in a play with anyErrorsFatal', () => {
 describe('a failed task with oneAtATime', () => {
   const turn = (name: string, options = {}) => act(name, { oneAtATime: 'app', ...options });
   /** The first restart fails. */
-  async function run(plays: readonly Partial<Play>[], strict: 2 | 3 = 3) {
+  async function run(plays: readonly Partial<Play>[]) {
     let restarts = 0;
     const site = new Site((_, { code }) =>
       code.includes('do restart') && ++restarts === 1 ? { code: 1 } : undefined,
     );
-    const { exitCode } = await site.run(plays, { strict });
+    const { exitCode } = await site.run(plays);
     return { site, found: [restarts, exitCode, count(site, 'failed-turn')] };
   }
 
-  for (const [title, play, strict, expected] of [
-    ['holds the other hosts', { tasks: [turn('restart')] }, 3, [1, 2, 0]],
-    ['holds later batches', { tasks: [turn('restart')], serial: 1, maxFailed: 2 }, 3, [1, 2, 0]],
-    ['only warns below level 3', { tasks: [turn('restart')] }, 2, [3, 2, 1]],
-    [
-      'holds no host with the declaration',
-      { tasks: [turn('restart')], allow: ['failed-turn'] },
-      3,
-      [3, 2, 0],
-    ],
-    ['holds no host with ignoreFailure', { tasks: [turn('restart', { ignoreFailure: true })] }, 3, [3, 0, 0]],
+  for (const [title, play, expected] of [
+    ['holds the other hosts', { tasks: [turn('restart')] }, [1, 2, 0]],
+    ['holds later batches', { tasks: [turn('restart')], serial: 1, maxFailed: 2 }, [1, 2, 0]],
+    ['holds no host with the declaration', { tasks: [turn('restart')], allow: ['failed-turn'] }, [3, 2, 0]],
+    ['holds no host with ignoreFailure', { tasks: [turn('restart', { ignoreFailure: true })] }, [3, 0, 0]],
     [
       'holds no host if its retry succeeds',
       { tasks: [turn('restart', { retry: { attempts: 2, delay: 0.01 } })] },
-      3,
       [4, 0, 0],
     ],
   ] as const)
     it(title, async () => {
-      const { site, found } = await run([play], strict);
+      const { site, found } = await run([play]);
       assert.deepEqual(found, expected);
       assert.ok(count(site, 'retry') <= 1);
     });

@@ -20,40 +20,39 @@ const codes = (site: Site) => site.of('warning').map(({ code }) => code);
 
 describe('a task with once that has succeeded before its role failed', () => {
   /** Fails at `deploy`, and then resumes. `between` may damage the stored results. */
-  async function resume(play: Partial<Play>, strict: 2 | 3, between = (_: Map<string, ScriptResult>) => {}) {
+  async function resume(play: Partial<Play>, between = (_: Map<string, ScriptResult>) => {}) {
     const results = new Map<string, ScriptResult>();
     const first = new Site((_, { code }) =>
       code.includes('do deploy') ? { code: 1 } : code.includes('do token') ? 'first' : undefined,
     );
-    await first.run([play], withEarlierRuns<Partial<RunOptions>>({ strict }, { results }));
+    await first.run([play], withEarlierRuns<Partial<RunOptions>>({}, { results }));
     between(results);
     const resumed = new Progress();
     for (const event of first.events) resumed.take(event);
     const site = new Site((_, { code }) => (code.includes('do token') ? 'second' : undefined));
-    const options: Partial<RunOptions> = { strict, finished: (...role) => resumed.finished(...role) };
+    const options: Partial<RunOptions> = { finished: (...role) => resumed.finished(...role) };
     const { errors } = await site.run([play], withEarlierRuns(options, { results, resumed }));
     return { done: done(site), codes: codes(site), errors };
   }
   const tasks = [once('migrate'), deploy];
 
-  it('is skipped at level 3', async () => {
-    assert.deepEqual(await resume({ tasks }, 3), {
+  it('is skipped', async () => {
+    assert.deepEqual(await resume({ tasks }), {
       done: ['deploy', 'deploy', 'deploy'],
       codes: [],
       errors: [],
     });
   });
 
-  it('runs again below level 3, with a warning unless the play allows it', async () => {
+  it('runs again if the play allows it', async () => {
     const expected = { done: ['migrate,deploy', 'deploy', 'deploy'], errors: [] };
-    assert.deepEqual(await resume({ tasks }, 2), { ...expected, codes: ['repeated-once'] });
-    assert.deepEqual(await resume({ tasks, allow: ['repeated-once'] }, 3), { ...expected, codes: [] });
+    assert.deepEqual(await resume({ tasks, allow: ['repeated-once'] }), { ...expected, codes: [] });
   });
 
-  it('stops the run at level 3 if a cleanup may have reverted it', async () => {
-    const { done, errors } = await resume({ tasks: block({ tasks, always: [action({ name: 'end' })] }) }, 3);
+  it('stops the run if a cleanup may have reverted it', async () => {
+    const { done, errors } = await resume({ tasks: block({ tasks, always: [action({ name: 'end' })] }) });
     assert.equal(done[0], 'end');
-    assert.match(errors[0]?.why ?? '', /repeated-once is an error/);
+    assert.match(errors[0]?.why ?? '', /the rule repeated-once/);
   });
 
   const sharing = (title: string) =>
@@ -61,7 +60,7 @@ describe('a task with once that has succeeded before its role failed', () => {
   const shared = { tasks: [...sharing('token'), deploy] };
 
   it('gives every host its stored result', async () => {
-    assert.deepEqual(await resume(shared, 3), {
+    assert.deepEqual(await resume(shared), {
       done: names.map(() => 'first,deploy'),
       codes: [],
       errors: [],
@@ -72,7 +71,7 @@ describe('a task with once that has succeeded before its role failed', () => {
     const other = withResult(once('other'), ({ stdout }) => [action({ name: `other${stdout}` })], {
       shared: true,
     });
-    const { done } = await resume({ tasks: [...other, ...shared.tasks] }, 3);
+    const { done } = await resume({ tasks: [...other, ...shared.tasks] });
     assert.deepEqual(
       done,
       names.map(() => 'other,first,deploy'),
@@ -80,7 +79,7 @@ describe('a task with once that has succeeded before its role failed', () => {
   });
 
   it('fails every host if its result is not stored', async () => {
-    const { done, errors } = await resume(shared, 3, (results) => results.clear());
+    const { done, errors } = await resume(shared, (results) => results.clear());
     assert.deepEqual(done, ['', '', '']);
     assert.match(errors[0]?.what ?? '', /shared result of "token" is not available/);
   });
@@ -93,9 +92,9 @@ describe('a task with once that has succeeded before its role failed', () => {
 });
 
 describe('a task with once, if a host goes first after its failure', () => {
-  async function run(tasks: readonly Task[], more: Partial<Play> = {}, failed = 'h2', strict: 2 | 3 = 3) {
+  async function run(tasks: readonly Task[], more: Partial<Play> = {}, failed = 'h2') {
     const site = new Site();
-    const options = withEarlierRuns<Partial<RunOptions>>({ strict }, { failed: [[failed]] });
+    const options = withEarlierRuns<Partial<RunOptions>>({}, { failed: [[failed]] });
     const { errors } = await site.run([{ serial: 1, tasks, ...more }], options);
     const said = [
       ...site.of('warning').map(({ text }) => text),
@@ -128,47 +127,36 @@ describe('a task with once, if a host goes first after its failure', () => {
     assert.equal((await run([once('m')], { order: 'shuffle' })).length, 1);
   });
 
-  it('stays on the usual host below level 3, and with the declaration', async () => {
-    assert.deepEqual(await run([once('m')], {}, 'h2', 2), ['m||']);
+  it('stays on the usual host with the declaration', async () => {
     assert.deepEqual(await run([once('m')], { allow: ['failed-host-later'] }), ['m||']);
   });
 });
 
 describe('the hosts that wait for a failed task with once', () => {
-  async function run(tasks: NonNullable<Play['tasks']>, options: Partial<RunOptions>) {
+  async function run(tasks: NonNullable<Play['tasks']>) {
     const site = new Site((_, { code }) => (code.includes('do migrate') ? { code: 1 } : undefined));
-    const { errors } = await site.run([{ tasks }], options);
+    const { errors } = await site.run([{ tasks }]);
     return { h2: done(site)[1], codes: codes(site), error: errors.find(({ host }) => host === 'h2')?.what };
   }
 
-  it('continue without strict, with one warning', async () => {
-    assert.deepEqual(await run([once('migrate'), deploy], {}), {
-      h2: 'deploy',
-      codes: ['failed-once'],
-      error: undefined,
-    });
-  });
-
   it('continue if the task ignores its failure', async () => {
-    const found = await run([once('migrate', { ignoreFailure: true }), deploy], { strict: true });
+    const found = await run([once('migrate', { ignoreFailure: true }), deploy]);
     assert.deepEqual(found, { h2: 'deploy', codes: [], error: undefined });
   });
 
   it('fail if a follow-up task has failed, but not for a later task', async () => {
     const migrate = action({ name: 'migrate' });
-    const following = await run([...withResult(once('ask'), () => [migrate]), deploy], { strict: true });
+    const following = await run([...withResult(once('ask'), () => [migrate]), deploy]);
     assert.match(following.error ?? '', /has not succeeded on the first host/);
     const later: Play['tasks'] = ({ name }) => [
       ...withResult(once('ask'), () => []),
       name === 'h1' ? migrate : deploy,
     ];
-    assert.equal((await run(later, { strict: true })).h2, 'deploy');
+    assert.equal((await run(later)).h2, 'deploy');
   });
 
   it('learn that the first host does not have the task', async () => {
-    const { error } = await run(({ name }) => (name === 'h1' ? [deploy] : [once('a'), deploy]), {
-      strict: true,
-    });
+    const { error } = await run(({ name }) => (name === 'h1' ? [deploy] : [once('a'), deploy]));
     assert.match(error ?? '', /the first host has not run it/);
   });
 });

@@ -6,7 +6,6 @@ import type { TaskHost } from '../../../lib/model/play.ts';
 import { names, role, Site } from '../site.ts';
 import { action } from '../things.ts';
 
-const STRICT = { strict: true };
 const once = (name: string, title = name) => action({ name }, { once: true, title });
 const deploy = action({ name: 'deploy' });
 const done = (site: Site) => names.map((name) => site.host(name).done.join());
@@ -14,7 +13,7 @@ const codes = (site: Site) => site.of('warning').map(({ code }) => code);
 const failing = () => new Site((_, { code }) => (code.includes('do migrate') ? { code: 1 } : undefined));
 
 describe('the hosts that do not run a task with once', () => {
-  it('wait for it without strict', async () => {
+  it('wait for it', async () => {
     const site = new Site(async (_, { code }) => {
       for (let count = 0; count < 200 && code.includes('do migrate'); count += 1) await turn();
       return undefined;
@@ -29,25 +28,20 @@ describe('the hosts that do not run a task with once', () => {
   for (const serial of [1, 3])
     it(`continue if its title contains a value of the host, in batches of ${serial}`, async () => {
       const site = new Site();
-      await site.run([{ serial, tasks: ({ name }) => [once(name), deploy] }], STRICT);
+      await site.run([{ serial, tasks: ({ name }) => [once(name), deploy] }]);
       assert.deepEqual(done(site), ['h1,deploy', 'deploy', 'deploy']);
     });
 
   it('continue if its follow-up tasks end the list', async () => {
     const site = new Site();
-    const { exitCode } = await site.run([{ tasks: withResult(once('ask'), () => [once('tell')]) }], STRICT);
+    const { exitCode } = await site.run([{ tasks: withResult(once('ask'), () => [once('tell')]) }]);
     assert.deepEqual([exitCode, codes(site), done(site)], [0, [], ['ask,tell', '', '']]);
   });
 
-  it('cause a warning if they skip a follow-up task without once', async () => {
-    for (const [hosts, warnings] of [
-      ['web', ['task-result']],
-      ['h1', []],
-    ] as const) {
-      const site = new Site();
-      await site.run([{ hosts, tasks: withResult(once('ask'), () => [deploy]) }]);
-      assert.deepEqual([codes(site), done(site)], [warnings, ['ask,deploy', '', '']]);
-    }
+  it('need no shared result if the play has one host', async () => {
+    const site = new Site();
+    await site.run([{ hosts: 'h1', tasks: withResult(once('ask'), () => [deploy]) }]);
+    assert.deepEqual([codes(site), done(site)], [[], ['ask,deploy', '', '']]);
   });
 
   it('do not take the result of an earlier task with the same title', async () => {
@@ -57,26 +51,26 @@ describe('the hosts that do not run a task with once', () => {
       once('migrate', 'db'),
       deploy,
     ];
-    await site.run([{ tasks }], STRICT);
+    await site.run([{ tasks }]);
     assert.deepEqual(done(site), ['check', '', '']);
   });
 
   it('do not take the result of another item of a loop', async () => {
     const site = failing();
     const items = (host: string) => (host === 'h1' ? ['check', 'migrate'] : ['migrate']);
-    await site.run([{ tasks: ({ name }) => [...items(name).map((item) => once(item)), deploy] }], STRICT);
+    await site.run([{ tasks: ({ name }) => [...items(name).map((item) => once(item)), deploy] }]);
     assert.deepEqual(done(site), ['check', '', '']);
   });
 
   it('do not take the result of another task at the same position', async () => {
     const site = new Site();
-    await site.run([{ tasks: ({ name }) => [name === 'h1' ? once('a') : once('b'), deploy] }], STRICT);
+    await site.run([{ tasks: ({ name }) => [name === 'h1' ? once('a') : once('b'), deploy] }]);
     assert.deepEqual(done(site), ['a,deploy', '', '']);
   });
 
   it('continue if the playbook repeats the task for them', async () => {
     const site = new Site();
-    await site.run([{ tasks: ({ name }) => (name === 'h1' ? [once('a')] : [once('a'), deploy]) }], STRICT);
+    await site.run([{ tasks: ({ name }) => (name === 'h1' ? [once('a')] : [once('a'), deploy]) }]);
     assert.deepEqual(done(site), ['a', 'deploy', 'deploy']);
   });
 });
@@ -85,7 +79,7 @@ describe('the host of a task with once', () => {
   it('is in the first batch that has the role', async () => {
     const site = new Site();
     const db = defineRole({ name: 'db', appliesTo: ({ name }) => name !== 'h1', tasks: [once('migrate')] });
-    await site.run([{ serial: 1, roles: [db()], tasks: [deploy] }], STRICT);
+    await site.run([{ serial: 1, roles: [db()], tasks: [deploy] }]);
     assert.deepEqual(done(site), ['deploy', 'migrate,deploy', 'deploy']);
   });
 
@@ -102,7 +96,7 @@ describe('the host of a task with once', () => {
           return fails ? { code: 1 } : undefined;
         });
         const roles = [role('first', () => () => [action({ name: 'a' })])()];
-        await site.run([{ ...play, roles, tasks: [deploy, once('m')] }], STRICT);
+        await site.run([{ ...play, roles, tasks: [deploy, once('m')] }]);
         assert.deepEqual(done(site), [
           ...(fails ? ['', 'a,deploy,m'] : ['a,deploy,m', 'a,deploy']),
           'a,deploy',
@@ -113,7 +107,7 @@ describe('the host of a task with once', () => {
     const site = new Site((host, { code }) =>
       host === 'h1' && code.includes('do m') ? { code: 1 } : undefined,
     );
-    await site.run([{ serial: 1, maxFailed: 2, tasks: [once('m'), deploy] }], STRICT);
+    await site.run([{ serial: 1, maxFailed: 2, tasks: [once('m'), deploy] }]);
     assert.deepEqual(done(site), ['', '', '']);
   });
 
@@ -164,7 +158,7 @@ describe('the result of a task with once', () => {
   for (const serial of [1, 3])
     it(`reaches every host with shared, in batches of ${serial}`, async () => {
       const site = issuing();
-      await site.run([{ serial, tasks: join(true) }], { strict: 3 });
+      await site.run([{ serial, tasks: join(true) }]);
       assert.deepEqual(
         [done(site), codes(site)],
         [['h1-of-h1,m,deploy', 'h2-of-h1,deploy', 'h3-of-h1,deploy'], []],
@@ -190,9 +184,9 @@ describe('the result of a task with once', () => {
     }
   });
 
-  it('stops all hosts at level 3 if only one host would use it', async () => {
+  it('stops all hosts if only one host would use it', async () => {
     const site = issuing();
-    const { exitCode, errors } = await site.run([{ tasks: join(false) }], { strict: 3 });
+    const { exitCode, errors } = await site.run([{ tasks: join(false) }]);
     assert.deepEqual([exitCode, done(site)], [2, ['', '', '']]);
     assert.match(errors[0]?.next ?? '', /shared: true/);
   });

@@ -87,7 +87,6 @@ describe('a slice of a batch', () => {
     ] as const) {
       await inSlice({ tasks }, runBatch, {
         slice: { hasFirst: () => hasFirst, lacksOnceResults },
-        options: { strict: 3 },
       });
       assert.equal(done(), expected);
     }

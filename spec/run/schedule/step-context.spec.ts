@@ -108,11 +108,9 @@ describe('the tasks of a step', () => {
     }
   });
 
-  it('let later plays run at level 2 while one host is left', async () => {
+  it('let later plays run while one host is left', async () => {
     const site = failingOnH1();
-    await site.run([{ tasks: [action({ name: 'bad' })] }, { tasks: [action({ name: 'later' })] }], {
-      strict: 2,
-    });
+    await site.run([{ tasks: [action({ name: 'bad' })] }, { tasks: [action({ name: 'later' })] }]);
     assert.deepEqual([site.host('h2').done, site.of('warning')], [['bad', 'later'], []]);
   });
 });

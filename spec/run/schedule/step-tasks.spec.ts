@@ -223,7 +223,7 @@ describe('the event of a task of a custom type', () => {
       defineTask({ ...bare, resources })({ name: 'b', value: 'old' }),
       defineTask(bare)({ name: 'c', value: 'old' }),
     ];
-    const { events } = await run({ tasks }, { check: true, diff: true, strict: 3 });
+    const { events } = await run({ tasks }, { check: true, diff: true });
     assert.deepEqual(
       events.slice(1).map(({ status, dependsOn, preview }) => [status, dependsOn, preview !== undefined]),
       [
@@ -280,7 +280,6 @@ describe('the event of a task of a custom type', () => {
         inventory,
         check: true,
         diff: true,
-        strict: 3,
       });
       return { host: hosts[0], event: site.of('task')[0] };
     }
@@ -308,7 +307,6 @@ describe('a failure in check mode', () => {
     });
     await site.run([{ anyErrorsFatal: true, preTasks: [set('a')], tasks: [set('b')] }], {
       check: true,
-      strict: 3,
     });
     assert.deepEqual(
       site.of('task').flatMap(({ task, host, status }) => (task === 'b' ? `${host} ${status}` : [])),
@@ -359,15 +357,11 @@ describe('the surroundings of a step', () => {
         return state;
       },
     });
-    for (const [allow, strict, expected] of [
-      [[], 3, true],
-      [[], 2, false],
-      [['failed-turn'], 3, false],
+    for (const [allow, expected] of [
+      [[], true],
+      [['failed-turn'], false],
     ] as const) {
-      await run(
-        { allow, tasks: [placed({ name: 'a', value: 'old' })] },
-        { strict, playbookName: 'a/site.ts' },
-      );
+      await run({ allow, tasks: [placed({ name: 'a', value: 'old' })] }, { playbookName: 'a/site.ts' });
       assert.deepEqual(seen, [['h1', '["site.ts","p1","tasks",1,"h1"]', expected]]);
     }
   });
@@ -404,7 +398,7 @@ describe('the rules for a gate', () => {
       defineRole({ name: 's', allow: ['unknown-group'] })(),
     ];
     const site = new Site();
-    await site.run([{ roles, ...play }], { strict: true });
+    await site.run([{ roles, ...play }]);
     return site.of('gate')[0]?.reasons.length;
   }
   const allow = ['unknown-group'] as const;

@@ -46,15 +46,14 @@ describe('the event of a task', () => {
     const previews = async (options: Partial<RunOptions>) =>
       having('preview', await events(tasks, { ...REVIEW, ...options }));
 
-    it('from level 3, if it is selected and may run', async () => {
-      assert.deepEqual(await previews({ strict: 3 }), ['main', 'rescue']);
-      assert.deepEqual(await previews({ strict: 2 }), []);
+    it('if it is selected and may run', async () => {
+      assert.deepEqual(await previews({}), ['main', 'rescue']);
     });
 
     it('as the option says, and only in a dry run with diffs', async () => {
       assert.deepEqual(await previews({ diffScripts: true }), ['main', 'rescue']);
       for (const options of [{ diffScripts: false }, { diff: false }, { check: false }])
-        assert.deepEqual(await previews({ strict: 3, ...options }), []);
+        assert.deepEqual(await previews(options), []);
     });
   });
 

@@ -17,7 +17,7 @@ describe('withResult in a run with tags', () => {
       ...withResult(write('first', 'install'), () => [write('a', 'config')]),
       ...withResult(write('second', 'install', 'slow'), () => [write('b', 'config')]),
     ];
-    const { events } = await world.change(tasks, { strict: 4, ...options });
+    const { events } = await world.change(tasks, options);
     return events.flatMap((event) => (event.type === 'warning' ? `${event.code}: ${event.text}` : []));
   }
 

@@ -60,14 +60,14 @@ describe('what a rolling release says @full', function () {
   this.timeout('3m');
   const { deploy, docker, world, connect, tasks } = eachShop();
 
-  it('warns about Traefik in check mode and in a strict run, unless the play allows it @ci', async () => {
+  it('warns about Traefik in check mode and in a run, unless the play allows it @ci', async () => {
     const changed = { app: app('2', { labels: labels({ 'routers.shop.rule': 'b' }) }) };
     await deploy({ app: app('1', { labels: ROUTER }) });
     const allow = ['traefik-no-retry', 'traefik-changed-route'] as const;
     const playbook = definePlaybook({ plays: [{ name: 'p', hosts: 'all', allow, tasks: tasks(changed) }] });
     assert.equal((await world().run(playbook, { connect, check: true })).said, '');
     for (const check of [true, false]) {
-      const { events, exitCode } = await deploy(changed, {}, { check, strict: 4 });
+      const { events, exitCode } = await deploy(changed, {}, { check });
       assert.deepEqual(
         [exitCode, events.flatMap((each) => (each.type === 'warning' ? each.code : []))],
         [0, allow],

@@ -143,15 +143,14 @@ describe('the scripts of compose @ci', function () {
     assert.match((await world().play(tasks, { connect })).said, /^service web is unhealthy/);
   });
 
-  it('name only the unset variables of the Compose file, and stop at strict level 2', async () => {
+  it('name only the unset variables of the Compose file, and stop', async () => {
     const warnings = ['NAME', 'Tr0ub4dor'].map((name) => `The "${name}" variable is not set.\n`);
     writeFileSync(`${world().top}/warnings`, warnings.join(''));
     const tasks = [file({ path: world().at('compose.yaml'), content: '1' }), compose({ path: world().root })];
-    assert.equal((await world().play(tasks, { connect, strict: 2 })).exitCode, 2);
+    const { exitCode, said, events } = await world().play(tasks, { connect });
     assert.doesNotMatch(read('calls'), / up /);
-    const { exitCode, said, events } = await world().play(tasks, { connect, strict: true });
     assert.match(said, /the variable NAME /);
-    assert.deepEqual([exitCode, JSON.stringify(events).includes('Tr0ub4dor')], [0, false]);
+    assert.deepEqual([exitCode, JSON.stringify(events).includes('Tr0ub4dor')], [2, false]);
   });
 
   it('pass a password through stdin, delete it, and start nothing after a failed pull', async () => {

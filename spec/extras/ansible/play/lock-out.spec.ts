@@ -67,7 +67,6 @@ describe("the login test after Ansible's changes @full", function () {
     const onEvent = (event: RunEvent) => void events.push(event);
     const all = {
       inventory: parseInventory(inventory(), 'hosts'),
-      strict: 4 as const,
       wait: true,
       onEvent,
       ...options,
@@ -97,7 +96,6 @@ describe("the login test after Ansible's changes @full", function () {
     project.write({
       'site.yml': JSON.stringify(plays),
       'hosts.yml': JSON.stringify(inventory()),
-      'ts-play.config.mjs': 'export default { strict: 4 };',
     });
     const { code, stdout, stderr } = await project.run('site.yml', '-i', 'hosts.yml', '--wait');
     assert.deepEqual([code, touched('first'), touched('later')], [2, ['one', 'two'], []], stdout + stderr);
@@ -183,8 +181,7 @@ describe("the login test after Ansible's changes @full", function () {
   });
 
   for (const [title, options, task, expected] of [
-    ['a change at level 4', {}, {}, 2],
-    ['level 3', { strict: 3 }, {}, 1],
+    ['a change', {}, {}, 2],
     ['check mode', { check: true }, { check_mode: false }, 1],
     ['a play without changes', {}, { changed_when: false }, 1],
   ] as const)

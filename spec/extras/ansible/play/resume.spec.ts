@@ -13,12 +13,9 @@ describe("resume and Ansible's pending handlers @full", function () {
   beforeEach(() => {
     project = new AnsibleProject();
     project.write({ hosts: 'one ansible_connection=local\ntwo ansible_connection=local\n', log: '' });
-    setLevel(4);
   });
   afterEach(() => project?.dispose());
 
-  const setLevel = (strict: number) =>
-    project.write({ 'ts-play.config.mjs': `export default { strict: ${strict} };` });
   const logging = (text: string) => ({
     raw: `echo ${text} {{ inventory_hostname }} >>${project.path('log')}`,
   });
@@ -69,21 +66,11 @@ describe("resume and Ansible's pending handlers @full", function () {
         handler('other'),
       ],
     });
-    assert.match((await start()).said, /only resume at strict level 4 runs them: "reload", "web"/);
+    assert.match((await start()).said, /only resume runs them: "reload", "web"/);
     repair();
     const { said, ran } = await command(0, 'resume');
     assert.deepEqual(ran, ['pre one', 'reload one', 'unnamed one', 'after one']);
     assert.match(said, /pending handlers of play "all".*: "reload", "web"/);
-  });
-
-  it('only names them below level 4', async () => {
-    setLevel(3);
-    site({ tasks: [change('reload'), needs('repaired')], handlers: [handler('reload')] });
-    await start();
-    repair();
-    const { said, ran } = await command(0, 'resume');
-    assert.deepEqual(ran, []);
-    assert.match(said, /which run from strict level 4: "reload"/);
   });
 
   it('keeps them through check mode, and through a resumed run that fails in an earlier play', async () => {

@@ -63,7 +63,7 @@ describe('the check of steps without hosts', () => {
   it('rejects a run before any host is contacted', async () => {
     const site = new Site();
     await assert.rejects(site.run([{ tasks: [sets('new')] }, { roles: conflicting }]), /in play "p2", two/);
-    await assert.rejects(site.run([{ tasks: [sets('new')] }, { roles: [groups] }], { strict: true }), /prot/);
+    await assert.rejects(site.run([{ tasks: [sets('new')] }, { roles: [groups] }]), /prot/);
     assert.deepEqual(site.connected, []);
   });
 
@@ -116,17 +116,16 @@ describe('the check of steps without hosts', () => {
     assert.match(prepared.warnings.events.map(({ text }) => text).join(), /"throws".*not built yet/);
   });
 
-  it('calls a step with a context early only with strict', async () => {
-    const callsWith = async (strict: boolean, allow: readonly 'early-error'[] = []) => {
+  it('calls a step with a context early, unless its role allows early-error', async () => {
+    const callsWith = async (allow: readonly 'early-error'[] = []) => {
       let calls = 0;
       const counted = step('count', (_context) => {
         calls += 1;
       });
-      await new Site().run([{ roles: [defineRole({ name: 'r', allow, steps: [counted] })()] }], { strict });
+      await new Site().run([{ roles: [defineRole({ name: 'r', allow, steps: [counted] })()] }]);
       return calls;
     };
-    const calls = [await callsWith(false), await callsWith(true), await callsWith(true, ['early-error'])];
-    assert.deepEqual(calls, [1, 2, 1]);
+    assert.deepEqual([await callsWith(), await callsWith(['early-error'])], [2, 1]);
   });
 
   describe('with a value that an earlier step sets', () => {
@@ -140,20 +139,19 @@ describe('the check of steps without hosts', () => {
       };
     };
 
-    it('warns in a check, and lets the run succeed', async () => {
+    it('warns in a check', async () => {
       const { warnings } = await check(playOf());
       assert.deepEqual(
         warnings.map(({ code }) => code),
         ['early-error'],
       );
-      const site = new Site();
-      assert.equal((await site.run([playOf()])).exitCode, 0);
-      assert.deepEqual([site.host('h1').values.get('x'), site.of('warning')], ['on', []]);
     });
 
-    it('needs a declaration with strict', async () => {
-      await assert.rejects(new Site().run([playOf()], { strict: true }), /two tasks want/);
-      assert.equal((await new Site().run([playOf(['early-error'])], { strict: true })).exitCode, 0);
+    it('needs a declaration', async () => {
+      await assert.rejects(new Site().run([playOf()]), /two tasks want/);
+      const site = new Site();
+      assert.equal((await site.run([playOf(['early-error'])])).exitCode, 0);
+      assert.deepEqual([site.host('h1').values.get('x'), site.of('warning')], ['on', []]);
     });
   });
 

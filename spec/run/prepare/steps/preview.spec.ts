@@ -41,16 +41,15 @@ describe('the calls of a step with a context', () => {
     ['unreachable hosts', {}, ['h1', 'h2']],
   ];
   for (const [title, options, down] of variants)
-    it(`depend only on strict and allow, with ${title}`, async () => {
-      const logWith = async (strict: boolean, allow?: readonly 'early-error'[]) => {
+    it(`depend only on allow, with ${title}`, async () => {
+      const logWith = async (allow?: readonly 'early-error'[]) => {
         const { log, roles } = logged(allow);
-        await new Site(undefined, down).run([{ ...first, hosts: 'rest' }, { roles }], { ...options, strict });
+        await new Site(undefined, down).run([{ ...first, hosts: 'rest' }, { roles }], options);
         return log;
       };
       const turn = ['call', 3 - down.length];
-      assert.deepEqual(await logWith(false), turn);
-      assert.deepEqual(await logWith(true), ['call', ...turn]);
-      assert.deepEqual(await logWith(true, ['early-error']), turn);
+      assert.deepEqual(await logWith(), ['call', ...turn]);
+      assert.deepEqual(await logWith(['early-error']), turn);
     });
 
   it('include the look-ahead only without allow', async () => {
@@ -96,9 +95,7 @@ describe('the calls of a step with a context', () => {
 
   it("find an unset variable that the step's function reads from the context", async () => {
     const use = role('r', ({ hosts }) => () => [action({ name: `${hosts[0]?.vars.r_password}` })]);
-    await assert.rejects(new Site().run([{ roles: [use()] }], { strict: true }), /r_password is not set/);
-    const { errors } = await new Site().run([{ roles: [use()] }]);
-    assert.match(JSON.stringify(errors), /r_password is not set/);
+    await assert.rejects(new Site().run([{ roles: [use()] }]), /r_password is not set/);
   });
 });
 
@@ -137,19 +134,18 @@ describe('a skipped tag that only a step with a context could have', () => {
     assert.deepEqual(await outcome({ roles: [tagged('db1'), tagged('db2')] }, 'db2'), [false, 1, undefined]);
   });
 
-  it('causes a warning if the step queries, and an error at level 3', async () => {
+  it('causes a warning in a syntax check if the step queries, and an error in a run', async () => {
     const { roles } = logged();
     assert.deepEqual(await outcome({ roles }, 'lat', { syntaxCheck: true }), [false, 0, 'unknown-tag']);
-    assert.deepEqual(await outcome({ roles }, 'lat', { strict: 2 }), [false, 1, 'misspelled-tag']);
-    assert.deepEqual(await outcome({ roles }, 'lat', { strict: 3 }), [true, 0, 'unknown-tag']);
+    assert.deepEqual(await outcome({ roles }, 'lat'), [true, 0, 'unknown-tag']);
   });
 });
 
 describe('the first task of an unreachable host', () => {
   const create = action({ name: 'create' }, { on: 'h9' });
-  const delegated = async (plays: readonly Partial<Play>[], strict = false) => {
+  const delegated = async (plays: readonly Partial<Play>[]) => {
     const site = new Site(undefined, ['h2']);
-    await site.run(plays, { strict });
+    await site.run(plays);
     return site.host('h9').done.length;
   };
 
@@ -165,11 +161,11 @@ describe('the first task of an unreachable host', () => {
     );
     assert.deepEqual(calls, ['h2']);
     assert.equal(await delegated([{ preTasks, tasks: [create] }]), 4);
-    assert.equal(await delegated([{ roles: [role('r', (_context) => () => [create])()] }], true), 3);
+    assert.equal(await delegated([{ roles: [role('r', (_context) => () => [create])()] }]), 3);
   });
 
   it('is not guessed after a step that only the run knows', async () => {
-    assert.equal(await delegated([{ roles: logged().roles, tasks: [create] }], true), 2);
+    assert.equal(await delegated([{ roles: logged().roles, tasks: [create] }]), 2);
   });
 
   it('may need a value of an earlier play', async () => {

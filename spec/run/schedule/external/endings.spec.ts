@@ -109,10 +109,10 @@ describe('the pending handlers of another program', () => {
     for (const host of names) await begin(job, host).end({ status: 'changed', changes: [] });
   });
 
-  async function resume(work: (job: PlayJob) => unknown, strict: 3 | 4) {
+  async function resume(work: (job: PlayJob) => unknown) {
     const resumed = new Progress();
     for (const event of (await run([notifying])).site.events) resumed.take(event);
-    return run([playOf(work)], withEarlierRuns<Partial<RunOptions>>({ strict }, { resumed }));
+    return run([playOf(work)], withEarlierRuns<Partial<RunOptions>>({}, { resumed }));
   }
 
   it('are in the results of their host', async () => {
@@ -131,7 +131,7 @@ describe('the pending handlers of another program', () => {
     const { site, exitCode } = await resume((job) => {
       given = [...job.pendingHandlers];
       job.pendingHandlers.delete('h1');
-    }, 4);
+    });
     const [{ text = '', ...warning } = {}, ...others] = site.of('warning');
     const pending = ['restart', 'reload'];
     assert.deepEqual(
@@ -146,10 +146,9 @@ describe('the pending handlers of another program', () => {
     assert.match(text, /"restart", "reload"$/);
   });
 
-  it('fail a resumed run that has not run them, from level 4', async () => {
-    const { site, exitCode } = await resume(() => {}, 4);
+  it('fail a resumed run that has not run them', async () => {
+    const { site, exitCode } = await resume(() => {});
     assert.deepEqual([exitCode, site.of('error')[0]?.error.why], [2, 'h1: restart\nh1: reload']);
-    assert.equal((await resume(() => {}, 3)).exitCode, 0);
   });
 });
 

@@ -53,7 +53,7 @@ describe('the login to a host that a delegated task creates', () => {
       'create|own|migrate,own',
     ],
     'the task is in a role': [{ roles: [role([create()])], tasks: [own] }, 'create|own|'],
-    'the task is in a step with a context, at any level of strict': [
+    'the task is in a step with a context': [
       {
         roles: [
           playSteps('r', [
@@ -65,7 +65,6 @@ describe('the login to a host that a delegated task creates', () => {
         tasks: [own],
       },
       'create|own|',
-      { strict: true },
     ],
   };
   for (const [title, [play, expected, options]] of Object.entries(deferred))

@@ -25,10 +25,10 @@ const PARAMS: Readonly<Record<string, readonly string[]>> = {
   'scale-out': ['node=d'],
 };
 
-describe('the shipped playbooks with strict @ci', () => {
+describe('the shipped playbooks @ci', () => {
   let folder = '';
   before(() => {
-    folder = mkdtempSync(join(tmpdir(), 'ts-play-strict-'));
+    folder = mkdtempSync(join(tmpdir(), 'ts-play-playbooks-'));
     writeFileSync(join(folder, 'hosts'), INVENTORY);
   });
   after(() => rmSync(folder, { recursive: true, force: true }));

@@ -18,7 +18,6 @@ import { sh } from '../../lib/util/sh.ts';
 import { names, Site } from './site.ts';
 import { action, thing, thingValue } from './things.ts';
 
-const STRICT = { strict: true };
 const fact = thingValue('x', sh`get x`);
 const written = (site: Site) => names.filter((name) => site.host(name).values.has('t'));
 const codes = (site: Site) => site.of('warning').map(({ code }) => code);
@@ -102,26 +101,19 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
   },
 };
 
-describe('strict', () => {
+describe('a run', () => {
   for (const [what, { code, message, play }] of Object.entries(MISTAKES)) {
     it(`stops ${what} before the change`, async () => {
       const site = new Site(undefined, ['h9']);
-      const outcome = await site.run([play({})], STRICT).catch(({ what }) => ({ exitCode: 1, what }));
+      const outcome = await site.run([play({})]).catch(({ what }) => ({ exitCode: 1, what }));
       assert.notEqual(outcome.exitCode, 0);
       assert.match(JSON.stringify([outcome, site.events]).replaceAll('\\"', '"'), message);
       assert.deepEqual(written(site), []);
     });
 
-    it(`is off by default: ${what} is one warning`, async () => {
-      const site = new Site(undefined, ['h9']);
-      assert.equal((await site.run([play({})])).exitCode, 0);
-      assert.deepEqual([codes(site), written(site)], [[code], names]);
-      assert.match(site.of('warning')[0]?.text ?? '', message);
-    });
-
     it(`accepts ${what} with allow`, async () => {
       const site = new Site(undefined, ['h9']);
-      assert.equal((await site.run([play({ allow: [code] })], STRICT)).exitCode, 0);
+      assert.equal((await site.run([play({ allow: [code] })])).exitCode, 0);
       assert.deepEqual([codes(site), written(site)], [[], names]);
     });
   }
@@ -133,7 +125,7 @@ describe('strict', () => {
       tasks: ({ vars: { r_used, r_unused: _ } }) => [thing({ name: 't', value: `p${r_used.reveal()}` })],
     });
     const site = new Site();
-    await site.run([{ roles: [role({ r_used: '' })] }], STRICT);
+    await site.run([{ roles: [role({ r_used: '' })] }]);
     assert.deepEqual([codes(site), written(site)], [[], names]);
   });
 
@@ -150,7 +142,7 @@ describe('strict', () => {
         ],
         options,
       );
-      await site.run([...earlier, { roles: [role] }], STRICT);
+      await site.run([...earlier, { roles: [role] }]);
       return written(site);
     };
     assert.deepEqual(await writtenWith({}), []);
@@ -159,22 +151,21 @@ describe('strict', () => {
   });
 
   it('stops a template that uses the facts of a host that is down, unless the role allows it', async () => {
-    const source = join(mkdtempSync(join(tmpdir(), 'ts-play-strict-')), 'list.j2');
+    const source = join(mkdtempSync(join(tmpdir(), 'ts-play-mistakes-')), 'list.j2');
     writeFileSync(
       source,
       "{% for h in groups['rest'] if hostvars[h].ansible_hostname is defined %}x{% endfor %}",
     );
     const tasks = [thing({ name: 't', value: 'v' }), template({ source, path: `${source}.out` })];
-    const outcome = async (strict: boolean, options: RoleOptions = {}) => {
+    const outcome = async (options: RoleOptions = {}) => {
       const site = new Site(undefined, ['h9']);
       const roles = [defineRole({ name: 'r', ...options, tasks })()];
-      await site.run([{ hosts: 'h1', roles }], { strict });
+      await site.run([{ hosts: 'h1', roles }]);
       return [codes(site), written(site), /facts of h9 can't be read/.test(JSON.stringify(site.events))];
     };
     try {
-      assert.deepEqual(await outcome(true), [[], [], true]);
-      assert.deepEqual(await outcome(false), [['incomplete-query'], ['h1'], true]);
-      assert.deepEqual(await outcome(true, { allow: ['incomplete-query'] }), [[], ['h1'], false]);
+      assert.deepEqual(await outcome(), [[], [], true]);
+      assert.deepEqual(await outcome({ allow: ['incomplete-query'] }), [[], ['h1'], false]);
     } finally {
       rmSync(dirname(source), { recursive: true });
     }
@@ -206,34 +197,34 @@ describe('strict', () => {
         tasks: ({ vars }) => [thing({ name: 't', value: 'v' }, { tags: ['motd'] }), use(vars.r_password)],
       });
       const site = new Site();
-      await assert.rejects(site.run([{ roles: [role()] }], STRICT), {
+      await assert.rejects(site.run([{ roles: [role()] }]), {
         what: /r_password is used, but not set/,
       });
       assert.deepEqual(site.connected, []);
-      await site.run([{ roles: [role()] }], { ...STRICT, tags: ['motd'] });
+      await site.run([{ roles: [role()] }], { tags: ['motd'] });
       assert.deepEqual(written(site), names);
     });
 
   it('names an unset secret that a template uses', async () => {
-    const source = join(mkdtempSync(join(tmpdir(), 'ts-play-strict-')), 'env.j2');
+    const source = join(mkdtempSync(join(tmpdir(), 'ts-play-mistakes-')), 'env.j2');
     writeFileSync(source, 'p={{ r_password }}');
     const tasks = [template({ source, path: '/env' })];
     const role = defineRole({ name: 'r', defaults: { r_password: secret('') }, tasks });
     await assert
-      .rejects(new Site().run([{ roles: [role()] }], STRICT), { what: /r_password is used, but not set/ })
+      .rejects(new Site().run([{ roles: [role()] }]), { what: /r_password is used, but not set/ })
       .finally(() => rmSync(dirname(source), { recursive: true }));
   });
 
   it("leaves a step's own warning a warning", async () => {
     const site = new Site();
-    const { exitCode } = await site.run([{ roles: [playSteps('r', [({ warn }) => warn('old')])] }], STRICT);
+    const { exitCode } = await site.run([{ roles: [playSteps('r', [({ warn }) => warn('old')])] }]);
     assert.deepEqual([exitCode, codes(site)], [0, ['role']]);
   });
 
   it('stops a mistake although the role allows another code', async () => {
     const site = new Site(undefined, ['h9']);
     const play = MISTAKES['a query of a host that is down']?.play({ allow: ['unknown-group'] }) ?? {};
-    assert.notEqual((await site.run([play], STRICT)).exitCode, 0);
+    assert.notEqual((await site.run([play])).exitCode, 0);
     assert.deepEqual(written(site), []);
   });
 
@@ -263,27 +254,25 @@ describe('a task with once', () => {
     'because an earlier task has failed': { tasks: [action({ name: 'migrate' }), check(true), deploy] },
   };
   for (const [how, play] of Object.entries(PLAYS))
-    it(`stops the other hosts with strict if it does not succeed, ${how}`, async () => {
+    it(`stops the other hosts if it does not succeed, ${how}`, async () => {
       const site = failing();
-      assert.equal((await site.run([play], STRICT)).exitCode, 2);
+      assert.equal((await site.run([play])).exitCode, 2);
       assert.deepEqual(written(site), []);
       const stopped = site.of('task').find(({ host, status }) => host === 'h2' && status === 'failed');
       assert.match(stopped?.error?.what ?? '', /runs only once, and has not succeeded/);
     });
 
   for (const [how, play] of Object.entries(PLAYS))
-    it(`has the same results with and without strict if it succeeds, ${how}`, async () => {
-      const resultsOf = async (strict: boolean) =>
-        (await new Site().run([play], { strict })).tasks
-          .map(({ host, task, status }) => `${host} ${task} ${status}`)
-          .sort();
-      assert.deepEqual(await resultsOf(true), await resultsOf(false));
+    it(`lets all hosts continue if it succeeds, ${how}`, async () => {
+      const site = new Site();
+      assert.equal((await site.run([play])).exitCode, 0);
+      assert.deepEqual(written(site), names);
     });
 
-  it('stops the other hosts with strict if an earlier task with the same title has succeeded', async () => {
+  it('stops the other hosts if an earlier task with the same title has succeeded', async () => {
     const site = failing();
     const tasks = ['check', 'migrate'].map((name) => action({ name }, { once: true, title: 'prepare' }));
-    await site.run([{ tasks: [...tasks, deploy] }], STRICT);
+    await site.run([{ tasks: [...tasks, deploy] }]);
     assert.deepEqual(written(site), []);
   });
 
@@ -295,48 +284,37 @@ describe('a task with once', () => {
     },
   };
   for (const [how, play] of Object.entries(ABSENT))
-    it(`is an error or a warning if the first host lacks it, ${how}`, async () => {
-      const [strict, lenient] = [new Site(), new Site()];
-      assert.equal((await strict.run([play], STRICT)).exitCode, 2);
-      assert.deepEqual(written(strict), ['h1']);
-      await lenient.run([play]);
-      assert.deepEqual([codes(lenient), written(lenient)], [['failed-once'], names]);
+    it(`is an error if the first host lacks it, ${how}`, async () => {
+      const site = new Site();
+      assert.equal((await site.run([play])).exitCode, 2);
+      assert.deepEqual(written(site), ['h1']);
     });
 
-  it('sends all hosts to the rescue of its block with strict', async () => {
+  it('sends all hosts to the rescue of its block', async () => {
     const site = failing();
     const tasks = block({ tasks: [migrate, deploy], rescue: [thing({ name: 'rescued', value: 'v' })] });
-    assert.equal((await site.run([{ tasks }], STRICT)).exitCode, 0);
+    assert.equal((await site.run([{ tasks }])).exitCode, 0);
     assert.deepEqual(
       [written(site), names.filter((name) => site.host(name).values.has('rescued'))],
       [[], names],
     );
   });
 
-  it('does not stop the cleanup of the other hosts with strict', async () => {
+  it('does not stop the cleanup of the other hosts', async () => {
     const site = failing();
-    await site.run([{ tasks: block({ tasks: [check(false)], always: [migrate, deploy] }) }], STRICT);
+    await site.run([{ tasks: block({ tasks: [check(false)], always: [migrate, deploy] }) }]);
     assert.deepEqual(written(site), ['h2', 'h3']);
   });
 
-  it("does not stop a play's undo with strict", async () => {
+  it("does not stop a play's undo", async () => {
     const site = failing();
-    await site.run([{ tasks: [migrate], undo: [migrate, deploy] }], STRICT);
+    await site.run([{ tasks: [migrate], undo: [migrate, deploy] }]);
     assert.deepEqual(written(site), ['h2', 'h3']);
   });
 
   it('lets all hosts continue with ignoreFailure', async () => {
     const site = failing();
-    await site.run(
-      [{ tasks: [action({ name: 'migrate' }, { once: true, ignoreFailure: true }), deploy] }],
-      STRICT,
-    );
+    await site.run([{ tasks: [action({ name: 'migrate' }, { once: true, ignoreFailure: true }), deploy] }]);
     assert.deepEqual([codes(site), written(site)], [[], names]);
-  });
-
-  it('lets the other hosts continue without strict, with a warning', async () => {
-    const site = failing();
-    await site.run([{ tasks: [migrate, deploy] }]);
-    assert.deepEqual([codes(site), written(site)], [['failed-once'], ['h2', 'h3']]);
   });
 });
