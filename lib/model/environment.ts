@@ -1,4 +1,5 @@
 // Environment variables of plays, blocks and tasks.
+
 import { currentStack } from '../util/caller.ts';
 import { inputError } from '../util/errors.ts';
 import type { Secret } from '../util/secrets/secret.ts';
@@ -7,6 +8,7 @@ import { ownPlace } from '../util/stack.ts';
 import { checkShape } from './arguments/check.ts';
 import type { ObjectShape } from './arguments/shape.ts';
 import { type CheckContext, isPlainObject, MISTAKE } from './mistakes/unknown-keys.ts';
+import { type MarkRule, unmarked } from './results/warning.ts';
 
 /** Environment variables by name. A variable whose value is `undefined` or `null` is left out. */
 export type Environment = Readonly<Record<string, string | number | boolean | Secret | null | undefined>>;
@@ -65,8 +67,8 @@ function expandedPath(path: string): Script {
 }
 
 /** A warning for each path or list that refers to a shell variable which is not expanded. */
-export function unexpandedReferences(env: Environment = {}): readonly string[] {
-  return Object.entries(env).flatMap(([name, value]) => {
+export function unexpandedReferences(env: Environment = {}, rule: MarkRule = unmarked): readonly string[] {
+  const texts = Object.entries(env).flatMap(([name, value]) => {
     if (typeof value !== 'string') return [];
     const found = [...value.matchAll(/(?<=^|[: ])\$\{?([A-Z_][A-Z\d_]*)\}?(?=([/: ]|$))/g)].find(
       ([, used, after]) =>
@@ -76,4 +78,5 @@ export function unexpandedReferences(env: Environment = {}): readonly string[] {
       ? `${found[0]} in the environment variable ${name} is not expanded: write its value instead`
       : [];
   });
+  return rule('unexpanded-variable', texts);
 }

@@ -80,7 +80,6 @@ export interface Trouble {
 export class PlayError extends Error {
   override readonly name = 'PlayError';
   readonly kind: Kind;
-  /** Missing only in an error from a copy of ts-play before 0.2.2. */
   declare readonly code?: ErrorCode | undefined;
   /** Set if the task knows what its failure has done. */
   declare readonly impact?: Impact | undefined;
@@ -96,8 +95,7 @@ export class PlayError extends Error {
   constructor(trouble: Trouble) {
     super(trouble.what, trouble.cause === undefined ? undefined : { cause: trouble.cause });
     this.kind = trouble.kind;
-    // A subclass may define `code` as a getter.
-    if (!Reflect.has(this, 'code')) this.code = trouble.code ?? trouble.kind;
+    this.code = trouble.code ?? trouble.kind;
     if (trouble.impact) this.impact = trouble.impact;
     this.what = trouble.what;
     this.where = trouble.where ?? {};

@@ -119,10 +119,6 @@ export interface Basis {
   readonly state: string;
   /** The script that would make the change, its user and its uploads. */
   readonly script: string;
-  /** Only in a plan: what the task wants, without the code of ts-play. With secrets, it is hashed with the key. */
-  readonly want?: string | undefined;
-  /** Only in a plan of 0.2.1 or later: the user's scripts as `sh` has quoted them, hashed like `want`. */
-  readonly rendered?: string | undefined;
   /** @internal Only within `apply`: the desired state, which must stay the same even if the starting state does not. */
   readonly goal?: string | undefined;
   /** For a script with secrets, whose values the other hashes leave out. Empty if the run has no key. */

@@ -14,6 +14,7 @@ import { runTask } from './run-task.ts';
 import type { HostStep, StepHook } from './step.ts';
 import { StepMarkers } from './step-markers.ts';
 import { type Entry, TaskList } from './task-list.ts';
+import { requireReloaded } from './unit-reloads.ts';
 
 /**
  * Runs the tasks on one host, in order, and stops at the first failure that is neither ignored nor rescued.
@@ -45,7 +46,9 @@ export async function converge(
   };
   try {
     const isOk = await runBlocks(step, (entry) => runEntry(entry, step));
-    return hook ? await hook.afterList(isOk, step) : isOk;
+    const hasSucceeded = hook ? await hook.afterList(isOk, step) : isOk;
+    if (hasSucceeded) requireReloaded(step);
+    return hasSucceeded;
   } finally {
     step.markers.end();
     reportHeld(list);

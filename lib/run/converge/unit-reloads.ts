@@ -1,7 +1,9 @@
 // systemd keeps the units that it has loaded, so a changed unit file has no effect until systemd is reloaded.
+
 import type { ApplyOptions } from '../../host/session-options.ts';
 import { notifies } from '../../model/handler.ts';
 import type { Resource, ResourceKinds } from '../../model/resources/resource.ts';
+import { strictFailure } from '../../model/results/strict.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { HostStep } from './step.ts';
 import type { Entry } from './task-list.ts';
@@ -31,13 +33,16 @@ export function unitReload(entries: readonly Entry[], step: HostStep): ApplyOpti
       ...new Map(scripts.map((script) => [script.reveal(), script])).values(),
     ),
     onNotice(text) {
-      if (!text.startsWith(FAILED)) return;
-      step.warn(
-        `systemd could not be reloaded after a unit file changed (${text.slice(FAILED.length)}): run systemctl daemon-reload on the host`,
-        'daemon-reload-failed',
-      );
+      if (text.startsWith(FAILED)) step.list.reloadError = text.slice(FAILED.length);
     },
   };
+}
+
+/** Call it at the end of a step. @throws PlayError `failed` if systemd still has the old version of a unit */
+export function requireReloaded({ list: { reloadError }, isFatal }: HostStep): void {
+  const code = 'daemon-reload-failed';
+  if (reloadError !== undefined && isFatal?.(code))
+    throw strictFailure(`systemd could not be reloaded after a unit file changed (${reloadError})`, code);
 }
 
 /** False for a task that only creates a directory or sets attributes. */

@@ -3,6 +3,7 @@ import { converge } from '../converge/converge.ts';
 import type { StepBuilds } from '../sources/step-builds.ts';
 import { haltOf } from './halt.ts';
 import type { Shells } from './hosts/shells.ts';
+import { noteExcludedBlocks } from './other-tasks.ts';
 import type { LaidOutStep, PlayBatch } from './play-batch.ts';
 import { pruneContext } from './prune-context.ts';
 import { stepHook } from './step-hook.ts';
@@ -30,7 +31,7 @@ export async function runHostStep(
   const report = stepReport(step, selection, hook, halt);
   report.onInsert(tasks);
   const finished = selection.finishedEarlier();
-  if (finished.length > 0) await made.compare(of, finished);
+  if (finished.length > 0) await made.compare(of, finished, plannedStep);
   const branch = [running.branch, ...(plannedStep.use?.branches ?? []).map((part) => part.branch)].join();
   const around = running.around?.({ ...of, branch }, selected);
 
@@ -43,6 +44,7 @@ export async function runHostStep(
   const ok = await converge(tasks, options, hook);
 
   selection.end(ok);
+  if (ok) await noteExcludedBlocks(host.name, running);
   around?.ended?.(ok);
   if (halt?.reason && !report.hasFailed) {
     batch.unfinished.add(host.name);

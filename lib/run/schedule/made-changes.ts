@@ -1,7 +1,10 @@
 import { identifyChange, needsKey } from '../../model/change-identity.ts';
 import { isRescue } from '../../model/flow/block.ts';
 import type { TaskRef } from '../../model/results/events.ts';
+import { type AllowOption, strictFailure } from '../../model/results/strict.ts';
+import { isFatal } from '../../model/results/warning-codes.ts';
 import type { Apply, Task } from '../../model/task.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 import { asPlayError } from '../../util/errors.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { someOf } from '../../util/text/some-of.ts';
@@ -31,22 +34,29 @@ export class MadeChanges {
     return this.#running.options.hashKey ? { made: [...this.#of(of)] } : {};
   }
 
-  /** Probes tasks that are skipped as finished, and warns of those that need a change which the earlier run did not make. */
-  async compare(of: RoleOnHost, skipped: readonly Task[]): Promise<void> {
-    const { options, emit } = this.#running;
+  /**
+   * Probes tasks that are skipped as finished.
+   * @throws PlayError `failed` if one needs a change that the earlier run did not make
+   */
+  async compare(of: RoleOnHost, skipped: readonly Task[], owner: AllowOption): Promise<void> {
+    const { options } = this.#running;
     if (options.made === undefined) return;
     const earlier = options.made(of.play, of.host, of.role);
     for (const identity of earlier ?? []) this.#of(of).add(identity);
     const isOnceDone = earlierRuns(options).resumed?.hasOnceElsewhere(of.play, of.host, of.role);
     const tasks = skipped.filter(
-      (task) => !task.wait && !isRescue(task) && !(task.options.once && isOnceDone),
+      (task) =>
+        !task.wait && !hasTrait(task, 'isCheck') && !isRescue(task) && !(task.options.once && isOnceDone),
     );
     // A shell sends probes that wait at the same time together.
     const done = await Promise.all(tasks.map((task) => this.#isDone(of, task, earlier !== undefined)));
     const titles = tasks.filter((_, index) => !done[index]).map(({ title }) => `"${title}"`);
-    if (titles.length === 0) return;
-    const text = `skipped as finished, but the task or the host has changed since: ${someOf(titles, 3)}; run the playbook again instead of resuming it`;
-    emit({ type: 'warning', code: 'resume-skips-change', host: of.host, text });
+    const code = 'resume-skips-change';
+    if (titles.length > 0 && isFatal(code, owner))
+      throw strictFailure(
+        `skipped as finished, but the task or the host has changed since: ${someOf(titles, 3)}`,
+        code,
+      );
   }
 
   /** @param isRecorded false for a journal without identities: then tasks that run every time count as done */

@@ -62,7 +62,7 @@ function renamedVolumes(config: Config, service: string, { Mounts }: Inspected) 
   });
 }
 
-/** Warnings about the volumes that would replace a mounted volume, and do not exist yet. */
+/** Describes the volumes that would replace a mounted volume, and do not exist yet. */
 export function emptyVolumes(rows: Rows, containers: Iterable<Inspected>): readonly string[] {
   const config = parseConfig<Config>(rows('config'));
   const existing = rows('existing-volume').map((row): string => JSON.parse(row).Name);
@@ -72,7 +72,7 @@ export function emptyVolumes(rows: Rows, containers: Iterable<Inspected>): reado
       .filter(({ wanted }) => !existing.includes(wanted))
       .map(
         ({ source, wanted, mounted }) =>
-          `service ${service} gets the empty volume ${wanted}, and its data stays in ${mounted}: to keep using the data, give the volume ${source} the setting name: ${mounted}`,
+          `service ${service} would get the empty volume ${wanted}, while its data stays in ${mounted}: to keep using the data, give the volume ${source} the setting name: ${mounted}`,
       );
   });
 }

@@ -157,6 +157,7 @@ function needsRestart({ status, health }: Container): boolean {
 
 export function diff(project: Project, want: ComposeWant): readonly Change[] {
   withoutImpact(() => checkProject(project, want));
+  withoutImpact(() => checkImages(project, want));
   withoutImpact(() => checkRolling(project, want));
   return [
     ...planOf(project, want).map((step) => changeOf(step, project)),
@@ -166,6 +167,18 @@ export function diff(project: Project, want: ComposeWant): readonly Change[] {
     }),
     ...project.volumes.map((name) => ({ what: `volume ${name}`, to: 'deleted' })),
   ];
+}
+
+/** Without a declaration, such a service would get another image than its files ask for. */
+function checkImages({ services, details }: Project, { state, pull, build }: ComposeWant): void {
+  for (const { name, isPulled, pullPolicy = 'missing' } of state === 'absent' ? [] : services) {
+    if (build === undefined && details.traits[name]?.isBuildOutdated)
+      throw new Error(
+        `the image of service ${name} was built with other build settings than the files have now: set build to 'always', or to 'missing' to keep the image`,
+      );
+    if (pull === undefined && isPulled && !['missing', 'if_not_present', 'never'].includes(pullPolicy))
+      throw new Error(`the pull_policy of service ${name} has no effect: set pull to 'always' or 'missing'`);
+  }
 }
 
 function checkRolling(project: Project, want: ComposeWant): void {

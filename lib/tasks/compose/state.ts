@@ -56,8 +56,7 @@ interface Details {
   /** Warnings. */
   readonly remarks: readonly string[];
   readonly unsetVariables: readonly string[];
-  /** Further warnings. The plans of 0.3.0 have a hash of `remarks` without them. */
-  readonly notices?: readonly string[];
+  readonly emptyVolumes: readonly string[];
   /** Only with the option `rolling`. */
   readonly rolling?: readonly RollingService[];
   /** Likewise. */
@@ -99,7 +98,6 @@ export function parse(reply: Reply, want: ComposeWant, isRewritten = (_path: str
     return { ...each, hash, changedDefinition: changed ?? setting };
   };
   const containers = all.filter((each) => !unmanaged.includes(each)).map(compared);
-  const notices = [...new Set(emptyVolumes(rows, inspected.values()))];
   const remarks = [
     ...(isIgnoringOrphans(variables) ? [] : unmanaged).map(
       ({ service, origin }) =>
@@ -136,7 +134,7 @@ export function parse(reply: Reply, want: ComposeWant, isRewritten = (_path: str
       remarks: [...new Set(remarks)],
       unsetVariables:
         want.state === 'absent' ? [] : unsetVariables(reply.stderr, rows('raw').join('\n'), want.path),
-      ...(notices.length > 0 && { notices }),
+      emptyVolumes: [...new Set(emptyVolumes(rows, inspected.values()))],
       ...(rolling && { rolling, rollout: rolloutOf(rows, rolling, [...inspected.values()]) }),
     },
   };

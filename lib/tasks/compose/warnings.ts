@@ -10,7 +10,7 @@ export function warnings(project: Project, want: ComposeWant, rule: MarkRule = u
   return [
     ...imageWarnings(project, want),
     ...conflicts.map((each) => describeConflict(each, each.minor, project.name)),
-    ...(project.details.notices ?? []),
+    ...rule('empty-volume', project.details.emptyVolumes),
     ...project.details.remarks,
     ...rollingWarnings(project, want, rule),
     ...rule('unset-compose-variable', project.details.unsetVariables),
@@ -51,15 +51,12 @@ function rollingWarnings(project: Project, want: ComposeWant, rule: MarkRule): r
 }
 
 /** Asks for a declaration where a service may change in a way that the probe can't see. */
-function imageWarnings({ services, details }: Project, { pull, build }: ComposeWant): readonly string[] {
-  return services.flatMap(({ name, isPulled, isBuilt, pullPolicy }) => {
+function imageWarnings({ services, details }: Project, { build }: ComposeWant): readonly string[] {
+  return services.flatMap(({ name, isBuilt }) => {
     if (details.traits[name]?.isBuildOutdated && build !== 'always')
       return `the image of service ${name} was built with other build settings than the files have now: set build to 'always'`;
-    if (isBuilt && build === undefined)
-      return `service ${name} is built only if its image is missing: set build to 'always' or 'missing'`;
-    const isRefreshed = isPulled && ![undefined, 'missing', 'if_not_present'].includes(pullPolicy);
-    return isRefreshed && pull === undefined
-      ? `the pull_policy of service ${name} has no effect: set pull to 'always' or 'missing'`
+    return isBuilt && build === undefined
+      ? `service ${name} is built only if its image is missing: set build to 'always' or 'missing'`
       : [];
   });
 }

@@ -1,4 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
+import { unmarked } from '../../model/results/warning.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { withPythonForms } from '../../util/text/python-regex.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
@@ -56,9 +57,9 @@ const editingType = editType<ReplaceWant>(
  */
 export const replace = defineTask<ReplaceWant, HostText>({
   ...editingType,
-  warnings: (state, want, rule) => [
+  warnings: (state, want, rule = unmarked) => [
     ...(editingType.warnings?.(state, want, rule) ?? []),
-    ...unmatched(state, want),
+    ...rule('unmatched-bounds', unmatched(state, want)),
   ],
 });
 
@@ -66,9 +67,7 @@ function unmatched({ text }: HostText, want: ReplaceWant): readonly string[] {
   const [after, before] = boundsOf(want);
   if (rangeOf(text, after, before)) return [];
   const name = rangeOf(text, after) ? 'before' : 'after';
-  return [
-    `nothing is replaced in ${want.path}, because the pattern in "${name}" does not match: correct the pattern`,
-  ];
+  return [`nothing is replaced in ${want.path}, because the pattern in "${name}" does not match`];
 }
 
 function boundsOf({ after, before }: ReplaceWant): readonly (RegExp | undefined)[] {

@@ -1,4 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
+import { unmarked } from '../../model/results/warning.ts';
 import type { GivenTaskOptions, Task } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
@@ -6,7 +7,7 @@ import type { ManagerName } from './managers/manager.ts';
 import { plannedType } from './planned-change.ts';
 
 /**
- * Run `packageLists` first. Packages on hold are not upgraded. The default timeout (`timeLimit`) is one hour.
+ * Run `packageLists` first: the task fails if apt's lists are missing or older than a week. Packages on hold are not upgraded. The default timeout (`timeLimit`) is one hour.
  */
 export interface PackageUpgradeWant {
   /** apt: allow the upgrade to remove packages, like `apt full-upgrade`. */
@@ -21,12 +22,13 @@ const upgradeType = plannedType<PackageUpgradeWant>(
     argumentShape: SHAPES.PackageUpgradeWant,
     title: ({ except = [] }) =>
       `upgrade of all packages${except.length > 0 ? ` except ${except.join(', ')}` : ''}`,
-    warnings: ({ hasOldLists }) =>
-      hasOldLists
-        ? [
-            'the package lists are missing or older than a week, so upgrades may be missed: add packageLists() before packageUpgrade()',
-          ]
-        : [],
+    warnings: ({ hasOldLists }, _, rule = unmarked) =>
+      rule(
+        'old-package-lists',
+        hasOldLists
+          ? ['the package lists are missing or older than a week, so upgrades would be missed']
+          : [],
+      ),
     validate({ except = [] }) {
       const wrong = except.find((name) => !/^[\w*][\w*.+-]*$/.test(name));
       if (wrong !== undefined)

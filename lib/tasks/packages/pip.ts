@@ -68,7 +68,7 @@ const pipType: TaskType<PipWant, readonly Change[] | undefined> = {
     { kind: 'python', id: pythonOf(want), state: { exists: true } },
   ],
   validate,
-  warnings: (_, { env }) => unexpandedReferences(env),
+  warnings: (_, { env }, rule) => unexpandedReferences(env, rule),
   fact: (want) => ({
     name: `packages of ${pythonOf(want)}`,
     script: probe(want),

@@ -50,13 +50,13 @@ export const serviceType: BuiltInType<ServiceWant, UnitState> = {
   predict,
   undo,
   builtInRemoval,
-  warnings: (_, { name, scope, user }) =>
-    user !== undefined && scope !== 'user'
-      ? [`user of service ${name} has no effect without scope: 'user'`]
-      : [],
   validate(want) {
     const { name, state, enabled, masked } = want;
     validateUnit(want);
+    if (want.user !== undefined && want.scope !== 'user')
+      throw new Error(
+        `service ${name} has a user, but is a unit of the system: add scope: 'user', or remove user`,
+      );
     if (state !== undefined && isTemplate(name))
       throw new Error(
         `${unitName(name)} is a template, which can't be ${state}: name an instance after the @`,

@@ -111,6 +111,7 @@ export function badReleaseTests(tag: string): void {
       (await play(project(other, { build: 'missing' }), true)).said,
       /app was built with other build settings/,
     );
+    assert.equal((await play(project(other), true)).exitCode, 2);
     assert.deepEqual(await changesOf(project(other, { build: 'always' }), true), [
       'service proxy removed: the files do not define it',
     ]);

@@ -1,6 +1,6 @@
 // What the ordinary task says about addresses, volumes and `docker update`.
 import assert from 'node:assert/strict';
-import { changesOf, image, inProject, play, project } from './host.ts';
+import { changesOf, ids, image, inProject, play, project } from './host.ts';
 
 export function remarkTests(): void {
   it('warns if a running service depends on a service with a new address', async () => {
@@ -16,13 +16,15 @@ export function remarkTests(): void {
     assert.match(said, /^service proxy keeps running, but service app has a new address.*restart: true/);
   });
 
-  it('warns before a renamed volume starts empty', async () => {
+  it('refuses to start a service with an empty volume in place of its data', async () => {
     await changesOf(project({ app: { image, volumes: ['/data'] } }));
-    const { said } = await play(project({ app: { image, volumes: ['data:/data'] } }), true);
-    assert.match(said, /service app gets the empty volume myapp_data, and its data stays in [0-9a-f]{64}/);
+    const before = await ids();
+    const { said, exitCode } = await play(project({ app: { image, volumes: ['data:/data'] } }));
+    assert.match(said, /app would get the empty volume myapp_data, while its data stays in [0-9a-f]{64}/);
+    assert.deepEqual([exitCode, await ids()], [2, before]);
   });
 
-  it('warns about docker update, and reverts it at level 4', async () => {
+  it('reverts docker update', async () => {
     const limited = { image, restart: 'on-failure:3', mem_limit: '64m', pids_limit: 50 };
     const deploy = {
       restart_policy: { condition: 'any' },
@@ -34,13 +36,10 @@ export function remarkTests(): void {
       swarm: { image, deploy },
       plain: { image },
     });
-    const atLevel4 = async () => (await play(tasks, false, undefined, 4)).changes;
     await changesOf(tasks);
-    assert.deepEqual(await atLevel4(), []);
+    assert.deepEqual(await changesOf(tasks), []);
     await inProject('docker update --restart=no myapp-app-1');
-    const { said, changes } = await play(tasks);
-    assert.deepEqual([said.split(' differs')[0], changes], ['the restart policy of service app', []]);
-    assert.deepEqual(await atLevel4(), ['service app recreated: its restart policy has changed']);
+    assert.deepEqual(await changesOf(tasks), ['service app recreated: its restart policy has changed']);
     assert.equal(
       await inProject("docker inspect -f '{{.HostConfig.RestartPolicy.Name}}' myapp-app-1"),
       'always',

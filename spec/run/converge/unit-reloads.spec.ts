@@ -40,11 +40,11 @@ esac`;
   });
   afterEach(() => world.remove());
 
-  /** @returns the reloads, with the text that each has loaded, and the warnings */
+  /** @returns the reloads, with the text that each has loaded, and the warnings and errors */
   async function reloads(tasks: readonly Task[], play: Partial<Play> = { tasks }): Promise<string> {
     const { top } = world;
     const warnings: string[] = [];
-    await run(
+    const { errors } = await run(
       { plays: [{ name: 'units', hosts: 'all', ...play }] },
       {
         inventory: parseInventory('all: { hosts: { h: } }', 'hosts.yml'),
@@ -57,7 +57,11 @@ esac`;
         onEvent: (event) => void (event.type === 'warning' && warnings.push(event.text)),
       },
     );
-    return [world.sh(`cd ${top}; cat log; : >log`), ...warnings].join('');
+    return [
+      world.sh(`cd ${top}; cat log; : >log`),
+      ...warnings,
+      ...errors.map(({ kind, what }) => `${kind}: ${what}`),
+    ].join('');
   }
   const job = { path: `${UNITS}/job.service`, content: 'new' };
 
@@ -89,7 +93,7 @@ esac`;
 
   it('reloads it although the next task fails', async () => {
     const invalid = file({ path: `${UNITS}/other`, content: '', validate: () => sh`false` });
-    assert.equal(await reloads([file(job), invalid]), 'reload new');
+    assert.match(await reloads([file(job), invalid]), /^reload newfailed: the change failed/);
   });
 
   it('leaves the reload to its handler, to a later service task, or to a self-contained role', async () => {
@@ -126,8 +130,10 @@ esac`;
     assert.match(world.sh(`ls ${world.top}`), /seen/);
   });
 
-  it('warns if the reload fails', async () => {
+  it('fails the host if the reload fails, unless that is allowed', async () => {
     world.sh(`: >${world.top}/broken`);
-    assert.match(await reloads([file(job)]), /could not be reloaded .*no bus/);
+    assert.match(await reloads([file(job)]), /^failed: systemd could not be reloaded .*no bus/);
+    const tasks = [file({ ...job, content: 'newer' })];
+    assert.equal(await reloads(tasks, { tasks, allow: ['daemon-reload-failed'] }), '');
   });
 });

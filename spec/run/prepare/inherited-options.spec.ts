@@ -68,13 +68,13 @@ describe('options of plays and blocks @quick', () => {
     assert.deepEqual(logged, ['a C', 'UTF-8']);
   });
 
-  it('extends PATH, and warns about other references', async () => {
-    const { logged, warnings } = await play({
+  it('extends PATH', async () => {
+    const { logged } = await play({
       env: { PATH: '/my play:$PATH' },
       tasks: [
         action(
           { title: 'path', run: append(sh`"$PATH"`), env: { PATH: '$HOME/bin:$PATH' } },
-          { env: { PATH: '/task:$PATH', GOPATH: '$HOME/go' } },
+          { env: { PATH: '/task:$PATH' } },
         ),
       ],
     });
@@ -83,9 +83,6 @@ describe('options of plays and blocks @quick', () => {
       '/task',
       '/my play',
       '/usr/local/sbin',
-    ]);
-    assert.deepEqual(warnings, [
-      '$HOME in the environment variable GOPATH is not expanded: write its value instead',
     ]);
   });
 

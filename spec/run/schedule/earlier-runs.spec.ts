@@ -11,11 +11,11 @@ describe('a command that follows an earlier run @ci', function () {
   afterEach(() => place.dispose());
 
   /** `log(word)` is an action that fails while the file `broken` contains the word. */
-  function write(plays: string, broken = '', strict = 3): void {
+  function write(plays: string, broken = ''): void {
     place.write({
       broken,
       'hosts.yml': 'all: { vars: { ansible_connection: local }, hosts: { a: , b: , c: } }',
-      'ts-play.config.mjs': `export default { inventory: 'hosts.yml', strict: ${strict} };`,
+      'ts-play.config.mjs': `export default { inventory: 'hosts.yml' };`,
       'site.mjs': `import { action, block, command, definePlaybook, file, sh, withResult } from 'ts-play';
 const at = (name) => '${place.folder}/' + name;
 const log = (word, options) => action({ title: word, run: sh\`echo \${word} >>\${at('log')}; ! grep -qx \${word} \${at('broken')}\` }, options);
@@ -56,13 +56,11 @@ export default definePlaybook({ plays: [${plays}] });`,
         ['earlier', `${other}, ${rolling()}`, '0 other a b c'],
       ] as const)
         it(`keeps the order after a failure in the ${place} play "${name}"`, async () => {
-          for (const strict of [2, 3]) {
-            write(plays, 'other', strict);
-            assert.match(await run('site.mjs'), /^2/);
-            repair();
-            assert.equal(await run('site.mjs'), expected);
-            assert.doesNotMatch(output, /warning/);
-          }
+          write(plays, 'other');
+          assert.match(await run('site.mjs'), /^2/);
+          repair();
+          assert.equal(await run('site.mjs'), expected);
+          assert.doesNotMatch(output, /warning/);
         });
     }
 
@@ -124,16 +122,12 @@ export default definePlaybook({ plays: [${plays}] });`,
       assert.throws(() => rmSync(place.path('primary-b')), /ENOENT/);
     });
 
-    for (const [title, more, strict] of [
-      ['warns below level 3', '', 2],
-      ['is silent with the declaration', "allow: ['failed-host-later'],", 3],
-    ] as const)
-      it(`keeps the order, and ${title}`, async () => {
-        write(rolling(more), 'b', strict);
-        await run('site.mjs');
-        assert.equal(await run('site.mjs'), '2 a b');
-        assert.equal(output.includes('other hosts than b,'), strict === 2);
-      });
+    it('keeps the order with the declaration, without a warning', async () => {
+      write(rolling("allow: ['failed-host-later'],"), 'b');
+      await run('site.mjs');
+      assert.equal(await run('site.mjs'), '2 a b');
+      assert.doesNotMatch(output, /failed-host-later|host-order/);
+    });
   });
 
   describe('apply', () => {
@@ -199,44 +193,31 @@ export default definePlaybook({ plays: [${plays}] });`,
       "file({ path: at('flag'), state: 'absent' })",
     ];
     const probe = `action({ title: 'probe', run: sh\`! grep -qs on \${at('flag')} || echo protected >>\${at('log')}\` })`;
-    for (const [title, begin, end, more, strict, expected] of [
-      ['repeats only the play whose state it has reverted', on, off, '', 2, '0 protected migrate'],
+    for (const [title, begin, end, more, expected] of [
+      ['repeats only the play whose state it has reverted', on, off, '', '0 protected migrate'],
       [
         'does so when the content of a file was replaced',
         on,
         on.replace("'on'", "'no'"),
         '',
-        3,
         '0 protected migrate',
       ],
-      [
-        'repeats the plays that it names',
-        "log('on')",
-        "log('off')",
-        "reverts: ['on'],",
-        3,
-        '0 on migrate off',
-      ],
-      ['repeats no play if it names none', on, off, 'reverts: [],', 3, '0 migrate'],
-      ['repeats no play if it has changed nothing', "log('on')", off, '', 3, '0 migrate'],
-      ['is refused if it has run an action', "log('on')", "log('off')", '', 3, '1'],
-      ['is refused if the reverted play has run an action', `${on}, log('on')`, off, '', 3, '1'],
-      ['only warns of that below level 3', "log('on')", "log('off')", '', 2, '0 migrate off'],
+      ['repeats the plays that it names', "log('on')", "log('off')", "reverts: ['on'],", '0 on migrate off'],
+      ['repeats no play if it names none', on, off, 'reverts: [],', '0 migrate'],
+      ['repeats no play if it has changed nothing', "log('on')", off, '', '0 migrate'],
+      ['is refused if it has run an action', "log('on')", "log('off')", '', '1'],
+      ['is refused if the reverted play has run an action', `${on}, log('on')`, off, '', '1'],
     ] as const)
       it(title, async () => {
         const plays = { backup: "log('backup')", on: begin, migrate: `${probe}, log('migrate')` };
         const first = Object.entries(plays).map(
           ([name, tasks]) => `{ name: '${name}', hosts: 'a', tasks: [${tasks}] }`,
         );
-        write(
-          `${first}, { name: 'off', hosts: 'a', always: true, ${more} tasks: [${end}] }`,
-          'migrate',
-          strict,
-        );
+        write(`${first}, { name: 'off', hosts: 'a', always: true, ${more} tasks: [${end}] }`, 'migrate');
         await run('site.mjs');
         repair();
         assert.equal(await run('resume'), expected, output);
-        assert.equal(output.includes('reverts: []'), /refused|warns/.test(title));
+        assert.equal(output.includes('reverts: []'), /refused/.test(title));
       });
 
     it('rejects the name of an unknown play', async () => {
@@ -247,27 +228,25 @@ export default definePlaybook({ plays: [${plays}] });`,
   });
 
   const migrate = "log('migrate', { once: true })";
-  for (const [title, task, more, strict, expected] of [
-    ['skips it', migrate, '', 3, '0 a'],
-    ['warns below level 3', migrate, '', 2, '0 migrate a'],
-    ['repeats it with the declaration', migrate, "allow: ['repeated-once'],", 3, '0 migrate a'],
-    ['repeats it after the undo of its play', migrate, "undo: [log('revert')],", 3, '0 migrate a'],
-    ['refuses if its result is needed', `withResult(${migrate}, () => [])`, '', 3, '2'],
+  for (const [title, task, more, expected] of [
+    ['skips it', migrate, '', '0 a'],
+    ['repeats it with the declaration', migrate, "allow: ['repeated-once'],", '0 migrate a'],
+    ['repeats it after the undo of its play', migrate, "undo: [log('revert')],", '0 migrate a'],
+    ['refuses if its result is needed', `withResult(${migrate}, () => [])`, '', '2'],
     [
       'refuses if a cleanup may have reverted it',
       `block({ tasks: [${migrate}], always: [file({ path: at('f'), content: '' })] })`,
       '',
-      3,
       '2',
     ],
   ] as const)
     it(`resumes a role whose task with once has succeeded, and ${title}`, async () => {
-      write(`{ name: 'p', hosts: 'a', ${more} tasks: [${task}, log('a')] }`, 'a', strict);
+      write(`{ name: 'p', hosts: 'a', ${more} tasks: [${task}, log('a')] }`, 'a');
       await run('site.mjs');
       if (title === 'skips it') assert.equal(await run('resume'), '2 a');
       repair();
       assert.equal(await run('resume'), expected, output);
-      assert.equal(/repeated-once|skipped as finished/.test(output), /warns|refuses/.test(title), output);
+      assert.equal(/repeated-once|skipped as finished/.test(output), /refuses/.test(title), output);
     });
 
   it('keeps what an earlier run wrote from the output of a guarded command', async () => {

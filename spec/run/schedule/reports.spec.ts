@@ -41,7 +41,7 @@ describe('what a resumed run says about the tasks that it skips', () => {
         finished: (...of) => progress.finished(...of),
         made: (...of) => (isRecorded ? progress.made(...of) : undefined),
       });
-      const names = site.of('warning').map(({ text }) => /since: (.*);/.exec(text)?.[1]);
+      const names = site.of('host-failed').map(({ error }) => /since: (.*)/.exec(error.what)?.[1]);
       assert.deepEqual(
         [names.join(), site.host('h1').done, site.host('h1').values.get('t')],
         [named, [], '1'],
@@ -65,8 +65,11 @@ describe('a resumed run with a task that it skips', () => {
     };
     await site.run([{ hosts, tasks: after }], withEarlierRuns(options, { resumed }));
     return site
-      .of('warning')
-      .map(({ code, host, text }) => `${code} ${host} ${/since: (.*);/.exec(text)?.[1]}`);
+      .of('host-failed')
+      .map(
+        ({ host, error: { what, why } }) =>
+          `${why?.split(' ').at(-1)} ${host} ${/since: (.*)/.exec(what)?.[1]}`,
+      );
   }
 
   it('notices a new value of its secret', async () => {

@@ -161,8 +161,8 @@ describe('compose', () => {
     const settingOf = (web: object, settings: object) => {
       const HostConfig = { RestartPolicy: { Name: 'no', MaximumRetryCount: 0 }, ...settings };
       const inspected = JSON.stringify({ Id: 'c', Name: '/shop-web-1', HostConfig, NetworkSettings: {} });
-      const [warning = ''] = assess({ web }, [row('web'), `inspected ${inspected}`]).warnings ?? [];
-      return /^the (.*) of service web differs/.exec(warning)?.[1];
+      const [change] = assess({ web }, [row('web'), `inspected ${inspected}`]).changes;
+      return change && (/^recreated: its (.*) has changed/.exec(change.to ?? '')?.[1] ?? change);
     };
     const limits = { deploy: { resources: { limits: { memory: '67108864', cpus: 0.7, pids: 9 } } } };
     for (const [web, settings, expected] of [
@@ -222,7 +222,8 @@ describe('compose', () => {
 
   it('asks for a declaration if images may change unnoticed', () => {
     const services = { web: { build: {} }, db: { image: 'db:1', pull_policy: 'always' } };
-    assert.match(String(assess(services, []).warnings), /set build to .*set pull to /);
+    assert.throws(() => assess(services, []), /pull_policy of service db has no effect: set pull to /);
+    assert.match(String(assess(services, [], { pull: 'missing' }).warnings), /set build to /);
     assert.deepEqual(assess(services, [], { build: 'missing', pull: 'always' }).warnings, []);
   });
 

@@ -26,7 +26,7 @@ describe('replace', () => {
       ],
       ['stays between after and before', 'x<\nx>x>', replace({ ...x, after: '<', before: '>' }), 'x<\ny>x>'],
       ['stays before the last match of before', 'x>x>x', replace({ ...x, before: '>' }), 'y>y>x'],
-      ['does nothing without the place', 'x', replace({ ...x, after: '<' }), 'x'],
+      ['fails without the place', 'x', replace({ ...x, after: '<' }), /"after" does not match/],
       [
         'refuses to grow the file in each run',
         'x',

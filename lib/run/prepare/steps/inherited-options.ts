@@ -10,6 +10,7 @@ import {
 import type { Probe } from '../../../model/fact.ts';
 import { handlerTasks } from '../../../model/flow/task-handler.ts';
 import { notified } from '../../../model/handler.ts';
+import { withRules } from '../../../model/results/warning.ts';
 import type { Assessment, Handler, Task } from '../../../model/task.ts';
 import { hasTrait } from '../../../model/type-traits.ts';
 import { Secret } from '../../../util/secrets/secret.ts';
@@ -61,8 +62,10 @@ function taskWith(task: Task, env: Environment): Task {
   // Only the user's own probes get another locale, because ts-play parses the output of the others.
   const isOwnProbe = hasTrait(task, 'hasGuard') || hasTrait(task, 'isCondition');
   const probeSetup = isOwnProbe ? setup : setupOf(withoutLocale(env));
+  const { rules } = withRules((rule) => unexpandedReferences(env, rule));
   const assessmentWith = (assessment: Assessment): Assessment => ({
     ...assessment,
+    ...(rules && { rules: new Map([...(assessment.rules ?? []), ...rules]) }),
     consequences() {
       const fact = assessment.consequences?.();
       return fact && { ...probeWith(fact, probeSetup), parse: (reply) => assessmentWith(fact.parse(reply)) };
@@ -82,7 +85,6 @@ function taskWith(task: Task, env: Environment): Task {
   const { call, preview } = task;
   return {
     ...task,
-    warnings: [...(task.warnings ?? []), ...unexpandedReferences(env)],
     probe: probeWith(task.probe, probeSetup),
     assess: (...given) => assessmentWith(task.assess(...given)),
     ...(preview && {

@@ -55,7 +55,9 @@ export class Twins {
 }
 
 async function apply(each: Case): Promise<Result> {
-  const playbook = definePlaybook({ plays: [{ name: 'case', hosts: 'all', tasks: [each.tasks()].flat() }] });
+  const playbook = definePlaybook({
+    plays: [{ name: 'case', hosts: 'all', allow: ['unmatched-bounds'], tasks: [each.tasks()].flat() }],
+  });
   const { exitCode, tasks } = await run(playbook, { inventory, connect: () => openHost(OURS) });
   const error = tasks.flatMap(({ error }) => (error ? `${error.what}: ${error.why ?? ''}` : [])).join('\n');
   if (exitCode !== 0) return { status: 'failed', error };
