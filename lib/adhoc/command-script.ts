@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import { inputError } from '../util/errors.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
+import { withPipeChecks } from '../util/shell/pipe-checks.ts';
 
 /** The largest script in bytes. It is sent with the command, not as a file. */
 const MAX_SCRIPT = 1024 * 1024;
@@ -14,7 +15,7 @@ const asLogin = sh`unset LC_ALL; cd 2>/dev/null || :`;
  */
 export function commandScript(words: readonly string[]): Script {
   const [first = '', ...others] = words;
-  return lines(asLogin, others.length === 0 ? sh`eval ${first}` : sh`${words}`);
+  return lines(asLogin, others.length === 0 ? sh`eval ${withPipeChecks(first)}` : sh`${words}`);
 }
 
 /**

@@ -1,3 +1,4 @@
+import { checkingPipes } from '../model/user-pipes.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
 import { callAs, defineAs, defineSudoOnTerminal } from './become/as-user.ts';
@@ -135,9 +136,10 @@ ${end}`;
 }
 
 function partScript(
-  { id, script, as, apply, mustPrint, aside, hasHostSettings, repetition }: Part,
+  { id, script: given, as, apply, mustPrint, aside, hasHostSettings, repetition }: Part,
   password: Secret | undefined,
 ): Script {
+  const script = checkingPipes(given, !apply);
   if (aside === 'notices') return script;
   if (aside === 'now') return sh`( here ${script.quoted()} ) </dev/null >/dev/null 2>&1`;
   if (mustPrint)

@@ -1,7 +1,9 @@
 // The name of a folder has the process id and the start time of its run's lease. So a later run can tell that it is unused, and remove
 // it.
+
 import { randomBytes } from 'node:crypto';
 import { type Upload, uploadedPath } from '../model/task.ts';
+import { checkingPipes } from '../model/user-pipes.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
 import type { ChangeOptions, HostChanges } from './changes.ts';
 import type { Part } from './payload.ts';
@@ -68,7 +70,10 @@ export async function claimFolder(
     resolve: (script) =>
       path === ''
         ? script
-        : uploads.reduce((all, each) => all.withPath(uploadedPath(each), pathIn(used, each)), sh`${script}`),
+        : uploads.reduce(
+            (all, each) => all.withPath(uploadedPath(each), pathIn(used, each)),
+            sh`${checkingPipes(script)}`,
+          ),
     async tidy() {
       const signal = AbortSignal.timeout(TIDY_SECONDS * 1000);
       await changes.make([remove, ...removeCopy], TIDY_SECONDS, { ...options, signal }).catch(() => {});

@@ -1,9 +1,12 @@
 // Detects that the script of a custom fact has failed without the fact noticing it.
+
 import { Script } from '../util/sh.ts';
+import { FAILED_PART } from '../util/shell/pipe-checks.ts';
 import { callerFile } from '../util/stack.ts';
 import type { Fact, Probe, Reply } from './fact.ts';
 import { excerptOf } from './script-failure.ts';
 import { HIDDEN_OUTPUT } from './secret-output.ts';
+import { hasFailedPipe } from './user-pipes.ts';
 
 /** How many final lines of standard error a message quotes. */
 const SHOWN_LINES = 3;
@@ -61,15 +64,17 @@ export function cannotRun(code: number): boolean {
 /** @param isRead whether `parse` has read or returned the exit code */
 function brokenRule(
   { exitCodes, script }: Fact<unknown>,
-  { code, stdout, stderr }: Reply,
+  reply: Reply,
   isRead: boolean,
   reader?: Reader,
 ): FactRule | undefined {
+  const { code, stdout, stderr } = reply;
   if (code !== 0 && exitCodes && !exitCodes.includes(code)) return 'failed-fact';
   if (reader === 'built-in' || !isCustom(script)) return undefined;
   if (code !== 0 && !exitCodes && !isRead && reader === 'query') return 'failed-fact';
-  // The shell discards the exit codes within pipelines and substitutions.
-  const hasFailedPart = !stdout && stderr && /[^|]\|[^|]|\$\(/.test(String(script));
+  // The shell discards the exit codes within substitutions, and those of all commands but the last.
+  const hasOnlyErrors = !stdout && stderr.replace(FAILED_PART, '').trim() !== '';
+  const hasFailedPart = hasFailedPipe(reply) || (hasOnlyErrors && /[^|]\|[^|]|\$\(/.test(String(script)));
   const isAnswer = !hasFailedPart && (code <= 1 || (isRead && !cannotRun(code)));
   return isAnswer || exitCodes?.includes(code) ? undefined : 'failed-probe';
 }

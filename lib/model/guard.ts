@@ -4,7 +4,7 @@ import type { Reply } from './fact.ts';
 
 const DECLARED = /\nguard-codes((?: \d+)*)$/;
 
-/** Ends a probe whose answer depends on its guard, with the guard's exit code. @param declared `unlessAnswers` or `unlessExitCodes` */
+/** Ends a probe whose answer depends on its guard, with the guard's exit code. @param declared `unlessExitCodes` */
 export function endOfGuard(declared: readonly number[] = []): Script {
   return sh`echo ${['guard-codes', ...declared].join(' ')}; exit "$unless_code"`;
 }

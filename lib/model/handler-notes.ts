@@ -5,6 +5,7 @@ import { withoutSecrets } from '../util/secrets/redact.ts';
 import { fileName, type Marker } from './handler-marker.ts';
 import { storedOptions } from './stored-handler.ts';
 import type { Handler } from './task.ts';
+import { checkingPipes } from './user-pipes.ts';
 
 /** The note for the markers of a playbook. It omits the directory, which differs between checkouts. */
 export function playbookNote(playbook: string): string {
@@ -18,7 +19,7 @@ export function notesOf(handler: Handler, playbook: string | undefined): readonl
   // The form has no field for another option.
   const { timeLimit, oneAtATime: _, ...others } = storedOptions(handler);
   others satisfies Record<string, never>;
-  const text = script.reveal();
+  const text = checkingPipes(script).reveal();
   if (script.secrets.length > 0 || withoutSecrets(text) !== text) return [playbookNote(playbook)];
   const packed = process.getBuiltinModule('node:zlib').deflateSync(text).toString('base64');
   return [playbookNote(playbook), `script1:${timeLimit ?? ''}:${packed}`];

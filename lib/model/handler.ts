@@ -9,6 +9,7 @@ import { type Turn, turnLine } from './handler-turns.ts';
 import { nameOf } from './resources/resource.ts';
 import type { Handler, Task, TaskOptions } from './task.ts';
 import { hasTrait } from './type-traits.ts';
+import { fromUser } from './user-pipes.ts';
 
 /** A handler as a task. Its state is its markers: without one there is nothing to do. */
 export interface HandlerTask extends Task {
@@ -184,7 +185,7 @@ export function handlerTask(
           // The subshell makes sure that the markers are removed even if the handler calls `exit 0`.
           script: sh`(
 :
-${handlerTasks(handler) ? sh`:` : handler.script}
+${handlerTasks(handler) ? sh`:` : fromUser(handler.script)}
 )
 rm -f -- ${paths}`,
         }),

@@ -115,6 +115,26 @@ export class Script {
     return new Script(all, { literals, values: scripts }, scripts.some(Script.#toQuoteAgain));
   }
 
+  /** @internal A script with further code, in order. The indexes refer to the text of {@link Script.toString}. */
+  static withInsertions(script: Script, insertions: readonly (readonly [number, string])[]): Script {
+    const all: ScriptPart[] = [];
+    const left = insertions.toReversed();
+    let offset = 0;
+    for (const part of script[parts]) {
+      if (typeof part === 'string') {
+        let from = 0;
+        while ((left.at(-1)?.[0] ?? Infinity) <= offset + part.length) {
+          const [index = 0, text = ''] = left.pop() ?? [];
+          all.push(part.slice(from, index - offset), text);
+          from = index - offset;
+        }
+        all.push(part.slice(from));
+      } else all.push(part);
+      offset += (typeof part === 'string' ? part : MASK).length;
+    }
+    return new Script(all);
+  }
+
   static #toQuoteAgain(script: Script): Source | undefined {
     return #hasQuotes in script && script.#hasQuotes ? script.#source : undefined;
   }

@@ -22,9 +22,14 @@ export function isCalledByUser(called: (...args: never[]) => unknown): boolean {
     if (name.startsWith('node:internal/console/')) return false;
     if (name === '' || name.startsWith('node:')) continue;
     const file = name.startsWith('file://') ? decodeURIComponent(name.slice('file://'.length)) : name;
-    return !libraryFolders.some((folder) => file.startsWith(folder));
+    return !isLibraryFile(file);
   }
   return false;
+}
+
+/** Whether a file belongs to ts-play or its roles, in any copy that the process has loaded. */
+export function isLibraryFile(file: string): boolean {
+  return libraryFolders.some((folder) => file.startsWith(folder));
 }
 
 /** An error whose stack begins at the caller of a running function, and is deep enough to reach the user's code. */

@@ -3,8 +3,6 @@ import type { Applied, ApplyOptions } from '../../host/session-options.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { sequenceCandidates } from './groups/members.ts';
-import { withTrace } from './guard-parts.ts';
-import { probeOf } from './guard-tracer.ts';
 import type { ConvergeOptions } from './options.ts';
 import type { Entry, TaskList } from './task-list.ts';
 
@@ -44,11 +42,7 @@ export class Answers {
       [...new Set(next.map(({ task }) => task.options.on))].map(async (on) => {
         const entries = next.filter(({ task }) => task.options.on === on);
         const changes = this.#hosts.changes(on);
-        this.#keep(
-          entries,
-          await this.#hosts.shell(on).ask(entries.map(({ task }) => probeOf(task, this.#hosts))),
-          changes,
-        );
+        this.#keep(entries, await this.#hosts.shell(on).ask(entries.map(({ task }) => task.probe)), changes);
       }),
     );
     return this.known(entry);
@@ -66,7 +60,7 @@ export class Answers {
 
   /** Reads the state of one task now, with its own script. */
   async alone(entry: Entry): Promise<Answer> {
-    const [probe, { options }] = [probeOf(entry.task, this.#hosts), entry.task];
+    const { probe, options } = entry.task;
     const changes = this.#hosts.changes(options.on);
     const answers = await this.#hosts
       .shell(options.on)
@@ -109,7 +103,7 @@ export class Answers {
     // Each change is counted twice: at its beginning and at its end.
     const changes = this.#hosts.changes(on) + 2;
     const own = options.apply.probe && { script: options.apply.probe, as: entry.task.probe.as };
-    const probes = asked.map((each) => (each === entry && own) || probeOf(each.task, this.#hosts));
+    const probes = asked.map((each) => (each === entry && own) || each.task.probe);
     const applied = await this.#hosts.shell(on).apply(options, probes);
     this.#keep(asked, applied.answers, changes);
     return applied;
@@ -117,8 +111,7 @@ export class Answers {
 
   #keep(entries: readonly Entry[], answers: readonly Answer[], changes: number): void {
     for (const [at, entry] of entries.entries()) {
-      const given = answers[at];
-      const answer = typeof given === 'object' && given.stderr ? withTrace(given) : given;
+      const answer = answers[at];
       if (answer === undefined) this.#known.delete(entry);
       else this.#known.set(entry, { answer, changes });
       if (typeof answer === 'object') entry.firstAnswer ??= answer;

@@ -15,8 +15,7 @@ import type { Entry } from './task-list.ts';
 export async function assess(entry: Entry, step: HostStep): Promise<Assessment> {
   const assessment = await reassess(entry, step);
   checkRules(assessment, step);
-  const guard = await checkGuard(entry, step);
-  if (guard) step.warn(withDeclaration(...guard), guard[1]);
+  checkGuard(entry, step);
   for (const text of assessment.warnings ?? []) {
     const code = assessment.rules?.get(text) ?? 'task';
     if (code === 'failed-probe') step.warn(withDeclaration(text, code), code);

@@ -11,7 +11,7 @@ import { foresee } from '../predict/foresee.ts';
 import { assess, checkRules, reassess } from './assess.ts';
 import { checkReversible, checkUntil, cutShort, exitFailure, failed, interruptedApply } from './failures.ts';
 import { sendChange } from './groups/changes.ts';
-import { checkAnswers, checkGuard, guardErrors, guardNote } from './guards.ts';
+import { checkGuard, guardErrors, guardNote } from './guards.ts';
 import { describeChange, NOT_CONFIRMED, OK, type Outcome, skipped } from './outcome.ts';
 import { notifyHandlers } from './pending-handlers.ts';
 import type { HostStep } from './step.ts';
@@ -65,7 +65,7 @@ export async function applyChange(entry: Entry, step: HostStep, finish?: Finish)
 /** Probes the task again. @throws PlayError `failed` if the host still differs */
 export async function verify(entry: Entry, step: HostStep): Promise<void> {
   const { changes } = await reassess(entry, step);
-  if (changes.length === 0) return void (await checkAnswers(entry, step));
+  if (changes.length === 0) return checkGuard(entry, step);
   const why = [...changes.map(describeChange), ...guardErrors(entry, step), ...printedBy(entry)].join('\n');
   throw failed('the change ran without error, but the host still differs', { why });
 }
@@ -89,7 +89,7 @@ async function change(entry: Entry, step: HostStep, finish?: Finish, found?: Ass
   if (found === undefined || (dependsOnProbe(entry, step) && step.answers.isStale(entry))) {
     const current = await reassess(entry, step);
     checkRules(current, step);
-    await checkGuard(entry, step);
+    checkGuard(entry, step);
     return change(entry, step, finish, current);
   }
   const note = guardNote(entry, step);

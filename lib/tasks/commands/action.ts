@@ -1,6 +1,7 @@
 import { defineTask } from '../../model/define-task.ts';
 import { unexpandedReferences } from '../../model/environment.ts';
 import type { GivenTaskOptions, TaskType } from '../../model/task.ts';
+import { fromUser } from '../../model/user-pipes.ts';
 import type { Script } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { NO_STATE } from '../support/no-state.ts';
@@ -11,7 +12,7 @@ import { inContext, type ScriptContext, validateContext } from './script-context
 export interface ActionWant extends ScriptContext, ResultRules {
   /** The name of the task in the output. */
   readonly title: string;
-  /** The script, which runs with `set -eu`. */
+  /** The script, which runs with `set -eu`. A failure inside a pipe fails it too. */
   readonly run: Script;
 }
 
@@ -30,7 +31,7 @@ export const actionType: TaskType<ActionWant, null> = {
   },
   fact: () => NO_STATE,
   diff: () => [{ what: 'run' }],
-  apply: (want) => inContext(want.run, want),
+  apply: (want) => inContext(fromUser(want.run), want),
 };
 
 /**

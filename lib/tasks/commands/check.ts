@@ -1,6 +1,7 @@
 import { defineTask } from '../../model/define-task.ts';
 import type { Reply } from '../../model/fact.ts';
 import type { TaskType } from '../../model/task.ts';
+import { fromUser, verdictOf } from '../../model/user-pipes.ts';
 import { failedError } from '../../util/errors.ts';
 import type { Script } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
@@ -21,9 +22,9 @@ export const requirementType: TaskType<CheckWant, Reply> = {
   name: 'requirement',
   argumentShape: SHAPES.CheckWant,
   title: ({ that }) => `check that ${that}`,
-  fact: ({ that, probe }) => ({ name: that, script: probe, parse: (reply) => reply }),
+  fact: ({ that, probe }) => ({ name: that, script: fromUser(probe), parse: (reply) => reply }),
   diff(reply, { that, holds, next }) {
-    const verdict = holds(reply);
+    const verdict = verdictOf(holds, reply);
     if (verdict === true) return [];
     throw failedError(`the condition is false: ${that}`, { why: verdict, next });
   },

@@ -6,6 +6,7 @@ import { endOfGuard, withoutDeclaredCodes } from '../../model/guard.ts';
 import { desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { HIDDEN_OUTPUT } from '../../model/secret-output.ts';
 import type { Change, GivenTaskOptions, Pending, TaskType } from '../../model/task.ts';
+import { fromUser, withPlainPipes } from '../../model/user-pipes.ts';
 import { shortenedTitle } from '../../util/secrets/plain-values.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { WithUndefined } from '../../util/with-undefined.ts';
@@ -16,12 +17,10 @@ import { judgeOf, type ResultRules, type ScriptTask } from './result-rules.ts';
 import { inContext, type ScriptContext, validateContext } from './script-context.ts';
 
 interface CommandBase extends ScriptContext, ResultRules {
-  /** The script, which runs with `set -eu`. */
+  /** The script, which runs with `set -eu`. A failure inside a pipe fails it too. */
   readonly run: Script;
-  /** The exit codes of `unless`, or of a command in it, that are an answer although they are 126 or 127, or come with an error. If `unless` ends with another code above 1, strict level 3 fails the task, and the other levels warn. */
+  /** The only exit codes of `unless` that mean "not done", such as `[3]`. Any other code but 0 fails the task. A guard that is a single command may then print an error. */
   readonly unlessExitCodes?: readonly number[] | undefined;
-  /** The only exit codes of `unless` that mean "not done", such as `[1]`. At every strict level, any other code but 0 fails the task, and so does a failed part whose code the shell discards. */
-  readonly unlessAnswers?: readonly number[] | undefined;
 }
 
 interface Guards {
@@ -70,11 +69,12 @@ export const commandType: TaskType<CommandWant, CommandState> = {
   title: ({ run }) => `command ${firstLine(run)}`,
   validate(want) {
     validateContext(want);
-    for (const key of ['unlessExitCodes', 'unlessAnswers'] as const)
-      if (want[key]?.some((code) => !want.unless || !Number.isInteger(code) || code < 1 || code > 255))
-        throw new Error(`${key} needs unless, and integers from 1 to 255, such as [2]`);
-    if (want.unlessAnswers && (want.unlessExitCodes || want.unlessAnswers.length === 0))
-      throw new Error('unlessAnswers needs all codes that mean "not done", and replaces unlessExitCodes');
+    const { unless, unlessExitCodes: codes } = want;
+    if (
+      codes &&
+      !(unless && codes.length > 0 && codes.every((code) => Number.isInteger(code) && code > 0 && code < 256))
+    )
+      throw new Error('unlessExitCodes needs unless, and integers from 1 to 255, such as [2]');
     if (!hasGuard(want) && (want.changedWhen ?? want.failedWhen) === undefined) {
       throw new Error(
         'command needs unless, creates or removes; for a command without a guard, use action() or changedWhen',
@@ -90,14 +90,14 @@ export const commandType: TaskType<CommandWant, CommandState> = {
       script: lines(
         creates !== undefined && sh`[ -e ${creates} ] || [ -L ${creates} ] || echo creates`,
         removes !== undefined && sh`if [ -e ${removes} ] || [ -L ${removes} ]; then echo removes; fi`,
-        unless && unlessProbe(inContext(unless, { cwd, env })),
+        unless && withPlainPipes(unlessProbe(inContext(unless, { cwd, env }))),
         sh`echo asked`,
         // If another guard requires the command, the answer of `unless` does not matter.
         unless && creates !== undefined && sh`[ -e ${creates} ] || [ -L ${creates} ] || exit 0`,
         unless && removes !== undefined && sh`[ ! -e ${removes} ] && [ ! -L ${removes} ] || exit 0`,
         // Without its directory, the command can't run. In check mode, an earlier task may create the directory.
         unless && cwd !== undefined && sh`[ -d ${cwd} ] || exit 0`,
-        unless && endOfGuard(want.unlessAnswers ?? want.unlessExitCodes),
+        unless && endOfGuard(want.unlessExitCodes),
       ),
       isPrivate: want.secret,
       parse({ stdout, stderr }) {
@@ -127,7 +127,7 @@ export const commandType: TaskType<CommandWant, CommandState> = {
     return desiredStatesOf(earlier).some(({ kind, id }) => kind === 'file' && removes?.startsWith(`${id}/`));
   },
   after: () => ({ open: [] }),
-  apply: (want) => inContext(want.run, want),
+  apply: (want) => inContext(fromUser(want.run), want),
 };
 
 const guarded = defineTask(commandType);
@@ -142,6 +142,8 @@ export function command<IsSecret extends boolean = false>(
   want: WithUndefined<CommandWant> & { readonly secret?: IsSecret | undefined },
   options?: GivenTaskOptions,
 ): ScriptTask<IsSecret> {
+  if (Object(want).unlessAnswers !== undefined)
+    throw new Error('command has no argument unlessAnswers: rename it to unlessExitCodes');
   const { value } = checkTaskArguments(want as CommandWant, commandType);
   return (hasGuard(value) ? guarded : unguarded)(want as CommandWant, options) as ScriptTask<IsSecret>;
 }
@@ -181,17 +183,17 @@ function openAfter(
 
 /**
  * Runs the guard in a subshell: it may call `exit` or `set -e`, and its output does not matter. `markedText` depends on this text. In dash,
- * a search for a program ends with 127 instead of 1, as if the search could not run. The tracer sets `ts_play_find`.
+ * a search for a program ends with 127 instead of 1, as if the search could not run.
  */
 function unlessProbe(unless: Script): Script {
   return sh`unless_code=0
 ts_play_wrap() {
   command() {
-    case $1 in -[vV]) (unset -f command; \${ts_play_find:+"$ts_play_find"} command "$@") || return 1; return ;; esac
+    case $1 in -[vV]) (unset -f command; command "$@") || return 1; return ;; esac
     unset -f command; command "$@"; set -- "$?"; ts_play_wrap; return "$1"
   }
 }; ts_play_wrap
-type() { (unset -f type; \${ts_play_find:+"$ts_play_find"} type "$@") || return 1; }; (
+type() { (unset -f type; type "$@") || return 1; }; (
 ${unless}
 ) </dev/null >/dev/null; unless_code=$?; [ "$unless_code" = 0 ] || echo unless`;
 }

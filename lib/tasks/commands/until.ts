@@ -2,6 +2,7 @@ import type { PositiveNumber } from '../../model/arguments/scalars.ts';
 import { defineTask } from '../../model/define-task.ts';
 import type { Reply } from '../../model/fact.ts';
 import type { TaskType } from '../../model/task.ts';
+import { fromUser, verdictOf } from '../../model/user-pipes.ts';
 import type { Script } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 
@@ -29,9 +30,9 @@ export const untilType: TaskType<UntilWant, Reply> = {
   argumentShape: SHAPES.UntilWant,
   title: ({ that }) => `wait until ${that}`,
   wait: ({ within, every = 1, next }) => ({ within, every, next }),
-  fact: ({ that, probe }) => ({ name: that, script: probe, parse: (reply) => reply }),
+  fact: ({ that, probe }) => ({ name: that, script: fromUser(probe), parse: (reply) => reply }),
   diff(reply, { holds }) {
-    const verdict = holds(reply);
+    const verdict = verdictOf(holds, reply);
     return verdict === true ? [] : [{ what: verdict }];
   },
   apply() {

@@ -122,7 +122,6 @@ export const SHAPES: Readonly<Record<Name, ObjectShape>> = {
       fields: {
         run: ['Script'],
         unlessExitCodes: [{ items: ['number'] }],
-        unlessAnswers: [{ items: ['number'] }],
         cwd: ['string'],
         env: [{ fields: {}, rest: ['string', 'number', 'Secret'] }],
         stdin: ['string', 'Secret'],

@@ -2,6 +2,7 @@
 // `revert`. A service runs that script, also after a boot. Whoever first creates the link `verdict` decides.
 
 import { posix } from 'node:path';
+import { checkingPipes } from '../../model/user-pipes.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { Entry } from '../record/entry.ts';
 import { keyOf } from '../record/footprint.ts';
@@ -107,7 +108,10 @@ export function askOthers(timer: Timer): Script {
  */
 export function beforeChange(timer: Timer, entry: Entry, entries: readonly Entry[]): Script {
   const handlers = new Map(
-    inRunOrder(entries).map((each) => [keyOf(handlerId(each)), handlerScript(each.script, each)]),
+    inRunOrder(entries).map((each) => [
+      keyOf(handlerId(each)),
+      handlerScript(checkingPipes(each.script), each),
+    ]),
   );
   const snapshot = lines(sh`e=\${0%.*}`, LISTS, snapshotAfter({ ...entry, values: [] }));
   return sh`( set +eu

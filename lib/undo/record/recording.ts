@@ -1,6 +1,7 @@
 import type { Recording } from '../../host/session-options.ts';
 import { notified } from '../../model/handler.ts';
 import { isReversible, isUnreported } from '../../model/resources/reversible.ts';
+import { checkingPipes } from '../../model/user-pipes.ts';
 import { runRedactor, withoutSecrets } from '../../util/secrets/redact.ts';
 import type { RecordedStep } from '../engine.ts';
 import { type About, FORMAT, type StoredHandler, type StoredRun } from '../store/format.ts';
@@ -88,7 +89,7 @@ function aboutOf(entry: Entry, host: string): About {
       key,
       name,
       read: read.reveal(),
-      restore: restore.reveal(),
+      restore: checkingPipes(restore).reveal(),
     })),
     handlers: handlers.map(stored),
     repeats: repeats.map((each) => stored({ ...each, isCommand })),
@@ -103,7 +104,7 @@ function aboutOf(entry: Entry, host: string): About {
 }
 
 function stored(handler: EntryHandler): StoredHandler {
-  return { ...handler, script: handler.script.reveal() };
+  return { ...handler, script: checkingPipes(handler.script).reveal() };
 }
 
 function secretsOf({ paths, values, handlers, repeats, checks }: Entry): readonly string[] {

@@ -78,7 +78,7 @@ export function commandsOf(code: string): readonly Command[] {
 }
 
 /** Code of the same length, with `%` for quoted characters and expansions, and spaces for comments and here-documents. */
-function masked(code: string): string {
+export function masked(code: string): string {
   let result = '';
   for (const { text, outermost, isDelimiter, depth } of stepsOf(code)) {
     if (outermost === 'a here-document' && isDelimiter && depth === 1 && text === '\n') result += text;

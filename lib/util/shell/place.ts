@@ -86,6 +86,20 @@ export function stepsOf(code: string): readonly Step[] {
   return steps;
 }
 
+/** Where the code of each outermost `$(…)` or pair of backticks begins and ends. Here-documents are left out. */
+export function substitutionsOf(code: string): readonly (readonly [start: number, end: number])[] {
+  const reader = new Reader(code);
+  const outermost = (): Opened | undefined =>
+    reader.stack.find(({ kind }, depth) => depth > 0 && /^(?:code|backticks|a here-document)$/.test(kind));
+  const found: [number, number][] = [];
+  for (let at = 0; at < code.length;) {
+    const open = outermost();
+    at = reader.read(at);
+    if (open && open.kind !== 'a here-document' && open !== outermost()) found.push([open.from, at - 1]);
+  }
+  return found;
+}
+
 /** Whether this is an expansion that takes a pattern, as `#` and `%` do. */
 export function isPattern({ kind, from }: Opened, code: string): boolean {
   return kind === 'a parameter expansion' && /^(?:\w+|[@*])[#%]/.test(code.slice(from));

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
-import { addition, newPath, relabel } from '../../../model/new-path.ts';
+import { newPath, relabel } from '../../../model/new-path.ts';
+import { fromUser } from '../../../model/user-pipes.ts';
 import { Secret } from '../../../util/secrets/secret.ts';
 import { lines, Script, sh } from '../../../util/sh.ts';
 import { besideName } from '../../support/paths.ts';
@@ -55,11 +56,10 @@ export function atomicWrite(
 }
 
 /** If the directory accepts no new files, the candidate is created in /tmp, and the file is overwritten in place. */
-const STAGE_ELSEWHERE =
-  addition(sh`if [ -f "$path" ] && [ ! -L "$path" ] && { [ ! -w "$dir" ] || ${isOnKernelFileSystem(sh`"$dir"`)}; }; then
+const STAGE_ELSEWHERE = sh`if [ -f "$path" ] && [ ! -L "$path" ] && { [ ! -w "$dir" ] || ${isOnKernelFileSystem(sh`"$dir"`)}; }; then
   : >>"$path"; dir=/tmp/ links=fixed
 fi
-`);
+`;
 
 /**
  * Replaces a whole file; every task type does it this way. The new content is written to a private temporary file, checked,
@@ -114,7 +114,7 @@ else candidate=$(mktemp "$dir"${`${beside}XXXXXX`}); fi`,
       sh`if [ -n "$private" ]; then mv -fT -- "$candidate" "$private"n; candidate=$private'n'; fi
 stage="the new content of $path failed its check: the file was not changed"
 (
-${validate(candidate)}
+${fromUser(validate(candidate))}
 ) </dev/null
 stage=`,
     backup && keepOld(backup, String(path), replacement.backupDirectory, sh`"$path"`),
@@ -158,9 +158,7 @@ fi`;
 }
 
 /** A kernel file keeps its value after a rejected write, and may parse its own output as another value. */
-const EXIT_IF_UNCHANGED = addition(
-  sh`[ "$(sha256sum <"$saved")" != "$(sha256sum <"$path")" ] || { stage=; rm -f -- "$saved"; exit 1; }; `,
-);
+const EXIT_IF_UNCHANGED = sh`[ "$(sha256sum <"$saved")" != "$(sha256sum <"$path")" ] || { stage=; rm -f -- "$saved"; exit 1; }; `;
 
 /** Defines `overwrite`. That is not one step, so a copy of the old content exists until the new one is complete. */
 function defineOverwrite(beside: string, attributes: Attributes): Script {

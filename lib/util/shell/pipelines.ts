@@ -1,0 +1,236 @@
+// Finds the pipelines of a POSIX shell script, also in compound commands and substitutions.
+import { commandsOf, masked } from './commands.ts';
+import { substitutionsOf } from './place.ts';
+import { innermostCommand, launchedScripts } from './reader.ts';
+
+/** A command of a pipeline, by its indexes in the script. */
+export interface PipelinePart {
+  readonly start: number;
+  readonly end: number;
+  /** Its words, without wrappers such as `sudo`. Empty for a compound command. */
+  readonly words: readonly string[];
+}
+
+/** Two or more commands with `|` between them. */
+export interface Pipeline {
+  readonly parts: readonly PipelinePart[];
+  /** What encloses or follows it: `tested` stands for `if`, `while`, `until`, `!` and `||`. */
+  readonly uses: Set<'tested' | '&&' | '&'>;
+}
+
+interface Token {
+  readonly text: string;
+  readonly start: number;
+  readonly end: number;
+}
+
+const TOKEN = /&&|\|\||;;|\|&|&>|\(\(|\d*(?:<<<|<<-?|[<>][&|>]?)|[;&|()\n]|[^ \t\n;&|()<>]+/g;
+const OPERATOR = /^(?:[;&|()\n]|$)/;
+const REDIRECTION = /^\d*[<>]/;
+const END_OF_LIST = /^(?:then|elif|else|fi|do|done|esac|[})]|;;|)$/;
+
+/** The pipelines of a script, inner ones first. Undefined if the script has a syntax error, or syntax that POSIX lacks. */
+export function pipelinesOf(code: string): readonly Pipeline[] | undefined {
+  const found: Pipeline[] = [];
+  try {
+    new Parser(code, 0, found).script();
+    return found;
+  } catch (thrown) {
+    if (thrown instanceof SyntaxError) return undefined;
+    throw thrown;
+  }
+}
+
+/** Whether a script in any dialect has a `|` outside of quotes. */
+export function hasPipe(code: string): boolean {
+  return (
+    commandsOf(code).some(({ pipe }) => pipe !== undefined) ||
+    substitutionsOf(code).some((range) => hasPipe(code.slice(...range)))
+  );
+}
+
+/** Whether the exit code of a script is that of its only command. */
+export function isSingleCommand(code: string): boolean {
+  const [only, ...others] = commandsOf(code);
+  if (only === undefined || others.length > 0 || canHideFailure(code)) return false;
+  return launchedScripts(only.words).every(isSingleCommand);
+}
+
+/** Whether a script has a pipe, a substitution or a negation, which can each turn a failure into success. */
+export function canHideFailure(code: string): boolean {
+  const commands = commandsOf(code);
+  return (
+    substitutionsOf(code).length > 0 ||
+    commands.some(({ pipe, assignments }) => pipe !== undefined || assignments.includes('!')) ||
+    commands.some(({ words }) => launchedScripts(words).some(canHideFailure))
+  );
+}
+
+class Parser {
+  readonly #code: string;
+  readonly #offset: number;
+  readonly #found: Pipeline[];
+  /** The remaining tokens and substitutions, the next one last. */
+  readonly #tokens: Token[];
+  readonly #substitutions: (readonly [start: number, end: number])[];
+  /** The index behind the last token that was taken. */
+  #end = 0;
+
+  /** @param offset the index of this code in the whole script */
+  constructor(code: string, offset: number, found: Pipeline[]) {
+    this.#code = code;
+    this.#offset = offset;
+    this.#found = found;
+    this.#tokens = [...masked(code).matchAll(TOKEN)]
+      .map(({ 0: text, index }) => ({ text, start: index, end: index + text.length }))
+      .reverse();
+    this.#substitutions = substitutionsOf(code).toReversed();
+  }
+
+  script(): void {
+    this.#list();
+    if (this.#next !== '') throw new SyntaxError(this.#next);
+  }
+
+  get #next(): string {
+    return this.#tokens.at(-1)?.text ?? '';
+  }
+
+  /** Takes the next token, and parses the substitutions in it. */
+  #take(expected = this.#next): void {
+    const token = this.#tokens.pop();
+    if (token?.text !== expected) throw new SyntaxError(expected);
+    this.#end = token.end;
+    while ((this.#substitutions.at(-1)?.[0] ?? Infinity) < token.end) {
+      const [start = 0, end] = this.#substitutions.pop() ?? [];
+      new Parser(this.#code.slice(start, end), this.#offset + start, this.#found).script();
+    }
+  }
+
+  #accept(...texts: readonly string[]): boolean {
+    const isNext = texts.includes(this.#next);
+    if (isNext) this.#take();
+    return isNext;
+  }
+
+  #skipLines(): void {
+    while (this.#accept('\n'));
+  }
+
+  /** Marks the pipelines from this index on. */
+  #mark(from: number, use: 'tested' | '&&'): void {
+    for (const { uses } of this.#found.slice(from)) uses.add(use);
+  }
+
+  #list(): void {
+    this.#skipLines();
+    while (!END_OF_LIST.test(this.#next)) {
+      this.#andOr();
+      if (!this.#accept(';', '&', '\n')) return;
+      this.#skipLines();
+    }
+  }
+
+  #condition(): void {
+    const from = this.#found.length;
+    this.#list();
+    this.#mark(from, 'tested');
+  }
+
+  #andOr(): void {
+    const from = this.#found.length;
+    this.#pipeline();
+    while (this.#next === '&&' || this.#next === '||') {
+      this.#mark(from, this.#next === '&&' ? '&&' : 'tested');
+      this.#take();
+      this.#skipLines();
+      this.#pipeline();
+    }
+  }
+
+  #pipeline(): void {
+    const from = this.#found.length;
+    const isNegated = this.#accept('!');
+    const parts = [this.#part()];
+    while (this.#accept('|')) {
+      this.#skipLines();
+      parts.push(this.#part());
+    }
+    if (parts.length > 1) this.#found.push({ parts, uses: new Set(this.#next === '&' ? ['&'] : []) });
+    if (isNegated) this.#mark(from, 'tested');
+  }
+
+  #part(): PipelinePart {
+    const start = this.#tokens.at(-1)?.start ?? 0;
+    const isCompound = this.#compound();
+    if (!isCompound && OPERATOR.test(this.#next)) throw new SyntaxError(this.#next);
+    while (isCompound ? REDIRECTION.test(this.#next) : !OPERATOR.test(this.#next)) {
+      if (REDIRECTION.test(this.#next)) this.#take();
+      this.#take();
+    }
+    // The definition of a function.
+    if (!isCompound && this.#accept('(')) {
+      this.#take(')');
+      this.#skipLines();
+      this.#part();
+    }
+    const text = this.#code.slice(start, this.#end);
+    return {
+      start: this.#offset + start,
+      end: this.#offset + this.#end,
+      get words(): readonly string[] {
+        return isCompound ? [] : innermostCommand(commandsOf(text)[0]?.words ?? []);
+      },
+    };
+  }
+
+  /** Takes a compound command, if one is next. */
+  #compound(): boolean {
+    if (this.#accept('(')) this.#body(')');
+    else if (this.#accept('{')) this.#body('}');
+    else if (this.#accept('if')) this.#branches();
+    else if (this.#accept('case')) this.#cases();
+    else if (this.#accept('while', 'until')) {
+      this.#condition();
+      this.#take('do');
+      this.#body('done');
+    } else if (this.#accept('for')) {
+      this.#take();
+      this.#skipLines();
+      if (this.#accept('in')) while (!OPERATOR.test(this.#next)) this.#take();
+      while (this.#accept(';', '\n'));
+      this.#take('do');
+      this.#body('done');
+    } else if (this.#accept('[[')) while (!this.#accept(']]')) this.#take();
+    else return false;
+    return true;
+  }
+
+  #body(end: string): void {
+    this.#list();
+    this.#take(end);
+  }
+
+  #branches(): void {
+    do {
+      this.#condition();
+      this.#take('then');
+      this.#list();
+    } while (this.#accept('elif'));
+    this.#accept('else');
+    this.#body('fi');
+  }
+
+  #cases(): void {
+    this.#take();
+    this.#skipLines();
+    this.#take('in');
+    this.#skipLines();
+    while (!this.#accept('esac')) {
+      while (!this.#accept(')')) this.#take();
+      this.#list();
+      if (this.#next !== 'esac') this.#take(';;');
+      this.#skipLines();
+    }
+  }
+}

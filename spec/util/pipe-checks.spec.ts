@@ -1,0 +1,134 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { symlinkSync } from 'node:fs';
+import { secret, sh } from '../../lib/index.ts';
+import { checkingPipes } from '../../lib/model/user-pipes.ts';
+import { withPipeChecks } from '../../lib/util/shell/pipe-checks.ts';
+import { inEveryShell } from '../support/sandbox.ts';
+
+const FUNCTIONS = `bad() { return 3; }
+yes() { while echo y; do :; done; }
+catches() { trap '' PIPE; while echo y 2>/dev/null; do :; done; return 23; }
+`;
+
+/** Scripts that must behave as they do without checks. */
+const CORRECT = String.raw`yes | head -n 2
+yes | true; echo after
+x=$(yes | tr y n | head -n 1); echo "$x"
+if yes | head -n 1; then echo then; fi
+catches | head -n 1
+catches | cat | head -n 1
+catches | grep -q y
+echo 'a\tb' | cat; echo -n c | cat
+echo a | grep b | wc -l
+echo a | grep b
+echo a | bad
+echo a | { read -r x; echo "$x" >&2; } | cat
+if { echo down; bad; } | grep -q down; then echo then; fi
+{ echo down; bad; } | grep down >/dev/null && echo and
+! bad | grep -q x
+until echo x | grep x; do exit 9; done
+{ bad || true; } | cat
+bad | cat || true
+bad || echo "code $?" | cat
+f() { echo "$@" | tr a b; return 0; }; f a 'a  a'
+x=1; echo 2 | read -r x; echo "$x"
+IFS=:; set -f; echo a:b | cat
+trap 'echo trap' EXIT; echo a | cat; { trap 'echo inner' EXIT; echo b; } | cat
+exec 9>nine 8>eight; { echo a >&9; echo b >&8; } | cat; cat nine eight
+case a in a|b) echo a | cat ;; (c | d) ;; esac | cat
+x=$(case a in a|b) echo a | cat;; esac); echo "$x"
+for x in a b; do echo "$x"; done | while read -r x; do echo "$x" | cat; done | sort -r
+if true; then echo a; elif false; then :; else :; fi 2>&1 | (cat)|cat>|out;cat out
+echo 'a | b' "c | d" e\|f | cat # g | h
+echo "$(echo "$(echo a | cat)" | cat)" $((1 | 2)) | cat
+echo done fi } | cat
+echo a | { (sleep 0) >/dev/null 2>&1 & }
+echo a | sh -c 'echo $$ >pid' & job=$!; wait; kill -0 $$; [ "$job" = "$(cat pid)" ]`
+  .split('\n')
+  .concat(
+    'x=`echo a | tr a b`; echo "$x" "`echo c | cat`"',
+    'cat <<END | tr a b\na | $(echo a | cat)\nEND\necho after',
+    "cat <<'END' |\n) a | b\nEND\n  tr a c",
+    'x=$(cat <<END | tr a b\na\nEND\n); echo "$x"',
+    'echo a | cat - /dev/fd/3 3<<END >out\nb\nEND\nsort out | head -n 1 | wc -l',
+    'echo a \\\n  | # comment\n\n  cat',
+  );
+
+/** Scripts in which the first part fails with 3. */
+const FAILING = `bad | cat
+bad | cat | head -n 1
+bad | yes | head -n 1
+{ echo a; bad; } | head -n 1
+{ bad; echo ignored; } | cat
+bad 2>/dev/null | cat 2>/dev/null
+bad | grep x
+{ echo x; bad; } | grep -q x
+x=$(bad | cat)
+x="a $(bad | cat)"
+f() { bad | cat; }; f
+if true; then for x in a; do case a in a) bad | cat ;; esac; done; fi
+true && bad | cat
+(bad | cat) | cat
+bad | cat & wait $!`.split('\n');
+
+inEveryShell('the checks of pipelines', (box) => {
+  beforeEach(() => symlinkSync('/usr/bin/timeout', box().path('.sandbox/tools/timeout')));
+  const run = (code: string) => box().run(sh`eval ${FUNCTIONS + code}`, { setE: true });
+
+  for (const code of CORRECT)
+    it(`do not change ${JSON.stringify(code)}`, async () => {
+      assert.doesNotMatch(withPipeChecks(code), /pipefail/);
+      assert.deepEqual(await run(withPipeChecks(code)), await run(code));
+    });
+
+  for (const code of FAILING)
+    it(`fail ${code}`, async () => {
+      const reply = await run(withPipeChecks(`${code}\necho next`));
+      assert.equal(reply.code, 3);
+      assert.doesNotMatch(reply.stdout, /next|ignored/);
+      assert.match(
+        reply.stderr,
+        /^ts-play: part 1 of a pipeline \(\w+\) failed with exit code 3; .* \|\| true; }$/m,
+      );
+    });
+
+  it('name the part, and fail at an error of grep', async () => {
+    const { code, stderr } = await run(withPipeChecks('true | grep -s x missing | wc -l'));
+    assert.equal(code, 2);
+    assert.match(stderr, /part 2 of a pipeline \(grep\)/);
+  });
+
+  it('make a condition false, without a message', async () => {
+    const reply = await run(withPipeChecks('if bad | cat; then echo then; fi; bad | cat || echo "or $?"'));
+    assert.deepEqual(reply, { code: 0, stdout: 'or 3', stderr: '' });
+  });
+
+  it('do not wait for a process that a part leaves behind', async () => {
+    const code = `f() { n=0; until [ -e stop ] || [ $((n += 1)) = 100 ]; do sleep 0.1; done; : >late; }
+echo a | { f >/dev/null 2>&1 & }; [ ! -e late ]; : >stop`;
+    assert.equal((await run(withPipeChecks(code))).code, 0);
+  });
+
+  it('keep secrets hidden', async () => {
+    const script = checkingPipes(sh`printf %s ${secret("it's | secret")} | cat | tr s S`);
+    assert.doesNotMatch(String(script), /secret/);
+    assert.equal((await box().run(script)).stdout, "it'S | Secret");
+  });
+});
+
+describe('the checks of pipelines', () => {
+  it('leave a script without a pipeline as it is', () => {
+    for (const code of ["grep -E 'a|b' x || :", 'case $x in a|b) ;; esac', "x=('a|b')", 'a >|b'])
+      assert.equal(withPipeChecks(code), code);
+  });
+
+  it('use pipefail for the syntax of bash, and refuse the script in a shell without it', () => {
+    const code = withPipeChecks('echo begun\ncat <(true); false | cat');
+    const inBash = spawnSync('bash', ['-c', code], { encoding: 'utf8' });
+    assert.deepEqual([inBash.status, inBash.stdout], [1, 'begun\n']);
+    const without = spawnSync('bash', ['-c', `set() { return 2; }\n${code}`], { encoding: 'utf8' });
+    assert.deepEqual([without.status, without.stdout], [2, '']);
+    assert.match(without.stderr, /the script was not run/);
+  });
+});
