@@ -63,6 +63,7 @@ export function buildInventory(
       [...draft.groups.values()].filter(({ isEmpty }) => isEmpty).map((group) => group.name),
     ),
     warnings: draft.warnings,
+    doubts: draft.doubts,
   });
 }
 

@@ -1,6 +1,6 @@
 import { inputError, type Place, type PlayError } from '../util/errors.ts';
 import { getOrInsert } from '../util/get-or-insert.ts';
-import type { Value } from './inventory.ts';
+import type { Doubt, Value } from './inventory.ts';
 import { groupKeys } from './yaml/schema.ts';
 
 /** A variable's value and where it was written. */
@@ -47,9 +47,16 @@ export class Draft {
   readonly ungrouped = this.group('ungrouped');
   /** What is suspicious but allowed, one sentence each. */
   readonly warnings: string[] = [];
+  readonly doubts: Doubt[] = [];
 
   constructor() {
     link(this.all, this.ungrouped);
+  }
+
+  /** Adds a warning that stops the run of a playbook. @param variable limits that to playbooks that use it */
+  doubt(code: Doubt['code'], text: string, variable?: string): void {
+    this.warnings.push(text);
+    this.doubts.push({ text, code, ...(variable !== undefined && { variable }) });
   }
 
   /** The group of this name; created when it is new. */
@@ -72,7 +79,8 @@ export class Draft {
    */
   host(name: string, group: DraftGroup, place: Place, port?: number): DraftHost {
     if (groupKeys.includes(name) && !group.hosts.has(name)) {
-      this.warnings.push(
+      this.doubt(
+        'variable-value',
         `"${name}" (${[place.file, place.line ?? []].flat().join(':')}) is read as a host of the group "${group.name}": if it is a key of the group, put it beside "hosts", with the same indentation`,
       );
     }

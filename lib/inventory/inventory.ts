@@ -58,6 +58,14 @@ export interface GroupNode {
   readonly vars: Vars;
 }
 
+/** @internal A part of the input that is probably not read as its author means it. */
+export interface Doubt {
+  readonly text: string;
+  readonly code: 'ignored-vars-file' | 'variable-value';
+  /** Set if it matters only for a playbook that uses this variable. */
+  readonly variable?: string;
+}
+
 /** Hosts and groups as `loadInventory` and `parseInventory` give them; never changed afterwards. */
 export interface Inventory {
   /** The files and folders it was read from. */
@@ -76,6 +84,8 @@ export interface Inventory {
   readonly emptyGroups?: ReadonlySet<string>;
   /** What is suspicious but allowed, one sentence each. */
   readonly warnings?: readonly string[];
+  /** @internal What a run must not ignore. Those that loading has found are also among `warnings`. */
+  readonly doubts?: readonly Doubt[];
   /** @internal For each play of the playbook, the hosts that another process has selected for this run. */
   readonly fixedPlayHosts?: readonly (readonly string[])[];
 }

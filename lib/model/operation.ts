@@ -77,7 +77,7 @@ export function defineOperation<const S extends VarsSchema>(
   definition: WithUndefined<OperationDefinition<S, WrittenStep<NoVars>>>,
 ): Operation<S> {
   const { name, params: schema } = definition;
-  const warnings = checkKeys(definition, { keys: KEYS, subject: `operation ${name}`, owner: 'operation' });
+  const warnings = checkKeys(definition, { keys: KEYS, subject: `operation ${name}` });
   const selfContained = isSelfContained(definition, `operation ${name}`);
   const mark = selfContained && shippedMark(defineOperation);
   const allow = checkAllow(definition, `operation ${name}`);
@@ -128,7 +128,7 @@ export function playSteps(
   options: WithUndefined<RoleOptions> = {},
 ): RoleUse {
   const keys = keysOf<RoleOptions>({ selfContained: true, allow: true });
-  const warnings = checkKeys(options, { keys, subject: name, owner: 'playSteps' });
+  const warnings = checkKeys(options, { keys, subject: name });
   const selfContained = isSelfContained(options, name);
   return partOf(name, steps, {
     tags: [],

@@ -222,7 +222,7 @@ export function defineRole<
 >(role: WithUndefined<RoleInput<S, Z, D, F, N>>): Role<RoleSchema<S, Z, D, F, N>> {
   // The engine checks every host's variables against the schema first, so they have their type.
   const written = role as unknown as AnyRole;
-  const warnings = checkKeys(written, { keys: KEYS, subject: `role ${written.name}`, owner: 'role' });
+  const warnings = checkKeys(written, { keys: KEYS, subject: `role ${written.name}` });
   const definition = fullForm(written, callerPlace(defineRole));
   const { name, prefix, otherPrefixes = [], vars: schema, source, validate, gates = [], steps } = definition;
   const selfContained = isSelfContained(written, `role ${name}`);

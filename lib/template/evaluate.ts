@@ -1,6 +1,7 @@
 import { inputError } from '../util/errors.ts';
 import { counted, lettersOf, recounted } from './budget.ts';
 import { undefinedError } from './errors.ts';
+import { isMet } from './false-text.ts';
 import { dataFilters, mapFilters } from './filters/data-filters.ts';
 import { formatFilters } from './filters/format-filters.ts';
 import { itemFilters } from './filters/item-filters.ts';
@@ -103,12 +104,15 @@ function compute(node: Node, scope: Scope): unknown {
       );
     case 'call':
       return call(node.of, argumentsOf(node.args, scope), scope);
-    case 'filter':
-      return operations.filter(node.name, value(node.of), argumentsOf(node.args, scope));
+    case 'filter': {
+      const subject = value(node.of);
+      if (node.name.endsWith('ternary') && typeof subject === 'string') isMet(node.of, subject);
+      return operations.filter(node.name, subject, argumentsOf(node.args, scope));
+    }
     case 'test':
       return operations.test(node.name, value(node.of), argumentsOf(node.args, scope)) !== node.isNegated;
     case 'sign':
-      if (node.sign === 'not') return !isTrue(value(node.of));
+      if (node.sign === 'not') return !isMet(node.of, value(node.of));
       return calculate(node.sign, 0, value(node.of));
     case 'binary':
       return binary(node.sign, node.left, node.right, value);
@@ -122,7 +126,7 @@ function compute(node: Node, scope: Scope): unknown {
       });
     }
     case 'choice':
-      if (isTrue(value(node.test))) return value(node.value);
+      if (isMet(node.test, value(node.test))) return value(node.value);
       if (node.otherwise !== undefined) return value(node.otherwise);
       return BLANK;
   }
@@ -138,8 +142,8 @@ function variable(name: string, scope: Scope): unknown {
 /** `and` and `or` return one of their sides, as in Python. */
 function binary(sign: string, left: Node, right: Node, value: (node: Node) => unknown): unknown {
   const first = value(left);
-  if (sign === 'and') return isTrue(first) ? value(right) : first;
-  if (sign === 'or') return isTrue(first) ? first : value(right);
+  if (sign === 'and') return isMet(left, first) ? value(right) : first;
+  if (sign === 'or') return isMet(left, first) ? first : value(right);
   return calculate(sign, first, value(right));
 }
 

@@ -15,6 +15,7 @@ import { Handoffs, handoffContext } from '../run/prepare/steps/handoffs.ts';
 import { renderTasks } from '../run/prepare/steps/render-tasks.ts';
 import { declaredVars } from '../run/prepare/vars/file-vars.ts';
 import { withHostFacts } from '../run/prepare/vars/play-vars.ts';
+import { withTypedTexts } from '../run/prepare/vars/text-types.ts';
 
 /** The answer to a fact: stdout, a whole reply, or `null` for a host that can't answer. */
 export type FactAnswer = string | Partial<Reply> | null;
@@ -55,7 +56,7 @@ export async function layOut(use: RoleUse, settings: Given<WithRows<LayOutOption
   const reports: Report[] = [];
   const playbook = { plays: [{ name: use.name, hosts: pattern, roles: [use] }] };
   const input = { ...pick(options, INPUT), inventory: options.inventory };
-  const { inventory, extraVars = noExtraVars } = await loadInput(playbook, input);
+  const { inventory, extraVars = noExtraVars } = withTypedTexts(await loadInput(playbook, input), playbook);
   const [play] = plan(playbook, inventory, extraVars, {}, (text) => void warnings.push(text));
   const [role] = play?.roles ?? [];
   if (play === undefined || role === undefined) throw new Error(`the play of ${use.name} has no hosts`);

@@ -5,15 +5,12 @@ import { sharedValue } from './shared.ts';
 /** The codes of warnings that can wait. */
 export type LateCode =
   | 'arguments'
-  | 'compared-secret'
   | 'deprecated'
-  | 'jinja-in-text'
   | 'missing-key'
   | 'ported-role'
   | 'printed-secret'
   | 'script-quoting'
   | 'secret-as-text'
-  | 'undefined-in-text'
   | 'unseen-variable'
   | 'unset-secret';
 

@@ -7,7 +7,6 @@ const HOSTS = 'one ansible_connection=local java=11.0\ntwo ansible_connection=lo
 const VARS = `php: 8.0
 go: { version: 1.10 }
 ratio: 2.0
-with_tls: true
 port: 80
 ports: "[{{ port }}, 443]"
 address: "[::{{ port }}]"
@@ -19,9 +18,7 @@ const VALUES = `import { definePlaybook, file } from 'ts-play';
 import { db } from './roles/db/index.mjs';
 const version = 2.20;
 export default definePlaybook({ plays: [{ name: 'p', hosts: 'one', roles: [db()], tasks: ({ vars }) => [
-  file({ path: process.cwd() + '/a', content: [vars.php, vars.java, vars.release ?? version].join() }),
-  file({ path: process.cwd() + '/b', content: 'PASSWORD=' + process.env.TS_PLAY_NOT_SET }),
-  vars.optional !== undefined && Boolean(vars.with_tsl) && [],
+  file({ path: process.cwd() + '/a', content: [vars.php, vars.java, vars.go.version, vars.ports, vars.release ?? version].join() }),
 ] }] });`;
 
 describe('a mistake on the command line or in a variable @ci', () => {
@@ -54,40 +51,27 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: ({ nam
   });
   after(() => place.dispose());
 
-  it('rejects the run with strict for each misspelled name', async () => {
-    mkdirSync(place.path('strict'));
-    place.write({
-      'strict/ts-play.config.json': '{ "strict": true }',
-      'strict/site.mjs': VALUES.replace('./roles', '../roles'),
-    });
-    const { code, stderr } = await place.run('strict/site.mjs', '-i', 'hosts', '-e', 'relase=2');
+  it('rejects the run for each misspelled name and each changed value', async () => {
+    const extra = 'relase=2 colour=red scheme=http';
+    const { code, stderr } = await place.run('values.mjs', '-i', 'hosts', '-e', extra);
     assert.deepEqual([code, existsSync(place.path('a'))], [1, false], stderr);
-    assert.match(stderr, /-e relase has no effect.*unused-extra-var.*with_tsl.*misspelled-variable/s);
-  });
-
-  it('gets one warning for each misspelled name and each changed value', async () => {
-    const { code, stdout, stderr } = await place.run(
-      'values.mjs',
-      '-i',
-      'hosts',
-      '-C',
-      '-e',
-      'relase=2 colour=red scheme=http',
-    );
-    assert.equal(code, 0, stderr);
     const expected = [
       /-e relase has no effect.*"release"/,
-      /with_tsl.*"with_tls"/,
       /php .*8\.0 becomes 8 /,
       /java .*11\.0 becomes 11 /,
       /db_version .*9\.10 becomes 9\.1 /,
       /go\.version .*1\.10 becomes 1\.1 /,
       /2\.20 becomes 2\.2 /,
       /ports .*is a string/,
-      /values\.mjs:6.* has become "undefined"/,
     ];
-    for (const pattern of expected) assert.match(stdout, pattern);
-    assert.equal(stdout.match(/^warning:/gm)?.length, expected.length, stdout);
+    for (const pattern of expected) assert.match(stderr, pattern);
+    assert.equal(stderr.match(/breaks the rule/g)?.length, expected.length, stderr);
+  });
+
+  it('gets only a warning for a -e variable that is unlike all others', async () => {
+    const { code, stdout, stderr } = await place.run(...site, '-C', '-e', 'build_number=7');
+    assert.equal(code, 0, stderr);
+    assert.match(stdout, /^warning: -e build_number has no effect/m);
   });
 
   it('does not resume the run of another directory, and reads a limit file with any name', async () => {

@@ -75,12 +75,6 @@ describe('ts-play types, with a ported role @ci', function () {
     assert.match((await place.run('types', '--check')).stdout, /up to date/);
   });
 
-  it('warns of a text from -e where the types promise a number', async () => {
-    const args = ['site.ts', '-i', 'hosts.yml', '--syntax-check', '-e', 'shop_copy=1', '-e', '{"shop_n": 1}'];
-    const { stdout, stderr } = await place.run(...args);
-    assert.deepEqual((stdout + stderr).match(/-e \w+=… gives a string/g), ['-e shop_copy=… gives a string']);
-  });
-
   it('reports stale types', async () => {
     inventory('shop_port: 80, shop_new: 1');
     place.write({ 'roles/cache/vars/RedHat.yml': 'cache_more: 1\n' });

@@ -87,14 +87,14 @@ export default { plays: [{ name: 'p', hosts: 'all', roles: [${roles}],
     ["action({ title: 'a', run: 'echo hi' })", /^error: .*write run: sh`/s],
     ["file({ dest: '/a', content: '' })", /^error: .*"dest".*write path/s],
     ["apt({ name: 'a' })", /^error: ts-play has no "apt".*packages\(/s, true],
-    ["file({ path: '/a', content: '' }, { when: false })", /^warning: .*"when".*&& file/],
-    [write("'port {{ port }}'"), /^warning: .*write \$\{vars\.port\}/],
-    ["action({ title: 'a', run: sh`echo {{ inventory_hostname }}` })", /^warning: .*\$\{host\.name\}/, true],
-    [write("'{{ ansible_hostname | upper }}'"), /^warning: .*\$\{facts\./],
-    [write("'${name}'"), /^warning: .*\$\{name\} is not interpolated.*backticks/],
-    [write('"${vars.port}"'), /^warning: .*\$\{vars\.port\} is not interpolated/],
-    [write('`${version}`'), /^warning: .*\$\{version\(\)\}/],
-    ["line({ path: '/a', match: '^port\\s+', line: 'port 1' })", /^warning: .*write \\\\s/],
+    ["file({ path: '/a', content: '' }, { when: false })", /^error: .*"when".*&& file/],
+    [write("'port {{ port }}'"), /^error: .*write \$\{vars\.port\}/],
+    ["action({ title: 'a', run: sh`echo {{ inventory_hostname }}` })", /^error: .*\$\{host\.name\}/, true],
+    [write("'{{ ansible_hostname | upper }}'"), /^error: .*\$\{facts\./],
+    [write("'${name}'"), /^error: .*\$\{name\} is not interpolated.*backticks/],
+    [write('"${vars.port}"'), /^error: .*\$\{vars\.port\} is not interpolated/],
+    [write('`${version}`'), /^error: .*\$\{version\(\)\}/],
+    ["line({ path: '/a', match: '^port\\s+', line: 'port 1' })", /^error: .*write \\\\s/],
   ];
   for (const [task, expected, isStatic = false] of table)
     it(`gets its line and the remedy: ${task}`, async () => {
@@ -103,19 +103,19 @@ export default { plays: [{ name: 'p', hosts: 'all', roles: [${roles}],
       assert.match(text, /site\.js:5\b/);
     });
 
-  it("gets a warning for Jinja in a role's default, and in a value for it", async () => {
+  it("is found in Jinja in a role's default, and in a value for it", async () => {
     const roles =
       "defineRole({ name: 'r', defaults: { a: '{{ port }}', b: '', port: 1 } })({ b: 'x{{ a }}' })";
     assert.match(
       await said('false', { roles }),
-      /port \}\} .* variable a of role r.*\n.*a \}\} .* variable b of role r/,
+      /port \}\} .* variable a of role r.*a \}\} .* variable b of role r/s,
     );
   });
 
-  it('gets only a warning if the word may come from a file', async () => {
+  it('is found in code that reads files', async () => {
     assert.match(
       await said(write('`${settings}`'), { more: 'const read = (fs) => fs.readFileSync(0);' }),
-      /^warning: .*object Object/,
+      /^error: .*object Object/,
     );
   });
 

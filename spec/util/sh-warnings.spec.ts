@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { inNewScope } from '../../lib/util/run-scope.ts';
 import { secret } from '../../lib/util/secrets/secret.ts';
 import { quote, type Script } from '../../lib/util/sh.ts';
+import { secretArguments } from '../../lib/util/shell/secret-arguments.ts';
 import {
   corpus,
   SPECIAL,
@@ -10,6 +11,16 @@ import {
   tagArguments,
   warningsOf,
 } from './sh-corpus/judge.ts';
+
+/** Creates scripts in a run that refuses secrets as arguments. */
+function refusing(create: () => unknown): void {
+  inNewScope(() => {
+    secretArguments.ofRun().refuse = (text) => {
+      throw new Error(text);
+    };
+    create();
+  });
+}
 
 describe('the warnings of sh', () => {
   const warns = (template: string, value = SPECIAL) =>
@@ -68,11 +79,6 @@ E`,
     [() => sh`SSH="ssh -q web"; $SSH "app ${'a b'}"`, /an argument of \$SSH/],
     [() => sh`printf '%s="%s"' A ${'pa$word'} >env.sh`, /stored in a file/],
     [() => sh`echo "0 3 * * * root rm ${'*'}" >/etc/cron.d/app`, /stored in a file/],
-    [() => sh`mysql -p${password}`, /with ps/],
-    [() => sh`a=$(curl ${['-u', password]})`, /with ps/],
-    [() => sh`env A=${password} app`, /with ps/],
-    [() => sh`eval "app ${password}"`, /with ps/],
-    [() => sh`su -c ${sh`echo ${password}`.quoted()}`, /with ps/],
   ];
   it('name the cause, the file and the line, but not the value', () => {
     for (const [script, cause] of CASES) {
@@ -83,9 +89,24 @@ E`,
     }
   });
 
+  it('become a refusal for a secret as an argument', () => {
+    for (const script of [
+      () => sh`mysql -p${password}`,
+      () => sh`a=$(curl ${['-u', password]})`,
+      () => sh`env A=${password} app`,
+      () => sh`eval "app ${password}"`,
+      () => sh`su -c ${sh`echo ${password}`.quoted()}`,
+    ])
+      assert.throws(
+        () => refusing(script),
+        /^Error: \/project\/site\.ts:1: (?!.*hunter22).*with ps/,
+        String(script),
+      );
+  });
+
   it('appear only in the next run for a script that was created outside of a run', () => {
-    sh`mysql -p${password}`;
-    assert.match(inNewScope(scriptWarnings).join(), /with ps/);
+    sh`echo "0 3 * * * root rm ${'*'}" >/etc/cron.d/app`;
+    assert.match(inNewScope(scriptWarnings).join(), /stored in a file/);
     assert.deepEqual(inNewScope(scriptWarnings), []);
   });
 
@@ -108,6 +129,7 @@ E`,
 ${password}
 E`,
     ];
+    refusing(scripts);
     assert.equal(warningsOf(scripts), '');
   });
 });

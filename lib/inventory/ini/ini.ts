@@ -172,8 +172,10 @@ class IniReader {
       return;
     }
     if (typeof definition.value === 'string' && /^[^'"].*\s#/.test(value)) {
-      this.#draft.warnings.push(
-        `the value of ${name} (${this.#file}:${this.#number}) includes the text after #: in [group:vars], comments need a separate line`,
+      this.#draft.doubt(
+        'variable-value',
+        `the value of ${name} (${this.#file}:${this.#number}) includes the text after #: in [group:vars], comments need a separate line, and a text with # needs quotes`,
+        name,
       );
     }
     define(this.#group.vars, name, definition);

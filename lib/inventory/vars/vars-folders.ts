@@ -55,7 +55,8 @@ async function warnOfMisnamedFolders(folder: string, draft: Draft) {
   for (const entry of await readdir(resolve(folder)).catch(() => [])) {
     const meant = ['group_vars', 'host_vars'].find((name) => entry !== name && isNear(entry, name));
     if (meant === undefined || /[.~]/.test(entry) || !(await isFolder(join(folder, entry)))) continue;
-    draft.warnings.push(
+    draft.doubt(
+      'ignored-vars-file',
       `${join(folder, entry)} is ignored as a directory of variables: move its files to ${join(folder, meant)}`,
     );
   }
@@ -80,12 +81,14 @@ function warnOfMisnamed(
     const name = isMisplaced ? given : byNumbers.get(numbersOf(given))?.find((each) => isNear(given, each));
     const stem = basename(given, extname(given));
     if (name === undefined && suffix !== '' && read[`${kind}s`].has(stem))
-      draft.warnings.push(
+      draft.doubt(
+        'ignored-vars-file',
         `${join(folder, `${kind}_vars`, entry)} is ignored, as in Ansible: if it is for the ${kind} "${stem}", move all files of that ${kind} into the directory ${join(folder, `${kind}_vars`, stem)}`,
       );
     if (name === undefined) continue;
     const owner = isMisplaced ? other : kind;
-    draft.warnings.push(
+    draft.doubt(
+      'ignored-vars-file',
       `${join(folder, `${kind}_vars`, entry)} is ignored by the inventory, which has no such ${kind}: if it is for the ${owner} "${name}", rename it to ${join(folder, `${owner}_vars`, name + suffix)}`,
     );
   }
@@ -106,8 +109,9 @@ async function readKind(
       const [first, ...ignored] = await withoutBrokenLinks(join(folder, kind), named, draft);
       if (first === undefined) return [];
       for (const each of ignored) {
-        draft.warnings.push(
-          `${join(folder, kind, each)} is ignored, as in Ansible, because ${join(folder, kind, first)} exists`,
+        draft.doubt(
+          'ignored-vars-file',
+          `${join(folder, kind, each)} is ignored, as in Ansible, because ${join(folder, kind, first)} exists: merge the two files`,
         );
       }
       return (await filesAt(join(kind, first), folder, draft)).map((path) => ({ name, path }));
@@ -145,7 +149,8 @@ async function filesAt(path: string, folder: string, draft: Draft): Promise<read
   for (const name of visible.filter((each) => !SUFFIXES.includes(extname(each)) && !COPY.test(each))) {
     const meant = SUFFIXES.slice(1).find((suffix) => isNear(extname(name), suffix));
     if (meant)
-      draft.warnings.push(
+      draft.doubt(
+        'ignored-vars-file',
         `${join(full, name)} is ignored, as in Ansible, because of its suffix: rename it to ${join(full, basename(name, extname(name)) + meant)}`,
       );
   }
@@ -164,8 +169,9 @@ async function withoutBrokenLinks(
     const path = join(folder, name);
     if ((await stat(path).catch(codeOf)) !== 'ENOENT') kept.push(name);
     else
-      draft.warnings.push(
-        `${path} is ignored, as in Ansible: it is a link to ${await readlink(path)}, which does not exist`,
+      draft.doubt(
+        'ignored-vars-file',
+        `${path} is ignored, as in Ansible: it is a link to ${await readlink(path)}, which does not exist: create that file, or delete the link`,
       );
   }
   return kept;

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Place } from '../../util/errors.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
-import { positionOf, scan } from '../source/literals.ts';
+import { positionOf, scan } from '../../util/text/literals.ts';
 
 /** The code at the place of a type error. */
 export interface Site {

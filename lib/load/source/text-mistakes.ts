@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { filePlace } from '../../util/errors.ts';
-import { type Literal, positionOf, scan } from './literals.ts';
+import { type Literal, positionOf, scan } from '../../util/text/literals.ts';
+import { isQuantityName } from '../../util/text/quantity.ts';
 
 /** A backslash that a string drops, before a character that it has a meaning for in a pattern. */
 const LOST = /(?<!\\)(?:\\\\)*(\\[sSdDwW.()[\]*+?|^])/;
@@ -9,7 +10,7 @@ const LOST = /(?<!\\)(?:\\\\)*(\\[sSdDwW.()[\]*+?|^])/;
 const VERSION = /(?<=[:=] ?)[1-9]\d*\.\d+0(?=\s*[,;}])|(?<=(?:version|release|ref) ?[:=] ?)\d+\.\d*0\b/gi;
 const HOLE = /(?<!\\)\$\{([A-Za-z_]\w*)(?:[.[][^}]*)?\}/g;
 
-/** Warnings about texts in the user's code that are valid, but not what they look like. */
+/** The texts in the user's code that are valid, but not what they look like. */
 export function textMistakes(files: readonly string[]): readonly string[] {
   return files
     .filter((file) => /\.[cm]?[jt]s$/.test(file))
@@ -31,7 +32,9 @@ export function textMistakes(files: readonly string[]): readonly string[] {
 
 type Mistake = readonly [at: number, text: string] | undefined;
 
-function lostZero({ 0: text, index }: RegExpExecArray): Mistake {
+function lostZero({ 0: text, index, input }: RegExpExecArray): Mistake {
+  if (isQuantityName(/\w*\W*$/.exec(input.slice(Math.max(0, index - 60), index))?.[0] ?? ''))
+    return undefined;
   return [
     index,
     `the number ${text} becomes ${Number(text)} in a string: write '${text}' for a version, or ${Number(text)} for a number`,

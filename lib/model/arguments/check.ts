@@ -10,7 +10,7 @@ import { keysOfShapes, type ObjectShape } from './shape.ts';
 
 export interface Checked<T> {
   readonly value: T;
-  /** About unknown keys, ambiguous modes, and strings in place of booleans. */
+  /** About unknown keys. */
   readonly warnings: readonly string[];
   /** The secrets that `value` contains as plain values. */
   readonly revealed: readonly Secret[];
@@ -25,14 +25,13 @@ export function checkShape<T>(given: T, shape: ObjectShape, context: CheckContex
   const findings = noFindings();
   const value = convert(given, [shape], '', findings) as T;
   const { mismatches, revealed, hasUnknownKeys } = findings;
-  const ofModes = findings.modes.flatMap(([path, mode]) =>
-    checkNumericMode(path, mode, () => ownPlace(context.origin ?? currentStack())),
-  );
-  if (mismatches.length === 0 && !hasUnknownKeys) return { value, warnings: ofModes, revealed };
+  for (const [path, mode] of findings.modes)
+    checkNumericMode(path, mode, () => ownPlace(context.origin ?? currentStack()));
+  if (mismatches.length === 0 && !hasUnknownKeys) return { value, warnings: [], revealed };
   const { subject, origin = currentStack() } = context;
   const warnings = checkKeys(given, { ...context, keys: keysOfShapes(shape), origin });
   // Unset values come first: the search for their variable replaces other unset variables with a placeholder.
   const mismatch = mismatches.find((each) => (each.value ?? null) === null) ?? mismatches[0];
   if (mismatch) throw mismatchError(mismatch, subject, ownPlace(origin), warnings);
-  return { value, warnings: [...warnings, ...ofModes], revealed };
+  return { value, warnings, revealed };
 }

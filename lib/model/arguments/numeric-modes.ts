@@ -1,4 +1,4 @@
-import { filePlace, inputError, type Place } from '../../util/errors.ts';
+import { inputError, type Place } from '../../util/errors.ts';
 import { MISTAKE } from '../mistakes/unknown-keys.ts';
 
 /** These numbers are also usable modes when their decimal digits are read as octal. */
@@ -6,21 +6,15 @@ const AMBIGUOUS = [0o770, 0o777];
 
 /**
  * Checks a file mode that was given as a number. The number 644 means '0644', so 0o644, which is 420, would mean '0420'.
- * @returns a warning if both meanings are plausible
- * @throws PlayError `input` if the number must have been an octal literal
+ * @throws PlayError `input` if the number may have been an octal literal
  */
-export function checkNumericMode(
-  path: string,
-  value: number,
-  place: () => Place | undefined,
-): readonly string[] {
+export function checkNumericMode(path: string, value: number, place: () => Place | undefined): void {
   const isAmbiguous = AMBIGUOUS.includes(value);
   const isDigits = /^[0-7]+$/.test(String(value)) && isPlausible(Number.parseInt(String(value), 8));
-  if (!isAmbiguous && (isDigits || value > 0o7777 || !isPlausible(value) || (value & 0o400) === 0)) return [];
+  if (!isAmbiguous && (isDigits || value > 0o7777 || !isPlausible(value) || (value & 0o400) === 0)) return;
   const octal = value.toString(8);
   const what = `${path} is the number ${value} (0o${octal}), which is read as '${String(value).padStart(4, '0')}'`;
   const next = `write the mode as a string: '${octal.padStart(4, '0')}'`;
-  if (isAmbiguous) return [[filePlace(place() ?? {}), what, next].filter(Boolean).join(': ')];
   throw inputError(what, { where: place(), next, cause: MISTAKE });
 }
 

@@ -14,7 +14,7 @@ export const OPTIONS = keysOfShapes(OPTION_SHAPES.TaskOptions);
 
 /** Checks the first argument of a task against what its type declares. Throws like {@link checkShape}. */
 export function checkTaskArguments<Want>(given: Want, type: Declared): Checked<Want> {
-  const context = { subject: `task ${type.name}`, owner: type.name, advice };
+  const context = { subject: `task ${type.name}`, advice };
   if (type.argumentShape) return checkShape(given, type.argumentShape, context);
   if (type.argumentSchema) return checkSchema(given, type.argumentSchema, context);
   const { keys } = type;
@@ -29,7 +29,7 @@ export function checkTaskArguments<Want>(given: Want, type: Declared): Checked<W
 export function checkTaskOptions(given: GivenTaskOptions, type: string): Checked<TaskOptions> {
   // In JavaScript, `items.map(file)` passes an index, and `condition && { … }` may pass false.
   const options = typeof given === 'number' || !given ? {} : withPlainHandlers(given as WrittenTaskOptions);
-  const context = { subject: `the options of task ${type}`, owner: 'options' };
+  const context = { subject: `the options of task ${type}` };
   const checked = checkShape(options, OPTION_SHAPES.TaskOptions, context);
   const { env, as, become } = checked.value;
   const ignored =

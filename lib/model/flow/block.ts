@@ -45,7 +45,7 @@ const SHAPE: ObjectShape = {
  * (`on`) still run, and the host is unreachable in any case.
  */
 export function block(given: WithUndefined<Block<TaskList>>): readonly Task[] {
-  const context = { subject: 'a block', owner: 'block' };
+  const context = { subject: 'a block' };
   const { value, warnings } = checkShape(given as Block<TaskList>, SHAPE, context);
   const { tasks, rescue = [], always = [], tags, env, become } = value;
   const inherited = {

@@ -7,6 +7,9 @@ import { Script } from '../../util/sh.ts';
 
 /** What values that are no text become. */
 export const NO_TEXT = /\[object [A-Z]\w*\]|\[native code\]|\bNaN\b|Invalid Date/g;
+/** An expression of Jinja, with its first name. Go's templates separate arguments with spaces, and GitHub's expressions begin with `$`. */
+export const JINJA =
+  /(?<!\$)\{\{-?\s*([A-Za-z_]\w*)(?:\s*|(?:[.[]|\s*[|+*/~%-]|\s+(?:if|or|and)\s)[^{}]*)\}\}/g;
 const ODD = new RegExp(`${NO_TEXT.source}|undefined|(?<!/dev/)\\bnull\\b|\\{\\{|\\*{3}`);
 
 /** Texts of a task that may be mistakes. The stack of `origin` has the call that made the task. */
@@ -54,7 +57,7 @@ export function notePrinted({ stdout, stderr }: { readonly stdout: string; reado
 /** The files that playbooks were loaded from. */
 export const ownFiles = new Set<string>();
 
-/** For a loaded playbook, warnings about its source. */
+/** For a loaded playbook, the mistakes in its source. */
 export const sourceWarnings = new WeakMap<object, readonly string[]>();
 
 /** For a playbook of the user, the files that it was loaded from. */

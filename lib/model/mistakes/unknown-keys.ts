@@ -3,19 +3,19 @@ import { hasPlainPrototype } from '../../util/absent-reads.ts';
 import { currentStack } from '../../util/caller.ts';
 import { filePlace, inputError, type Place, PlayError } from '../../util/errors.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
-import { sharedValue } from '../../util/shared.ts';
 import { ownPlace } from '../../util/stack.ts';
 import { isCloseTypo } from '../../util/text/nearest.ts';
 import type { Keys } from '../keys.ts';
-import { ADDED_KEYS } from './added-keys.ts';
 import { forKey } from './ansible-names.ts';
+
+const UNKNOWN_KEY = 'unknown key';
+/** Begins the description of a value with Jinja that nothing evaluates. */
+export const LITERAL_JINJA = 'Jinja stays literal text';
 
 /** How to report the mistakes in an object. */
 export interface CheckContext {
   /** The object in messages, as in `task file`. */
   readonly subject: string;
-  /** Its name in {@link ADDED_KEYS}. */
-  readonly owner?: string;
   /** Its stack has the call that got the object. Default: the present stack. */
   readonly origin?: Error | undefined;
   /** Advice for a key that belongs somewhere else. */
@@ -32,8 +32,8 @@ export function isMistakeError(thrown: unknown): boolean {
 
 /**
  * Checks the keys of an object, or of a list of them. A key that is unlike all known ones may come from data that was spread
- * into the object, so it is no error. Nor is a key that is like one of {@link ADDED_KEYS}, until {@link refuseNearMiss} knows the level.
- * @returns a warning for each such key
+ * into the object, so a play or role can allow it.
+ * @returns a description of each such key
  * @throws PlayError `input` for a misspelt key
  */
 export function checkKeys(
@@ -42,34 +42,27 @@ export function checkKeys(
 ): readonly string[] {
   if (Array.isArray(value)) return value.flatMap((item) => checkKeys(item, expected));
   if (!isPlainObject(value)) return [];
-  const { keys, subject, origin, owner = '' } = expected;
+  const { keys, subject, origin } = expected;
   return Object.keys(value).flatMap((key) => {
     const known = keys.get(key);
     if (known === true || value[key] === undefined) return [];
     if (known !== undefined)
-      return checkKeys(value[key], { keys: known, subject: `${key} of ${subject}`, origin, owner: key });
-    const what = `unknown key "${key}" in ${subject}`;
+      return checkKeys(value[key], { keys: known, subject: `${key} of ${subject}`, origin });
+    const what = `${UNKNOWN_KEY} "${key}" in ${subject}`;
     const where = placeOfKey(key, ownPlace(origin ?? currentStack()) ?? {});
     const advice = expected.advice?.(key);
     const warning = `${what}${where.file ? ` (${filePlace(where)})` : ''} has no effect`;
-    const levelOf = (each: string) => ADDED_KEYS[owner]?.[each] ?? 0;
-    const similar = advice ? [] : [...keys.keys()].filter((each) => isMisspelt(key, each, each in value));
-    const [meant] = similar.sort((one, other) => levelOf(one) - levelOf(other));
-    if (meant === undefined) return `${warning}: ${advice ?? forKey(key, [...keys.keys()]) ?? 'remove it'}`;
-    const error = inputError(what, { where, next: `did you mean "${meant}"?`, cause: MISTAKE });
-    if (levelOf(meant) === 0) throw error;
-    nearMisses.set(`${warning}: ${error.next}`, { level: levelOf(meant), error });
-    return `${warning}: ${error.next}`;
+    const meant = advice ? undefined : [...keys.keys()].find((each) => isMisspelt(key, each, each in value));
+    if (meant !== undefined)
+      throw inputError(what, { where, next: `did you mean "${meant}"?`, cause: MISTAKE });
+    return `${warning}: ${advice ?? forKey(key, [...keys.keys()]) ?? 'remove it'}`;
   });
 }
 
-/** The errors that replace warnings. An object may be checked before its run begins, and by another copy of the library. */
-const nearMisses = sharedValue('near-misses.1', () => new Map<string, { level: number; error: PlayError }>());
-
-/** @throws PlayError `input` if this warning of {@link checkKeys} is an error at the run's level of `strict` */
-export function refuseNearMiss(warning: string, strict: boolean | number = false): void {
-  const found = nearMisses.get(warning);
-  if (found && Number(strict) >= found.level) throw found.error;
+/** The code for one of the `warnings` of a task, a role or a play. */
+export function argumentCode(text: string): 'arguments' | 'jinja-in-text' | 'unknown-key' {
+  if (text.startsWith(LITERAL_JINJA)) return 'jinja-in-text';
+  return text.startsWith(UNKNOWN_KEY) ? 'unknown-key' : 'arguments';
 }
 
 /** False for an instance of a class, which may have fields of its own. */

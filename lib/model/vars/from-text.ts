@@ -1,5 +1,6 @@
 import type { Value } from '../../inventory/inventory.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
+import { parseBoolean } from '../arguments/convert.ts';
 import type { Schema } from './schema.ts';
 import { membersFor, membersOf } from './schema-parts.ts';
 
@@ -9,6 +10,8 @@ import { membersFor, membersOf } from './schema-parts.ts';
  */
 export function fromText(text: string, schema: Schema): Value {
   if (schema.type === 'string') return text;
+  const word = schema.type === 'boolean' ? parseBoolean(text) : undefined;
+  if (word !== undefined) return word;
   const value = orUndefined((): Value => JSON.parse(text));
   if (value === undefined) return text;
   const types = membersOf(schema).map(({ type }) => type);

@@ -1,12 +1,14 @@
+import { isDeepStrictEqual } from 'node:util';
 import { NAMES } from '../../connection/known-vars.ts';
 import { factBook } from '../../inventory/facts/book.ts';
 import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
 import { partsOf } from '../../inventory/parts.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
-import { numberWarnings } from '../../inventory/vars/templates.ts';
+import { numberWarnings, writtenVar } from '../../inventory/vars/templates.ts';
 import { requireDecrypted } from '../../inventory/vars/vault-errors.ts';
 import { externalPlayOf, wholeRunOf } from '../../model/external.ts';
 import { type CheckedVars, type HostView, hostDefaults, type RoleHost } from '../../model/host-view.ts';
+import { argumentCode } from '../../model/mistakes/unknown-keys.ts';
 import type { Play, Playbook } from '../../model/play.ts';
 import { checkAllow, unlessAllowed } from '../../model/results/strict.ts';
 import { type CodedWarn, withCode } from '../../model/results/warning.ts';
@@ -28,7 +30,7 @@ import {
   withinLimit,
   withPlayLogin,
 } from './hosts-of.ts';
-import { checkPlaybookOptions } from './mistakes/playbook-options.ts';
+import { allowedAnywhere, checkPlaybookOptions } from './mistakes/playbook-options.ts';
 import { inOrder, type Pace, paceOf } from './pace.ts';
 import { patternErrors } from './pattern-errors.ts';
 import { missingDependencies } from './role-dependencies.ts';
@@ -91,10 +93,7 @@ export function plan(
   warn: CodedWarn = () => {},
 ): readonly PlannedPlay[] {
   const planning = { inventory, extra, selection, warn, mistakes: new Mistakes() };
-  const { plays } = draftPlan(
-    checkPlaybookOptions(playbook, withCode(warn, 'arguments'), inventory.playbookFolder),
-    planning,
-  );
+  const { plays } = draftPlan(checkPlaybookOptions(playbook, warn, inventory.playbookFolder), planning);
   planning.mistakes.refuse();
   return plays;
 }
@@ -112,18 +111,18 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   refuseMalformed(playbook);
   const uses = playbook.plays.flatMap((play) => play.roles ?? []);
   const hasExternalPlay = playbook.plays.some(externalPlayOf);
-  for (const text of inventory.warnings ?? [])
-    if (
-      !(
-        partsOf(inventory)?.pluginWarnings?.includes(text) &&
-        (hasExternalPlay || uses.some((use) => use.foreign))
-      )
-    )
-      warn(text, 'inventory');
-  for (const text of uses.flatMap(({ warnings = [] }) => warnings)) warn(text, 'arguments');
-  const allow = playbook.plays.flatMap(
-    (play) => mistakes.attempt(() => checkAllow(play, `play "${play.name}"`)) ?? [],
-  );
+  for (const play of playbook.plays) mistakes.attempt(() => checkAllow(play, `play "${play.name}"`));
+  const warnOfRun = unlessAllowed(warn, allowedAnywhere(playbook));
+  // Neither a YAML playbook nor an ad hoc command has `allow`.
+  const hasRules = playbook.plays.some((play) => !externalPlayOf(play) && !workOf(play));
+  const ofPlugins =
+    hasExternalPlay || uses.some((use) => use.foreign) ? partsOf(inventory)?.pluginWarnings : [];
+  for (const text of inventory.warnings ?? []) {
+    const doubt = inventory.doubts?.find((each) => each.text === text && each.variable === undefined);
+    if (!ofPlugins?.includes(text)) warnOfRun(text, (hasRules && doubt?.code) || 'inventory');
+  }
+  for (const use of uses)
+    for (const text of use.warnings ?? []) unlessAllowed(warn, use)(text, argumentCode(text));
   for (const gate of [...playbook.plays, ...uses].flatMap(({ gates }) => gates ?? []))
     mistakes.attempt(() => checkAllow(gate, `gate "${gate.name}"`));
   for (const role of selection.roles ?? []) mistakes.attempt(() => refuseUnknownRole(role, uses));
@@ -151,7 +150,7 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   const locked =
     (lock && matching(lock.hosts, () => lockHosts(lock, inventory, withCode(warn, 'host-pattern')))) ?? [];
   const taken = formerParams.map(({ variable }) => variable);
-  const misspelled = withCode(unlessAllowed(warn, { allow }), 'misspelled-variable');
+  const misspelled = withCode(warnOfRun, 'unknown-variable');
   const isExternal = (name: string) =>
     playbook.plays.some((play) => externalPlayOf(play)?.mayRead?.(name)) ||
     uses.some((use) => use.foreign?.mayRead?.(name, inventory.playbookFolder));
@@ -160,7 +159,7 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
     warn(`${variable} is now the parameter ${param}: replace it with -e ${param}=…`, 'deprecated');
   for (const text of renamedVars(uses, hosts, extra)) warn(text, 'deprecated');
   for (const text of new Set(hosts.flatMap(({ vars }) => numberWarnings(vars))))
-    if (!playbook.plays.every(externalPlayOf)) warn(text, 'variable-value');
+    if (!playbook.plays.every(externalPlayOf)) warn(text, 'inventory');
   for (const play of plays) {
     const context = {
       playHosts: play.allHosts,
@@ -261,11 +260,14 @@ function planPlay(
   views.add(play.roles ?? [], allHosts, play);
   for (const host of play.varsFiles && !fixed ? hosts : [])
     mistakes.attempt(() => views.scope(host, play).requirePlayFiles());
-  for (const variable of new Set(allFiles(playFiles(play)).flatMap(({ entries }) => [...entries.keys()])))
-    if (CONNECTION_VARIABLES.includes(variable))
-      warn(
+  for (const [variable, { value }] of allFiles(playFiles(play)).flatMap(({ entries }) => [...entries]))
+    if (
+      CONNECTION_VARIABLES.includes(variable) &&
+      hosts.some(({ vars }) => !isDeepStrictEqual(writtenVar(vars, variable).value, value))
+    )
+      unlessAllowed(warn, play)(
         `${variable} in varsFiles of play "${name}" has no effect on connections: move it to the inventory`,
-        'connection-setting',
+        'ignored-login',
       );
   const roles = (play.roles ?? []).flatMap((use) => {
     const chosen = hosts.filter((host) => selected.get(host.name)?.includes(use));

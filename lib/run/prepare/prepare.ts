@@ -6,7 +6,9 @@ import { wholeRunOf } from '../../model/external.ts';
 import { renewed } from '../../model/flow/renewal.ts';
 import { sourceWarnings } from '../../model/mistakes/odd-texts.ts';
 import type { ParametricPlaybook, Play, Playbook } from '../../model/play.ts';
+import { strictError, unlessAllowed } from '../../model/results/strict.ts';
 import { withCode } from '../../model/results/warning.ts';
+import { isFatal } from '../../model/results/warning-codes.ts';
 import { ruleMode } from '../../model/vars/read-rules.ts';
 import { UnsetSecret } from '../../model/vars/unset-secret.ts';
 import { inputError } from '../../util/errors.ts';
@@ -18,6 +20,7 @@ import { runRedactor } from '../../util/secrets/redact.ts';
 import { redactConsole } from '../../util/secrets/redacted-console.ts';
 import { secretsIn } from '../../util/secrets/secret.ts';
 import { loadSecrets } from '../../util/secrets/slow-secrets.ts';
+import { secretArguments } from '../../util/shell/secret-arguments.ts';
 import type { WithUndefined } from '../../util/with-undefined.ts';
 import { inheritPasswords, useRunPasswords } from '../../vault/current.ts';
 import { asRun } from '../as-run.ts';
@@ -27,15 +30,15 @@ import { type CheckedInput, checkInput } from './check-input.ts';
 import { readEarlierRuns } from './earlier-runs.ts';
 import { withExternalPlays } from './external-playbooks.ts';
 import { makePlaybook } from './make.ts';
-import { checkPlaybookOptions } from './mistakes/playbook-options.ts';
+import { allowedAnywhere, checkPlaybookOptions } from './mistakes/playbook-options.ts';
 import { openText } from './open-text.ts';
 import { type ListedPlay, listPlays } from './steps/listing.ts';
 import type { Purpose } from './steps/preview.ts';
 import { declaredVars } from './vars/file-vars.ts';
 import { loadUsedSecrets, staticTasks } from './vars/load-secrets.ts';
 import { refuseUnknownExtraVars } from './vars/play-vars.ts';
+import { withTypedTexts } from './vars/text-types.ts';
 import { findTypesFile } from './vars/types/types-file.ts';
-import { namesOf } from './vars/vars.ts';
 import { Warnings } from './warnings.ts';
 import { workOf } from './work.ts';
 
@@ -97,14 +100,20 @@ export async function prepareRun(
   maskLoadedValues(asked.inventory.groups);
   runRedactor().openText = () => openText(requested, asked.inventory);
   await loadSecrets([asked.password, asked.becomePassword]);
-  const { playbook: written, options: given } = await makePlaybook(
+  const { playbook: written, options: untyped } = await makePlaybook(
     requested,
     asked.drift ? { ...asked, check: true } : asked,
   );
   ruleMode().isList = isList;
   const warnings = new Warnings();
   const warn = warnings.add;
-  const own = checkPlaybookOptions(written, withCode(warn, 'arguments'), given.inventory.playbookFolder);
+  const own = checkPlaybookOptions(written, warn, untyped.inventory.playbookFolder);
+  const allowed = allowedAnywhere(own);
+  const given = withTypedTexts(untyped, own);
+  if (!isList && isFatal('secret-argument', allowed))
+    secretArguments.ofRun().refuse = (text) => {
+      throw strictError(text, 'secret-argument');
+    };
   const { playbook, inventory } = await withExternalPlays(own, given, withCode(warn, 'ansible'));
   // What Ansible has found in its playbooks may stop the run.
   if (playbook !== own) reportLateWarnings(warn);
@@ -117,7 +126,7 @@ export async function prepareRun(
       : given),
     inventory: inventory === given.inventory ? withExtraVars(inventory, extra.vars) : inventory,
   };
-  for (const text of sourceWarnings.get(requested) ?? []) warn(text, 'source-text');
+  for (const text of sourceWarnings.get(requested) ?? []) unlessAllowed(warn, allowed)(text, 'source-text');
   await loadUsedSecrets(playbook, options);
   const checked = await checkInput(playbook, options, mistakes, warnings, isChecked, purpose);
   if (!isChecked && (sourceWarnings.has(requested) || playbook.plays.some(hasUserCode))) {
@@ -126,14 +135,11 @@ export async function prepareRun(
   }
   const types = findTypesFile(options.inventory.playbookFolder);
   if (types !== undefined && !wholeRunOf(playbook)) {
-    const { staleTypes, textsInExtraVars } = await import('./vars/types/stale-types.ts');
+    const { staleTypes } = await import('./vars/types/stale-types.ts');
     const uses = playbook.plays.flatMap(({ roles = [] }) => roles);
     const roles = uses.flatMap(({ source }) => (source?.files ? source : []));
     const stale = staleTypes(types, roles, asked.inventory);
     if (stale !== undefined) warn(stale, 'stale-types');
-    const ofPlays = playbook.plays.flatMap(({ vars }) => Object.keys(vars?.properties ?? {}));
-    const declared = [...uses.flatMap(namesOf), ...ofPlays];
-    for (const text of textsInExtraVars(types, extra, declared)) warn(text, 'variable-value');
   }
   if (options.check && playbook.plays.some(workOf))
     throw inputError('this ad hoc command has no check mode', { next: 'remove the option check' });

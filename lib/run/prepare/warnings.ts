@@ -1,6 +1,6 @@
 import type { RunEvent } from '../../model/results/events.ts';
 import { strictly } from '../../model/results/strict.ts';
-import type { WarningCode } from '../../model/results/warning-codes.ts';
+import { isStrictCode, type WarningCode } from '../../model/results/warning-codes.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 
@@ -9,6 +9,8 @@ export class Warnings {
   readonly #byText = new Map<string, { readonly code: WarningCode; readonly hosts: Set<string> }>();
 
   readonly add = (text: string, code: WarningCode, host?: string): void => {
+    // A later check may find that the cause of a warning breaks a rule.
+    if (isStrictCode(code) && this.#byText.get(text)?.code !== code) this.#byText.delete(text);
     const { hosts } = getOrInsert(this.#byText, text, () => ({ code, hosts: new Set<string>() }));
     if (host !== undefined) hosts.add(host);
   };

@@ -1,7 +1,6 @@
 import { checkShape } from '../../model/arguments/check.ts';
 import type { PositiveNumber } from '../../model/arguments/scalars.ts';
 import type { Fact, Reply } from '../../model/fact.ts';
-import { warnLater } from '../../util/late-warnings.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
@@ -77,9 +76,8 @@ const ATTEMPT = '== ts-play sends a request ==';
  * `await query(hosts, httpFact({ url }))`.
  */
 export function httpFact(given: HttpRequest): Fact<HttpResponse> {
-  const context = { subject: 'httpFact', owner: 'httpFact' };
-  const { value: request, warnings } = checkShape(given, SHAPES.HttpRequest, context);
-  for (const text of warnings) warnLater(text, 'arguments');
+  const { value: request, warnings } = checkShape(given, SHAPES.HttpRequest, { subject: 'httpFact' });
+  if (warnings.length > 0) throw new Error(warnings.join('; '));
   validateRequest(request);
   if (!isReadOnly(request)) throw new Error(`a fact must change nothing: send ${request.method} with http()`);
   return {

@@ -1,10 +1,11 @@
 import { copied, ITEM, spend } from '../budget.ts';
 import { within } from '../errors.ts';
 import { evaluate } from '../evaluate.ts';
+import { isMet } from '../false-text.ts';
 import { setAttribute } from '../python/mutable.ts';
 import { BODY, type Body, type Code, type CodeOf, type Node, type Part } from '../syntax/syntax.ts';
 import { isolated } from '../taint.ts';
-import { finished, isTrue } from '../values.ts';
+import { finished } from '../values.ts';
 import { assign, captured, type Frame, inner, write, writeLiteral } from './frame.ts';
 import { runLoop } from './loops.ts';
 import { callWithBody, macroOf } from './macros.ts';
@@ -31,7 +32,7 @@ function execute(code: Code, frame: Frame): unknown {
       return write(finished(copied(withBody(code.of, code.body, frame)), false), frame);
     case 'if': {
       const branch = code.branches.find(
-        ({ test, source }) => test === undefined || within(source, () => isTrue(evaluate(test, scope))),
+        ({ test, source }) => test === undefined || within(source, () => isMet(test, evaluate(test, scope))),
       );
       return run(branch?.body ?? [], frame);
     }

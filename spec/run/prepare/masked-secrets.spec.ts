@@ -66,7 +66,7 @@ describe('a secret that is converted to a string', () => {
     ['a list inside secret``', write('secret`a ${[password, password]}`')],
     ['a string inside secretJson', write('secretJson({ url: `u:${password}@h` })')],
     ['joined secrets', write('["A", "B", "C"].map((key) => secret`${key}=${password}\\n`).join("")')],
-    ['a script as a string', write('String(sh`login ${password}`)')],
+    ['a script as a string', write('String(sh`echo ${password}`)')],
     ['an environment', 'action({ title: "a", run: sh`echo "$P" >${path}`, env: { P: `${password}` } })'],
     ['a handler', 'file({ path, content: "" }, { notify: { name: "h", script: sh`: ${`${password}`}` } })'],
     ['a variable of a template', 'template({ path, source: "url.j2", vars: { url: `u:${password}@h` } })'],

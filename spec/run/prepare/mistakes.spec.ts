@@ -4,6 +4,7 @@ import {
   block,
   defineRole,
   file,
+  formatError,
   packages,
   secret,
   sh,
@@ -52,13 +53,14 @@ describe('an unknown key', () => {
     }
   });
 
-  it('gets one warning otherwise', async () => {
-    const site = new Site();
-    await site.run([{ tasks: () => [write('', { note: 1, tags: [] })], ...{ team: 'a' } }], {
-      tags: ['always'],
+  it('breaks a rule otherwise', async () => {
+    const tasks = () => [write('', { note: 1, tags: [] })];
+    await assert.rejects(check({ tasks }), (error: PlayError) => {
+      assert.match(formatError(error), /unknown key "note".*unknown key "tags"/s);
+      return true;
     });
-    const warnings = site.of('warning').flatMap(({ text }) => /^unknown key "(\w+)"/.exec(text)?.[1] ?? []);
-    assert.deepEqual(warnings, ['team', 'note', 'tags']);
+    await assert.rejects(check({ tasks: [], ...{ team: 'a' } }), /unknown key "team"/);
+    assert.equal((await check({ tasks, allow: ['unknown-key'], ...{ team: 'a' } })).exitCode, 0);
   });
 
   const others = ['closedPorts', 'debug', 'fail', 'packageOf', 'packagePlan', 'reload', 'restart'];
@@ -122,15 +124,16 @@ describe('an unset variable', () => {
     assert.equal((await check(play)).exitCode, 0);
   });
 
-  it("fails the host before the tasks of a step that reads another host's variable", async () => {
+  it("is refused in a step that reads another host's variable", async () => {
     const site = new Site();
-    const use = role('r', ({ group, warn }) => {
-      warn('once');
+    const use = role('r', ({ group }) => {
       const text = group('web').map(({ inventoryVars }) => `port ${inventoryVars['prot']}`);
       return () => [write(text.join())];
     });
-    const { exitCode, tasks } = await site.run([{ roles: [use()] }], { inventory });
-    assert.deepEqual([exitCode, tasks, site.of('warning').length], [2, [], 1]);
-    assert.match(JSON.stringify(site.events), /variable prot is not set.*did you mean \\"port/);
+    await assert.rejects(site.run([{ roles: [use()] }], { inventory }), {
+      what: /variable prot is not set/,
+      next: 'did you mean "port"?',
+    });
+    assert.deepEqual(site.connected, []);
   });
 });

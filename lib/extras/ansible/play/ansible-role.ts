@@ -2,7 +2,8 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { asWritten } from '../../../inventory/vars/as-written.ts';
 import { keysOf } from '../../../model/keys.ts';
-import { checkKeys } from '../../../model/mistakes/unknown-keys.ts';
+import { JINJA } from '../../../model/mistakes/odd-texts.ts';
+import { checkKeys, LITERAL_JINJA } from '../../../model/mistakes/unknown-keys.ts';
 import type { TaskHost } from '../../../model/play.ts';
 import { asRoleUse, type RoleUse } from '../../../model/role.ts';
 import { ansibleProgram } from '../../../util/ansible-program.ts';
@@ -57,12 +58,12 @@ export function ansibleRole(name: string, options: WithUndefined<AnsibleRoleOpti
   refuseMalformed(name, options, place);
   const { vars = {}, varsFiles = [], tags = [], when = true, gatherFacts } = options;
   const warnings = [
-    ...checkKeys(options, { keys: KEYS, subject: `the options of ${name}`, owner: 'ansibleRole', advice }),
+    ...checkKeys(options, { keys: KEYS, subject: `the options of ${name}`, advice }),
     ...Object.keys(vars)
       .filter((key) => hasJinja(vars[key]))
       .map(
         (key) =>
-          `vars.${key} of the role ${name} contains Jinja, which stays literal text; to evaluate the template, move it into a file of varsFiles`,
+          `${LITERAL_JINJA} in vars.${key} of the role ${name}: to evaluate the template, move it into a file of varsFiles`,
       ),
   ];
   const here = place.file === undefined ? workingDirectory() : dirname(place.file);
@@ -119,7 +120,7 @@ function advice(key: string): string | undefined {
 }
 
 function hasJinja(value: unknown): boolean {
-  if (typeof value === 'string') return /\{\{.*\}\}|\{%.*%\}/s.test(value);
+  if (typeof value === 'string') return value.search(JINJA) >= 0 || /\{%.*%\}/s.test(value);
   return (Array.isArray(value) || isObject(value)) && Object.values(value).some(hasJinja);
 }
 

@@ -13,7 +13,7 @@ const COMPARISON = new RegExp(
   'g',
 );
 
-/** Warns if the code of a step compares a `Secret` variable with a literal. */
+/** Describes each comparison of a `Secret` variable with a literal in the code of a step. */
 export function comparedSecrets(
   plannedStep: PlannedStep,
   hosts: readonly InventoryHost[],

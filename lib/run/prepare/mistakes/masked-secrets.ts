@@ -23,13 +23,16 @@ const ADVICE =
 /** Code or Jinja that can make any number of asterisks: `'*'.repeat(60)`, `padEnd(60, '*')`, `'*' * 60`. */
 const REPEATS = /['"`]\*+['"`]\s*[.)*]/;
 const ASTERISKS = /\*{3}/;
+const ENCODES = /\b(?:btoa|Buffer\.from|TextEncoder|\w*(?:[hH]ash|Hmac|crypt|pbkdf2|md5|sha\d+)\w*)\(/;
+const SHOWS = /\bconsole\.|\b(?:debug|warn|report|Error)\(|\btitle:/;
 
 /** The error for the first task of a host that contains the mask of a secret. */
 export function findMaskedSecret(tasks: readonly Task[], host: InventoryHost): PlayError | undefined {
   const conversions = allConversions();
-  const task = conversions.length > 0 && tasks.find((each) => containsMask(each, host, conversions));
-  if (!task) return undefined;
+  if (conversions.length === 0) return undefined;
   const current = currentConversions();
+  const task = tasks.find((each) => containsMask(each, host, conversions));
+  if (!task) return tasks.some(({ say }) => say === undefined) ? encodedMask(current, host) : undefined;
   const places = (current.length > 0 ? current : conversions).map(({ place }) => place);
   return inputError(`the task would write ${MASK} instead of a secret`, {
     where: { host: host.name, task: task.title, ...places.at(-1) },
@@ -37,6 +40,27 @@ export function findMaskedSecret(tasks: readonly Task[], host: InventoryHost): P
     next: ADVICE,
     cause: MISTAKE,
   });
+}
+
+/** No search finds a mask that was encoded or hashed. So code that encodes may convert a secret only to show it. */
+function encodedMask(conversions: readonly Conversion[], host: InventoryHost): PlayError | undefined {
+  const found = conversions.find(({ place: { file, line }, isOutsideRun }) => {
+    const source = sourceOf(file);
+    const code = source.split('\n')[line - 1] ?? '';
+    return (
+      (!isOutsideRun || ownFiles.has(file)) &&
+      (ENCODES.test(code) || (ENCODES.test(source) && !SHOWS.test(code)))
+    );
+  });
+  return (
+    found &&
+    inputError(`the code would encode ${MASK} instead of a secret`, {
+      where: { host: host.name, ...found.place },
+      why: `a secret becomes ${MASK} in an ordinary string`,
+      next: 'reveal it for the calculation, and protect the result: secret(encode(password.reveal()))',
+      cause: MISTAKE,
+    })
+  );
 }
 
 function containsMask(task: Task, host: InventoryHost, conversions: readonly Conversion[]): boolean {
@@ -62,7 +86,7 @@ function containsMask(task: Task, host: InventoryHost, conversions: readonly Con
 }
 
 /** The values of a task that reach its host. Titles and messages are only shown. */
-function sentValues(task: Task): readonly unknown[] {
+export function sentValues(task: Task): readonly unknown[] {
   if (task.say !== undefined) return [];
   const [want] = [task.given?.()].flat();
   const scripts = notified(task).map(({ script, afterUndo }) => [script, afterUndo]);

@@ -4,7 +4,8 @@ import { factBook } from '../../../inventory/facts/book.ts';
 import type { InventoryHost, Vars } from '../../../inventory/inventory.ts';
 import { readableVars, withoutTemplates } from '../../../inventory/vars/templates.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
-import { NO_TEXT, ownFiles, printedWords } from '../../../model/mistakes/odd-texts.ts';
+import { nestedStrings } from '../../../model/mistakes/nested-values.ts';
+import { JINJA, NO_TEXT, ownFiles, printedWords } from '../../../model/mistakes/odd-texts.ts';
 import { MISTAKE } from '../../../model/mistakes/unknown-keys.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import type { Task } from '../../../model/task.ts';
@@ -15,23 +16,34 @@ import { LIMITS } from '../../../util/limits.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { runSources } from '../../../util/run-sources.ts';
 import { callerFile, ownPlace } from '../../../util/stack.ts';
+import { type Literal, scan } from '../../../util/text/literals.ts';
 
-const JINJA = /\{\{-?\s*([A-Za-z_]\w*)[^{}]*\}\}/g;
 const MAGIC =
   /^(?:inventory_hostname(?:_short)?|ansible_\w+|hostvars|group_names|groups|item|playbook_dir|role_path)$/;
 /** Code that may get texts from elsewhere. */
 export const READS = /\b(?:readFile|execFile|exec|spawn)(?:Sync)?\(|\bfetch\(|\.json['"]/;
 
-/** The keyword `undefined` in code, as opposed to the word in a string. */
-const KEYWORD = /[=!]==? ?['"]?undefined|(?:\||\?|return) undefined|[:,] undefined(?=[,;)]| \})/g;
+/** Code with which an earlier play may set a value for a later play. */
+const ASSIGNS = /\b(?:let|var)\s|\.(?:set|push|assign)\(|(?:\.\w+|\]) (?:\?\?)?= /;
+/** So many characters beside a word identify its place in a text. */
+const CONTEXT = 8;
 
 const sources = perRun(() => new Map<string, string>());
-const codes = perRun(() => new Map<string, string>());
+const scans = perRun(() => new Map<string, Code>());
+
+/** The user's files, with and without the content of their strings. */
+interface Code {
+  readonly code: string;
+  readonly literals: readonly Literal[];
+  /** For each `${…}` of a template literal and each `+` beside a string: the text before and after the value. */
+  readonly holes: readonly (readonly [before: string, after: string])[];
+}
 
 /**
  * Evaluates the odd texts of a host's tasks. A word such as `[object Object]` is the user's own if the code, a variable or the
  * output of a host has it.
  * @param vars those of the role or the play
+ * @param warn receives Jinja that stays unevaluated
  * @returns the error for a value that is no text
  */
 export function evaluateTexts(
@@ -44,31 +56,31 @@ export function evaluateTexts(
     const text = odd?.texts.join('\n') ?? '';
     const file = odd && (text.includes('{{') || text.search(NO_TEXT) >= 0) && callerFile(odd.origin);
     if (!odd || !file) continue;
-    const code = codeOf(file);
+    const own = codeOf(file);
+    const written = own.literals.map(({ raw }) => raw).join('\n');
     const where = () => ownPlace(odd.origin) ?? { file };
     for (const name of knownNames(text, host, vars))
-      if (isInCode(name, code)) warn(`${filePlace(where())}: ${jinjaAdvice(name, type)}`);
+      if (isInCode(name, written)) warn(`${filePlace(where())}: ${jinjaAdvice(name, type)}`);
     for (const word of new Set(text.match(NO_TEXT))) {
       const isIn = (other: string) => other.match(NO_TEXT)?.includes(word);
-      if (printedWords().has(word) || isIn(code) || isIn(valuesOf(vars as Vars, host.vars))) continue;
-      const [what, next] = [
-        `a value that is not a string has become "${word}" in task ${type}`,
-        remedyFor(word),
-      ];
-      if (!READS.test(code))
-        return inputError(what, { where: { host: host.name, ...where() }, next, cause: MISTAKE });
-      warn(`${filePlace(where())}: ${what}, unless a file has this text: ${next}`);
+      if (printedWords().has(word) || isIn(written) || isIn(valuesOf(vars as Vars, host.vars))) continue;
+      if (READS.test(sourcesOf(file)) && !isInHole(word, odd.texts, own)) continue;
+      return inputError(`a value that is not a string has become "${word}" in task ${type}`, {
+        where: { host: host.name, ...where() },
+        next: remedyFor(word),
+        cause: MISTAKE,
+      });
     }
   }
   return undefined;
 }
 
 /**
- * Warns about the word `undefined` in tasks, unless it comes from the code, a variable, a source file or a host.
+ * Describes each task with the word `undefined`, unless it comes from the code, a variable, a source file or a host.
  * @param isEarly before the run, when an earlier play may still assign a variable of the playbook's code
  * @param hasUncheckedReads the step has read variables, and must not be called again to find an unset variable
  */
-export function undefinedWarnings(
+export function undefinedTexts(
   tasks: readonly Task[],
   host: InventoryHost,
   vars: CheckedVars,
@@ -79,16 +91,50 @@ export function undefinedWarnings(
   return tasks.flatMap((task) => {
     const { odd, type, say } = task;
     const file = !say && odd?.texts.some(hasWord) && callerFile(odd.origin);
-    if (!odd || !file || printedWords().has('undefined')) return [];
-    const code = codeOf(file).replaceAll(KEYWORD, '');
-    if (!hasUncheckedReads && (isEarly || READS.test(code)) && !code.includes('process.env')) return [];
+    if (!odd || !file) return [];
+    const own = codeOf(file);
+    const isUnsetEnv = own.code.includes('process.env');
+    if (isEarly && !hasUncheckedReads && !isUnsetEnv && ASSIGNS.test(own.code)) return [];
     const files = hasTrait(task, 'isTemplate') ? [...runSources()].map(sourceOf) : [];
-    if ([code, valuesOf(vars as Vars, host.vars), ...files].some(hasWord)) return [];
+    const written = [
+      ...own.literals.flatMap(({ at, raw }) =>
+        /[=!]==? ?.$/.test(own.code.slice(at - 5, at)) && raw === 'undefined' ? [] : raw,
+      ),
+      ...nestedStrings([readableOf(vars as Vars), readableOf(host.vars)], /undefined/),
+      ...files,
+    ].flatMap((text) => text.split(/\\.|\{\{.*?\}\}|\n/).flatMap(surroundings));
+    const unexplained = odd.texts.filter((text) =>
+      surroundings(text).some(
+        ([before, after]) => !written.some((each) => before.endsWith(each[0]) && after.startsWith(each[1])),
+      ),
+    );
+    // A file or a host may have the word, and only a template literal shows that the code has made it.
+    const mayBeRead = READS.test(sourcesOf(file)) || printedWords().has('undefined');
+    if (unexplained.length === 0 || (mayBeRead && !isInHole('undefined', unexplained, own))) return [];
     return `${filePlace(ownPlace(odd.origin) ?? { file })}: an unset value, such as an environment variable, has become "undefined" in task ${type}: set it, or write a default after it: ?? …`;
   });
 }
 
-/** The warnings for Jinja in a role's defaults and in the playbook's values, as far as a host gets them unrendered. */
+/** The text before and after each `undefined`. */
+function surroundings(text: string): readonly (readonly [before: string, after: string])[] {
+  return [...text.matchAll(/undefined/g)].map(({ 0: { length }, index }) => [
+    text.slice(Math.max(0, index - CONTEXT), index).trimStart(),
+    text.slice(index + length, index + length + CONTEXT).trimEnd(),
+  ]);
+}
+
+/** Whether a text has the word where the code inserts a value. */
+function isInHole(word: string, texts: readonly string[], { holes }: Code): boolean {
+  return texts.some(
+    (text) =>
+      (text === word && text !== 'undefined') ||
+      holes.some(
+        ([before, after]) => (before + after).trim().length > 1 && text.includes(before + word + after),
+      ),
+  );
+}
+
+/** The descriptions of Jinja in a role's defaults and in the playbook's values, as far as a host gets them unrendered. */
 export function jinjaInValues(
   { name: role, schema, given }: RoleUse,
   host: InventoryHost,
@@ -134,14 +180,32 @@ export function remedyFor(word: string): string {
   return 'check the values that it is calculated from: one is not set, is 0, or is not a number';
 }
 
-function valuesOf(...all: readonly Vars[]): string {
-  return factBook().attempt(() => JSON.stringify(all.map(readableVars))).value ?? '';
+function readableOf(vars: Vars): Vars | undefined {
+  return factBook().attempt(() => readableVars(vars)).value;
 }
 
-function codeOf(caller: string): string {
-  return [...new Set([caller, ...ownFiles])]
-    .map((file) => getOrInsert(codes(), file, () => sourceOf(file).replaceAll(/(?:^|\s)\/\/ .*/gm, '')))
-    .join('\n');
+function valuesOf(...all: readonly Vars[]): string {
+  return JSON.stringify(all.map(readableOf));
+}
+
+function sourcesOf(caller: string): string {
+  return [...new Set([caller, ...ownFiles])].map(sourceOf).join('\n');
+}
+
+function codeOf(caller: string): Code {
+  return getOrInsert(scans(), caller, () => {
+    const { code, literals } = scan(sourcesOf(caller));
+    const holes = literals.flatMap(({ at, raw }, index): Code['holes'] => {
+      const rest = code.slice(at + raw.length, at + raw.length + 4);
+      const next = rest.startsWith('\x24{')
+        ? literals.slice(index + 1).find((each) => code[each.at - 1] === '}')
+        : undefined;
+      if (!next && !/^. ?\+/.test(rest)) return [];
+      const [before = '', after = ''] = [raw.split(/\\.|\n/).at(-1), next?.raw.split(/\\.|\n/)[0]];
+      return [[before.slice(-2 * CONTEXT), after.slice(0, CONTEXT)]];
+    });
+    return { code, literals, holes };
+  });
 }
 
 /** The text of a local file. Empty if it is too large or unreadable; a task that needs the file reports that. */

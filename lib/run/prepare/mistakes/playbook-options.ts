@@ -2,8 +2,10 @@ import { checkShape } from '../../../model/arguments/check.ts';
 import { parseBoolean } from '../../../model/arguments/convert.ts';
 import { OPTION_SHAPES } from '../../../model/arguments/option-shapes.ts';
 import type { ObjectShape } from '../../../model/arguments/shape.ts';
-import { originOf } from '../../../model/mistakes/unknown-keys.ts';
+import { argumentCode, originOf } from '../../../model/mistakes/unknown-keys.ts';
 import type { Play, Playbook } from '../../../model/play.ts';
+import { type AllowOption, unlessAllowed } from '../../../model/results/strict.ts';
+import type { CodedWarn } from '../../../model/results/warning.ts';
 import { asRoleUse, isRoleUse } from '../../../model/role.ts';
 import { asPlayError } from '../../../util/errors.ts';
 import { isMap } from '../../../util/kinds.ts';
@@ -21,13 +23,7 @@ const PLAY: ObjectShape = {
 };
 const PLAYBOOK: ObjectShape = { fields: { ...OPTION_SHAPES.Playbook.fields, inventory: ['unknown'] } };
 /** The rules about a whole play or run. A role or a gate allows them for its play. */
-const PLAY_RULES = [
-  'failed-play',
-  'failed-host-later',
-  'reverted-play',
-  'unused-extra-var',
-  'misspelled-variable',
-];
+const PLAY_RULES = ['failed-play', 'failed-host-later', 'reverted-play'];
 
 /**
  * The playbook with converted options, also in its plays and their gates. `refuseMalformed` checks its structure afterwards,
@@ -35,17 +31,16 @@ const PLAY_RULES = [
  * @param warn receives unknown keys
  * @throws PlayError `input` for wrong values and misspelt keys
  */
-export function checkPlaybookOptions(
-  given: Playbook,
-  warn: (text: string) => void,
-  playbookFolder?: string,
-): Playbook {
+export function checkPlaybookOptions(given: Playbook, warn: CodedWarn, playbookFolder?: string): Playbook {
   const mistakes = new Mistakes();
+  const found: (readonly [text: string, play: AllowOption | undefined])[] = [];
   const check = <T extends object>(part: T, shape: ObjectShape, subject: string): T => {
     try {
-      const [origin, owner] = [originOf(part) ?? originOf(given), shape === PLAY ? 'play' : 'playbook'];
-      const { value, warnings } = checkShape(part, shape, { subject, origin, owner });
-      for (const text of warnings) warn(text);
+      const { value, warnings } = checkShape(part, shape, {
+        subject,
+        origin: originOf(part) ?? originOf(given),
+      });
+      found.push(...warnings.map((text) => [text, shape === PLAY ? value : undefined] as const));
       return value;
     } catch (thrown) {
       mistakes.add(asPlayError(thrown, 'input'));
@@ -59,11 +54,23 @@ export function checkPlaybookOptions(
     return isMap(play) ? withBooleanBecome(check(play, PLAY, subject)) : play;
   });
   mistakes.refuse();
+  for (const [text, play] of found)
+    unlessAllowed(warn, play ?? allowedAnywhere({ plays }))(text, argumentCode(text));
   const located = plays.map((play, index) => {
     const origin = originOf(written[index] ?? play) ?? originOf(given);
     return play && withAbsoluteVarsFiles(withSharedAllow(play), origin, playbookFolder);
   });
   return located.every((play, index) => play === written[index]) ? playbook : { ...playbook, plays: located };
+}
+
+/** What any play or role allows, for the rules about a whole run. It accepts a malformed playbook, which is refused later. */
+export function allowedAnywhere({ plays }: Pick<Playbook, 'plays'>): AllowOption {
+  return {
+    allow: [plays]
+      .flat()
+      .flatMap((play) => [play, play?.roles].flat())
+      .flatMap((owner) => owner?.allow ?? []),
+  };
 }
 
 /** `become` also takes a user name, so its shape can't tell that `'yes'` is a boolean. A single letter stays a name. */

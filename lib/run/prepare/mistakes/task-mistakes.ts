@@ -2,21 +2,27 @@ import { isDeepStrictEqual } from 'node:util';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { ArgumentError } from '../../../model/arguments/argument-error.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
-import { MISTAKE } from '../../../model/mistakes/unknown-keys.ts';
+import { nestedValues } from '../../../model/mistakes/nested-values.ts';
+import { argumentCode, MISTAKE } from '../../../model/mistakes/unknown-keys.ts';
+import { strictError } from '../../../model/results/strict.ts';
 import type { CodedWarn } from '../../../model/results/warning.ts';
+import { isFatal, type StrictCode } from '../../../model/results/warning-codes.ts';
 import type { Layout, StepContext } from '../../../model/step.ts';
 import type { Task } from '../../../model/task.ts';
 import { inputError, type PlayError } from '../../../util/errors.ts';
 import { reportLateWarnings, warnLater } from '../../../util/late-warnings.ts';
+import { Mistakes } from '../../../util/mistakes.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { hasDeferredSecrets } from '../../../util/secrets/deferred-secret.ts';
+import { Script } from '../../../util/sh.ts';
+import { secretArguments } from '../../../util/shell/secret-arguments.ts';
 import { ownPlace } from '../../../util/stack.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import { UnsetValue } from '../../../util/unset-value.ts';
 import { hasSideEffects, type PlannedStep, type Reading } from '../steps/planned-step.ts';
 import { comparedSecrets } from './compared-secrets.ts';
-import { findMaskedSecret } from './masked-secrets.ts';
-import { evaluateTexts, undefinedWarnings } from './odd-texts.ts';
+import { findMaskedSecret, sentValues } from './masked-secrets.ts';
+import { evaluateTexts, undefinedTexts } from './odd-texts.ts';
 import { findOddVar, findUnsetVars } from './unset-vars.ts';
 import { type OnUnset, watchContext, watchHost } from './watch.ts';
 
@@ -39,13 +45,16 @@ export const lateChecks = perRun(
   (): { tags?(tasks: readonly Task[], plannedStep: PlannedStep, warn: CodedWarn): Promise<void> } => ({}),
 );
 
-/** Warns about unknown keys and Jinja in the tasks, once in a run. @returns by host, the error for a value that has become text */
+/** By host: how the tasks of another program have changed its login, which typed tasks do not follow. */
+export const changedLogins = perRun(() => new Map<string, readonly string[]>());
+
+/** Reports the warnings of the tasks, once in a run. @returns by host, the error for tasks that must not run */
 export async function taskMistakes(
   { plannedStep, step, layout, hosts, first, tasks, reading }: StepCall,
   warn: CodedWarn,
 ): Promise<ReadonlyMap<string, PlayError>> {
   for (const text of [...tasks.values()].flat().flatMap(({ warnings = [] }) => warnings))
-    warnLater(text, 'arguments');
+    if (argumentCode(text) === 'arguments') warnLater(text, 'arguments');
   const selected = new Map([...tasks].map(([host, own]) => [host, own.filter(plannedStep.selected)]));
   if (reading) await lateChecks().tags?.([...tasks.values()].flat(), plannedStep, warn);
   const layOutAgain = async (host: InventoryHost, again: typeof layout, onUnset: OnUnset) => {
@@ -66,30 +75,44 @@ export async function taskMistakes(
       return host ? layOutAgain(host, again, onUnset) : [];
     };
   });
-  const found = new Map(unset);
+  const compared = hasDeferredSecrets() ? comparedSecrets(plannedStep, hosts) : [];
+  const found = new Map<string, PlayError>();
   for (const host of hosts) {
-    const masked = findMaskedSecret(selected.get(host.name) ?? [], host);
-    if (masked) found.set(host.name, masked);
-    const odd = selected.get(host.name)?.filter((task) => task.odd) ?? [];
-    if (odd.length === 0 || found.has(host.name)) continue;
-    const vars = plannedStep.vars(host);
-    for (const text of undefinedWarnings(
-      odd,
-      host,
-      vars,
-      !reading,
-      Boolean(context) && hasSideEffects(plannedStep),
-    ))
-      warnLater(text, 'undefined-in-text');
-    const error =
-      (await findOddVar(odd, (onUnset) => layOutAgain(host, layout, onUnset), [vars, host.vars])) ??
-      evaluateTexts(odd, host, vars, (text) => warnLater(text, 'jinja-in-text'));
-    if (error) found.set(host.name, error.at({ host: host.name }));
+    const own = selected.get(host.name) ?? [];
+    const mistakes = new Mistakes();
+    const raise = (code: StrictCode, texts: readonly string[]) => {
+      if (isFatal(code, plannedStep)) for (const text of texts) mistakes.add(strictError(text, code));
+    };
+    const odd = own.filter((task) => task.odd);
+    let error = findMaskedSecret(own, host) ?? unset.get(host.name);
+    if (odd.length > 0 && !error) {
+      const vars = plannedStep.vars(host);
+      const hasUncheckedReads = Boolean(context) && hasSideEffects(plannedStep);
+      raise('undefined-in-text', undefinedTexts(odd, host, vars, !reading, hasUncheckedReads));
+      error =
+        (await findOddVar(odd, (onUnset) => layOutAgain(host, layout, onUnset), [vars, host.vars])) ??
+        evaluateTexts(odd, host, vars, (text) => raise('jinja-in-text', [text]));
+    }
+    if (error) mistakes.add(error);
+    raise(
+      'unknown-key',
+      own.flatMap(({ warnings = [] }) => warnings).filter((text) => argumentCode(text) === 'unknown-key'),
+    );
+    raise('secret-argument', secretArgumentsIn(own));
+    if (plannedStep.includes(host)) raise('compared-secret', compared);
+    for (const { say, options } of plannedStep.use?.foreign ? [] : own)
+      if (say === undefined) raise('ignored-login', changedLogins().get(options.on ?? host.name) ?? []);
+    if (mistakes.error) found.set(host.name, mistakes.error.at({ host: host.name }));
   }
-  if (hasDeferredSecrets())
-    for (const text of comparedSecrets(plannedStep, hosts)) warnLater(text, 'compared-secret');
   reportLateWarnings(warn);
   return found;
+}
+
+function secretArgumentsIn(tasks: readonly Task[]): readonly string[] {
+  if (!secretArguments.hasAny) return [];
+  return nestedValues(tasks.map(sentValues)).flatMap(
+    (value) => (value instanceof Script && value.source && secretArguments.found.get(value.source)) || [],
+  );
 }
 
 /**

@@ -2,6 +2,7 @@
 
 import { readdirSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import type { Inventory } from '../../../inventory/inventory.ts';
 import { extraVarPlace, noExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import { writtenVar } from '../../../inventory/vars/templates.ts';
 import { nestedValues } from '../../../model/mistakes/nested-values.ts';
@@ -9,71 +10,94 @@ import type { CodedWarn } from '../../../model/results/warning.ts';
 import { runSources } from '../../../util/run-sources.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import { processPath } from '../../../util/working-directory.ts';
-import type { PlannedRun } from '../plan.ts';
+import type { RunOptions } from '../../options.ts';
+import { RESERVED } from '../vars/text-types.ts';
 import { isNear } from '../vars/typos.ts';
 import { sourceOf } from './odd-texts.ts';
 
-const RESERVED = /^(?:ansible|lab|ts_play)_/;
 const READ = /\b(?:vars|inventoryVars)\.(\w+)/g;
 /** Code that can read a variable without naming it. */
 const DYNAMIC = /[vV]ars\[(?!['"]\w+['"]\])|\b(?:entries|keys|values|stringify)\((?:\w+\.)?vars\b[,)]/;
 const MAX_DIRECTORIES = 500;
 
-/**
- * Warns about a `-e` variable that nothing reads, and about code that reads a misspelled variable.
- * @param files the playbook's code
- * @param declared the variables of all schemas and roles
- */
-export function checkNames(
-  { options }: PlannedRun,
-  files: readonly string[],
-  declared: ReadonlySet<string>,
-  warn: CodedWarn,
-): void {
-  const { inventory, extraVars = noExtraVars } = options;
-  const code = files.map(sourceOf).join('\n');
-  const hosts = [...inventory.hosts.values()];
-  const known = new Set([...declared, ...hosts.flatMap(({ vars }) => Object.keys(vars))]);
-  let otherWords: ReadonlySet<string> | undefined;
-  const isUsedElsewhere = (name: string): boolean => {
-    otherWords ??= wordsIn([
-      ...[...runSources(), ...templatesAndVars(inventory.playbookFolder ?? processPath('.'))].map(sourceOf),
-      ...hosts
+/** Tells which variables the code, the templates and the other variables of a run name. Files are read on first use. */
+export class VariableUsage {
+  readonly #inventory: Inventory;
+  readonly #readCode: () => string;
+  #code: string | undefined;
+  #inJinja: ReadonlySet<string> | undefined;
+
+  constructor(inventory: Inventory, readCode: () => string) {
+    this.#inventory = inventory;
+    this.#readCode = readCode;
+  }
+
+  get code(): string {
+    this.#code ??= this.#readCode();
+    return this.#code;
+  }
+
+  /** Whether the code can read a variable without naming it. */
+  get isDynamic(): boolean {
+    return DYNAMIC.test(this.code);
+  }
+
+  /** Whether code has the name as a property, as a string, in a destructuring pattern or in Jinja's braces. */
+  isInCode(name: string): boolean {
+    const word = name.replaceAll(/\W/g, '.');
+    return new RegExp(
+      `\\.${word}\\b|['"\`]${word}['"\`]|[{,]\\s*${word}\\s*[,}=:]|^\\s*${word}\\s*[,=:]|\\{[{%][^}]*\\b${word}\\b`,
+      'm',
+    ).test(this.code);
+  }
+
+  isUsed(name: string): boolean {
+    if (RESERVED.test(name) || this.isInCode(name)) return true;
+    const { hosts, playbookFolder = processPath('.') } = this.#inventory;
+    this.#inJinja ??= wordsIn([
+      ...[...runSources(), ...templatesAndVars(playbookFolder)].map(sourceOf),
+      ...[...hosts.values()]
         .flatMap(({ vars }) => Object.keys(vars).map((each) => writtenVar(vars, each)))
         .flatMap(({ value, template }) =>
           template ? nestedValues(value).filter((part) => typeof part === 'string') : [],
         ),
     ]);
-    return RESERVED.test(name) || otherWords.has(name);
-  };
-  const candidates = [...readsIn(code), ...[...known].filter((name) => !Object.hasOwn(extraVars.vars, name))];
-  const unread = Object.keys(extraVars.vars)
-    .filter(
-      (name) => extraVarPlace(extraVars, name).file === '-e' && !RESERVED.test(name) && !declared.has(name),
-    )
-    .filter((name) => !isNamedIn(code, name) && !isUsedElsewhere(name))
-    .flatMap((name) => {
-      if (DYNAMIC.test(code) && !candidates.some((each) => isTypo(name, each))) return [];
-      return `-e ${name} has no effect, because no task or template reads this variable: ${didYouMean(name, candidates) ?? 'correct its name, or remove it'}`;
-    });
-  const misspelled = files.flatMap((file) =>
-    readsIn(sourceOf(file)).flatMap((name) => {
-      const meant = known.has(name) ? undefined : [...known].find((each) => isTypo(name, each));
-      if (meant === undefined || Object.hasOwn(extraVars.vars, meant) || isUsedElsewhere(name)) return [];
-      return `${relative('.', file)} reads the variable ${name}, which no host has: did you mean "${meant}"?`;
-    }),
-  );
-  for (const text of unread) warn(text, 'unused-extra-var');
-  for (const text of misspelled) warn(text, 'misspelled-variable');
+    return this.#inJinja.has(name);
+  }
 }
 
-/** Whether code has the name as a property, as a string, in a destructuring pattern or in Jinja's braces. */
-export function isNamedIn(code: string, name: string): boolean {
-  const word = name.replaceAll(/\W/g, '.');
-  return new RegExp(
-    `\\.${word}\\b|['"\`]${word}['"\`]|[{,]\\s*${word}\\s*[,}=:]|^\\s*${word}\\s*[,=:]|\\{[{%][^}]*\\b${word}\\b`,
-    'm',
-  ).test(code);
+/**
+ * Reports each `-e` variable that nothing reads. It breaks a rule only if it is almost the name of a known variable.
+ * @param declared the variables of all schemas and roles
+ */
+export function checkExtraNames(
+  { inventory, extraVars = noExtraVars }: RunOptions,
+  usage: VariableUsage,
+  declared: ReadonlySet<string>,
+  warn: CodedWarn,
+): void {
+  for (const name of Object.keys(extraVars.vars)) {
+    if (extraVarPlace(extraVars, name).file !== '-e' || declared.has(name) || usage.isUsed(name)) continue;
+    const hosts = [...inventory.hosts.values()];
+    // A variable of the inventory is spelt correctly, although this playbook does not need it.
+    if (hosts.some((host) => host.definitions(name).some(({ from }) => from !== '-e'))) {
+      if (!usage.isDynamic) warn(`${unread(name)}: remove it`, 'unread-variable');
+      continue;
+    }
+    const known = [...readsIn(usage.code), ...declared, ...hosts.flatMap(({ vars }) => Object.keys(vars))];
+    const candidates = [...new Set(known)].filter((each) => !Object.hasOwn(extraVars.vars, each));
+    const meant = candidates.find((each) => isTypo(name, each));
+    if (meant !== undefined) warn(`${unread(name)}: did you mean "${meant}"?`, 'unused-extra-var');
+    else if (!usage.isDynamic)
+      warn(
+        `${unread(name)}: ${didYouMean(name, candidates) ?? 'correct its name, or remove it'}`,
+        'unread-variable',
+      );
+  }
+}
+
+function unread(name: string): string {
+  return `-e ${name} has no effect, because no task or template reads this variable`;
 }
 
 function readsIn(code: string): readonly string[] {
@@ -82,6 +106,8 @@ function readsIn(code: string): readonly string[] {
 
 /** Short names must have the same letters, and a plural is a different variable. */
 function isTypo(name: string, meant: string): boolean {
+  const plain = (text: string) => text.toLowerCase().replaceAll(/[_-]/g, '');
+  if (plain(name) === plain(meant)) return true;
   if (
     name === `${meant}s` ||
     meant === `${name}s` ||
@@ -92,9 +118,9 @@ function isTypo(name: string, meant: string): boolean {
   return name.length < 5 ? name.length > 2 && letters(name) === letters(meant) : isNear(name, meant);
 }
 
-/** The words in Jinja expressions, and the top-level keys of YAML files. */
+/** The words in Jinja expressions. */
 function wordsIn(texts: readonly string[]): ReadonlySet<string> {
-  const parts = [...new Set(texts)].flatMap((text) => text.match(/\{[{%].{0,2000}?[%}]\}|^\w+:/gms) ?? []);
+  const parts = [...new Set(texts)].flatMap((text) => text.match(/\{[{%].{0,2000}?[%}]\}/gs) ?? []);
   return new Set(parts.join(' ').match(/\w+/g));
 }
 

@@ -1,12 +1,18 @@
 import { factBook } from '../../../inventory/facts/book.ts';
 import { pythonLiteral } from '../../../inventory/ini/python-literal.ts';
-import type { Vars } from '../../../inventory/inventory.ts';
+import type { Doubt, Vars } from '../../../inventory/inventory.ts';
 import { getters, settled, templatesOf } from '../../../inventory/vars/evaluation.ts';
-import { numberSource, TRAILING_ZERO } from '../../../inventory/vars/special-numbers.ts';
+import {
+  numberSource,
+  numberWarning,
+  octalText,
+  TRAILING_ZERO,
+} from '../../../inventory/vars/special-numbers.ts';
 import { hasTemplates } from '../../../inventory/vars/templates.ts';
 import { isPlainObject } from '../../../model/mistakes/unknown-keys.ts';
 import { filePlace, type Place } from '../../../util/errors.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
+import { isQuantityName } from '../../../util/text/quantity.ts';
 
 /** A template or a specially written number, at any depth of a variable. */
 interface Written {
@@ -22,8 +28,8 @@ export interface Usage {
   isTyped(name: string): boolean;
 }
 
-/** Warns about values that are not what they look like: the version `8.0`, and the list `"[{{ a }}]"`. */
-export function valueWarnings(scopes: readonly Vars[], usage: Usage): readonly string[] {
+/** The values that are not what they look like: the version `8.0`, the number `0123`, and the list `"[{{ a }}]"`. */
+export function valueDoubts(scopes: readonly Vars[], usage: Usage): readonly Doubt[] {
   const seen = new Set<Place>();
   return scopes.filter(hasTemplates).flatMap((vars) => {
     const all = Object.entries(Object.getOwnPropertyDescriptors(vars)).flatMap(([name, slot]) => {
@@ -35,7 +41,11 @@ export function valueWarnings(scopes: readonly Vars[], usage: Usage): readonly s
     });
     return all.flatMap((each) => {
       const problem = lostZero(each, all, usage) ?? listAsString(each, vars);
-      return problem === undefined ? [] : `${each.path.join('.')} (${filePlace(each.place)}) ${problem}`;
+      const [variable = ''] = each.path;
+      const text = problem
+        ? `${each.path.join('.')} (${filePlace(each.place)}) ${problem}`
+        : otherNumber(each);
+      return text === undefined ? [] : { text, code: 'variable-value' as const, variable };
     });
   });
 }
@@ -48,6 +58,13 @@ function partsOf(written: Written): readonly Written[] {
   );
 }
 
+/** The mode `0644` is read as 644, which tasks and `chmod` take as the same mode. */
+function otherNumber({ path, value, place }: Written): string | undefined {
+  if (typeof value !== 'number' && typeof value !== 'string') return undefined;
+  const isMode = octalText(place) !== undefined && /mode|mask|perm/i.test(path.join());
+  return isMode ? undefined : numberWarning(path[0] ?? '', value, place);
+}
+
 function lostZero(
   { path, value, place }: Written,
   all: readonly Written[],
@@ -55,7 +72,8 @@ function lostZero(
 ): string | undefined {
   const [name = ''] = path;
   const source = numberSource(place) ?? '';
-  if (typeof value !== 'number' || !TRAILING_ZERO.test(source)) return undefined;
+  if (typeof value !== 'number' || !TRAILING_ZERO.test(source) || isQuantityName(path.join(' ')))
+    return undefined;
   const isChecked = path.length === 1 && Number.isInteger(value);
   if (usage.isTyped(name) && (isChecked || !/version|release/i.test(path.join()))) return undefined;
   const aliases = all.filter(

@@ -1,6 +1,7 @@
 // The one pass over all steps without hosts. A run, the syntax check and the lists begin with it.
 import { externalPlayOf } from '../../../model/external.ts';
 import type { Play } from '../../../model/play.ts';
+import { unlessAllowed } from '../../../model/results/strict.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { EarlierTasks } from '../mistakes/earlier-tasks.ts';
 import { jinjaInValues } from '../mistakes/odd-texts.ts';
@@ -35,7 +36,7 @@ export async function checkSteps(
     for (const { use, vars } of planned.roles) {
       const host = hosts.find(({ name }) => vars.has(name));
       for (const text of host ? jinjaInValues(use, host, vars.get(host.name) ?? {}) : [])
-        warn(text, 'jinja-in-text');
+        unlessAllowed(warn, use)(text, 'jinja-in-text');
     }
     const expected = new Set(
       planned.roles.flatMap(({ usesFacts, vars }) => (usesFacts ? [...vars.keys()] : [])),

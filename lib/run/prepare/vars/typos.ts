@@ -23,8 +23,8 @@ export function withSameWords(name: string, known: Iterable<string>): string | u
 }
 
 /**
- * Refuses a variable that is almost one of a role without a prefix. For a role with Ansible's files it is a warning: its templates
- * may use more variables than its files have.
+ * Refuses a variable that is almost one of a role without a prefix. For a role with Ansible's files a play can allow it: its
+ * templates may use more variables than its files have.
  * @param known the roles, by the names of their variables
  * @param isSet whether the user sets a variable, and so knows how it is spelt
  * @param isExternal whether a role or play of another program may read a variable

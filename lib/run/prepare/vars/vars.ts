@@ -1,6 +1,5 @@
 import { factBook } from '../../../inventory/facts/book.ts';
 import type { InventoryHost, Value, Vars } from '../../../inventory/inventory.ts';
-import { booleanOf } from '../../../inventory/vars/boolean-words.ts';
 import { withDecryptedStrings } from '../../../inventory/vars/decrypted-strings.ts';
 import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-vars.ts';
 import { overridden } from '../../../inventory/vars/merge.ts';
@@ -178,7 +177,9 @@ export function namesOf({ schema, source }: RoleUse): readonly string[] {
 /** The parameter of this operation that replaced a variable, for messages. */
 function parameterOf({ name: operation, params }: RoleUse, name: string): string | undefined {
   const [parameter] =
-    Object.entries(params?.properties ?? {}).find(([, schema]) => schema.formerly?.includes(name)) ?? [];
+    Object.entries(params?.properties ?? {}).find(
+      ([, { formerly, replaces }]) => formerly?.includes(name) || replaces?.includes(name),
+    ) ?? [];
   return parameter && `the parameter ${parameter} of the operation ${operation}`;
 }
 
@@ -282,7 +283,7 @@ export function hostVar(
   if (text === undefined) return value;
   const written = decryptedValue(value);
   if (typeof written === 'string') {
-    const typed = (schema.type === 'boolean' ? booleanOf(written) : undefined) ?? fromText(written, schema);
+    const typed = fromText(written, schema);
     return isDecrypted(value) ? withDecryptedStrings(typed, () => originOf(value)) : typed;
   }
   return schema.type === 'string' && typeof value !== 'object' ? text : value;

@@ -13,7 +13,7 @@ import { hostsByName, Shells } from '../hosts/shells.ts';
 import type { PlayHosts } from '../play-hosts.ts';
 import type { Running } from '../running.ts';
 import { taskEvents } from '../task-events.ts';
-import { lentHost, warnAboutSettings, withLoginVars } from './lent-host.ts';
+import { lentHost, noteChangedLogin, withLoginVars } from './lent-host.ts';
 import { pendingIn, withPending } from './pending-handlers.ts';
 
 /** Where roles or a play of another program run. */
@@ -68,7 +68,7 @@ export class ExternalTasks {
       },
       host: (name, login) => lentHost(this.#login(name, login), shells, running),
       resetConnection: (host) => running.pool.reset(host),
-      noteSettings: (name, settings) => warnAboutSettings(name, settings, planned, running),
+      noteSettings: (name, settings) => noteChangedLogin(this.#host(name), settings, running),
       expectRestart: (host) => running.pool.expectRestart(host),
       begin: (task) => this.#begin(task),
       drop: (host, error) => this.#place.hosts.drop(host, error),

@@ -7,10 +7,9 @@ import { uploadedPath } from '../../../model/task.ts';
 import { revealValue } from '../../../util/secrets/secret.ts';
 import { sh } from '../../../util/sh.ts';
 import { failed } from '../../converge/failures.ts';
-import type { PlannedPlay } from '../../prepare/plan.ts';
+import { changedLogins } from '../../prepare/mistakes/task-mistakes.ts';
 import type { Shells } from '../hosts/shells.ts';
 import type { Running } from '../running.ts';
-import { warnOnce } from '../strict-context.ts';
 import { relayAs } from './relay-as.ts';
 
 /** The host with the variables that differ from its own. Without any, the program shares the connection of typed tasks. */
@@ -18,26 +17,13 @@ export function withLoginVars(host: InventoryHost, login: LoginVars, running: Ru
   return withConnectionVars(host, differing(host, login, running));
 }
 
-/** Warns if tasks of the program have changed the login of a host that has typed tasks in this play or a later one. */
-export function warnAboutSettings(
-  name: string,
-  settings: LoginVars,
-  from: PlannedPlay,
-  running: Running,
-): void {
-  const later = running.plays.slice(running.plays.findIndex((each) => each.name === from.name));
-  for (const { play, roles, hosts } of later) {
-    const host = hosts.find((each) => each.name === name);
-    const isTyped =
-      (play.tasks ?? play.preTasks) || roles.some(({ use, vars }) => !use.foreign && vars.has(name));
-    for (const variable of host && isTyped ? Object.keys(differing(host, settings, running)) : [])
-      warnOnce(
-        running,
-        `an Ansible task has changed ${variable}, but typed tasks keep its earlier value: set it in the inventory`,
-        'connection-setting',
-        name,
-      );
-  }
+/** Records how tasks of the program have changed the login of a host, so that no typed task runs with the earlier one. */
+export function noteChangedLogin(host: InventoryHost, settings: LoginVars, running: Running): void {
+  const texts = Object.keys(differing(host, settings, running)).map(
+    (variable) =>
+      `an Ansible task has changed ${variable}, but typed tasks keep its earlier value: set it in the inventory`,
+  );
+  changedLogins().set(host.name, texts);
 }
 
 function differing(host: InventoryHost, login: LoginVars, { connections }: Running): LoginVars {

@@ -36,8 +36,7 @@ describe('a half-ported repository @full', function () {
   const rolesIn = (text: string) =>
     [...new Set(text.match(/(?<=Ansible loads the role )\w+/g))].sort().join(' ');
 
-  async function play(strict: number | false, ...args: readonly string[]) {
-    project.write({ 'ts-play.config.ts': `export default { strict: ${strict} };` });
+  async function play(...args: readonly string[]) {
     const { code, stdout, stderr } = await project.run(...args, '--wait', '--output', 'json');
     const events = stdout.split('\n').flatMap((line) => (line ? [JSON.parse(line) as RunEvent] : []));
     const warnings = events.flatMap((event) =>
@@ -56,18 +55,17 @@ describe('a half-ported repository @full', function () {
       'lacks.mjs': site("role('base'), web()"),
       'whole.mjs': site("role('base'), t.defineRole({ name: 'tls', tasks: () => [] })(), web()"),
     });
-    const { code, warnings } = await play(3, 'lacks.mjs');
-    assert.deepEqual([code, warnings.map((text) => /depends on (\w+)/.exec(text)?.[1])], [0, ['tls']]);
-    assert.equal((await play(4, 'lacks.mjs')).code, 1);
-    assert.equal((await play(4, 'whole.mjs')).code, 0);
+    const { code, output } = await play('lacks.mjs');
+    assert.deepEqual([code, [...new Set(output.match(/(?<=depends on )\w+/g))]], [1, ['tls']], output);
+    assert.equal((await play('whole.mjs')).code, 0);
   });
 
-  it('warns if set_fact changes a login setting before typed tasks', async () => {
+  it('fails the host if set_fact changes a login setting before typed tasks', async () => {
     const fact =
       '{ set_fact: { ansible_become_password: k7-example, ansible_connection: local }, no_log: true }';
     const site = (plays: string) => `import * as t from 'ts-play';
 import { ansiblePlaybook, ansibleRole } from 'ts-play/ansible';
-const yaml = ansiblePlaybook('login.yml'), typed = { name: 'p', hosts: 'one', tasks: [t.debug('x')] };
+const yaml = ansiblePlaybook('login.yml'), typed = { name: 'p', hosts: 'one', tasks: [t.action({ title: 'typed', run: t.sh\`:\` })] };
 export default { plays: [${plays}] };`;
     project.write({
       'login.yml': `- { hosts: all, tasks: [${fact}] }`,
@@ -77,12 +75,12 @@ export default { plays: [${plays}] };`;
       'role.mjs': site("{ ...typed, roles: [ansibleRole('login')] }"),
     });
     for (const name of ['before.mjs', 'role.mjs']) {
-      const { code, warnings, output } = await play(4, name);
-      assert.deepEqual([code, warnings.length], [0, 1], output);
-      assert.match(warnings.join(), /^connection-setting: .* changed ansible_become_password,/);
+      const { code, output } = await play(name);
+      assert.equal(code, 2, output);
+      assert.match(output, /changed ansible_become_password,.*ignored-login/s);
       assert.doesNotMatch(output, /k7-example/);
     }
-    assert.deepEqual((await play(4, 'after.mjs')).warnings, []);
+    assert.equal((await play('after.mjs')).code, 0);
   });
 
   it('warns only about the variables and plugins that concern its roles', async () => {
@@ -102,7 +100,7 @@ export default { plays: [${plays}] };`;
       'ported.mjs': site(''),
     });
     const subjects = async (name: string) => {
-      const { code, warnings, output } = await play(false, name);
+      const { code, warnings, output } = await play(name);
       assert.equal(code, 0, output);
       return warnings.map((text) => /(?:variable|not see|inventory:) (\w+)/.exec(text)?.[1]).sort();
     };
@@ -144,20 +142,10 @@ export default { plays: [${plays}] };`;
       });
     }
 
-    it('stops a playbook before its first change at level 4 @ci', async () => {
+    it('stops a playbook before its first change @ci', async () => {
       writeEveryWay();
-      const { code, output } = await play(4, 'site.yml');
+      const { code, output } = await play('site.yml');
       assert.deepEqual([code, rolesIn(output), exists('changed')], [1, EVERY_WAY, false], output);
-    });
-
-    it('causes one warning below level 4, also in drift', async () => {
-      writeEveryWay();
-      for (const args of [['drift', 'site.yml'], ['site.yml']]) {
-        const { code, warnings, output } = await play(3, ...args);
-        const own = warnings.filter((text) => text.startsWith('ported-role'));
-        assert.deepEqual([code, rolesIn(own.join()), own.length], [0, EVERY_WAY, 9], output);
-      }
-      assert.ok(exists('changed'));
     });
 
     it('fails at an include whose name only the run knows', async () => {
@@ -165,14 +153,12 @@ export default { plays: [${plays}] };`;
       project.write({
         'site.yml': `- { hosts: all, tasks: [{ include_role: { name: "{{ item }}" }, loop: [base] }, ${touch('later')}] }`,
       });
-      const stopped = await play(4, 'site.yml');
+      const stopped = await play('site.yml');
       assert.deepEqual(
         [stopped.code !== 0, rolesIn(stopped.output), exists('later')],
         [true, 'base', false],
         stopped.output,
       );
-      const { code, warnings, output } = await play(3, 'site.yml');
-      assert.deepEqual([code, rolesIn(warnings.join()), exists('later')], [0, 'base', true], output);
     });
 
     it('stops ansibleRole before an earlier typed task, even after a cached outline or with encrypted variables', async () => {
@@ -185,16 +171,13 @@ export default { plays: [${plays}] };`;
         'roles/locked/vars/main.yml': sealed('d: 1'),
         'roles/locked/meta/main.yml': 'dependencies: [other]',
         'site.mjs': typed(roles),
-        'allowed.mjs': typed(`${roles}, allow: ['ported-role']`),
       });
       const vault = ['--vault-password-file', 'password'];
-      const before = await play(4, 'site.mjs', '--check', ...vault);
+      const before = await play('site.mjs', '--check', ...vault);
       assert.deepEqual([before.code, before.warnings], [0, []], before.output);
       port('roles/base', 'roles/other');
-      const { code, output } = await play(4, 'site.mjs', ...vault);
+      const { code, output } = await play('site.mjs', ...vault);
       assert.deepEqual([code, rolesIn(output), exists('changed')], [1, 'base other', false], output);
-      const allowed = await play(4, 'allowed.mjs', ...vault);
-      assert.deepEqual([allowed.code, allowed.warnings, exists('changed')], [0, [], true], allowed.output);
     });
   });
 
@@ -225,8 +208,8 @@ export default { plays: [${plays}] };`;
     const vault = ['--vault-password-file', 'password'];
     const files = () => ['out', 'code', 'play'].map(read);
 
-    it("is visible at level 4, with Ansible's precedence @ci", async () => {
-      const { code, warnings, output } = await play(4, 'site.mjs', ...vault);
+    it("is visible, with Ansible's precedence @ci", async () => {
+      const { code, warnings, output } = await play('site.mjs', ...vault);
       assert.deepEqual([code, warnings], [0, []], output);
       assert.deepEqual(files(), [
         'True one:inventory common role inventory typed encrypted -',
@@ -235,23 +218,13 @@ export default { plays: [${plays}] };`;
       ]);
     });
 
-    it('stays unset below level 4, with a warning for each one that is read', async () => {
-      const { code, warnings, output } = await play(3, 'site.mjs', ...vault);
-      assert.equal(code, 0, output);
-      assert.deepEqual(files(), ['- - - inventory inventory typed - -', '-', '- play']);
-      assert.deepEqual(
-        warnings.flatMap((text) => /^unseen-variable: .* reads (\w+),/.exec(text)?.[1] ?? []).sort(),
-        ['declared', 'in_code', 'locked', 'of_dependency', 'tls', 'url'],
-      );
-    });
-
-    it('stops the run at level 4 if set_fact sets it, unless the play allows that', async () => {
+    it('stops the run if set_fact sets it, unless the play allows that', async () => {
       const own = `roles: [role('app')], tasks: ({ vars }) => [t.debug(String(vars.computed ?? 0))]`;
       project.write({ 'site.mjs': typed(own), 'allowed.mjs': typed(`${own}, allow: ['unseen-variable']`) });
-      const { code, output } = await play(4, 'site.mjs', ...vault);
+      const { code, output } = await play('site.mjs', ...vault);
       assert.equal(code, 1, output);
       assert.match(output, /reads computed, .* set_fact of the Ansible role app/);
-      const allowed = await play(4, 'allowed.mjs', ...vault);
+      const allowed = await play('allowed.mjs', ...vault);
       assert.deepEqual([allowed.code, allowed.warnings], [0, []], allowed.output);
     });
   });
@@ -266,8 +239,7 @@ export default { plays: [${plays}] };`;
       `[t.template({ source: here('${name}.j2'), path: here('${name}'), mode: '0600' })]`;
     const later = (own = '') =>
       typed(`roles: [role('app')] }, { name: 'q', hosts: 'one', ${own} tasks: ${render('out')}`);
-    const unseen = (warnings: readonly string[]) =>
-      warnings.flatMap((text) => /^unseen-variable: .* reads (\w+),/.exec(text)?.[1] ?? []).sort();
+    const unseen = (output: string) => [...new Set(output.match(/(?<= reads )\w+(?=,)/g))];
     const vault = ['--vault-password-file', 'password'];
     beforeEach(() =>
       project.write({
@@ -294,20 +266,21 @@ export default { plays: [${plays}] };`;
       }),
     );
 
-    it('causes a warning below level 4, also in a later play and through hostvars', async () => {
-      const own = SET.map((name) => `hostvars[inventory_hostname].${name}`);
-      for (const [file, names] of [
-        ['site.mjs', SET],
-        ['later.mjs', [...SET, 'plain']],
-        ['site.mjs', [...own, 'hostvars.one.plain']],
-      ] as const) {
-        project.write({ 'out.j2': reads(...names, 'inner', 'in_inventory') });
-        const { code, warnings, output } = await play(3, file, ...vault);
-        assert.deepEqual([code, unseen(warnings)], [0, SET], output);
+    it('is found wherever the role sets it, also in a later play and through hostvars', async () => {
+      for (const [index, name] of SET.entries()) {
+        project.write({
+          'out.j2': reads(
+            'inner',
+            'in_inventory',
+            index % 3 === 2 ? `hostvars[inventory_hostname].${name}` : name,
+          ),
+        });
+        const { code, output } = await play(index % 3 === 1 ? 'later.mjs' : 'site.mjs', ...vault);
+        assert.deepEqual([code, unseen(output)], [1, [name]], output);
       }
     });
 
-    it('stops the run before any change at level 4', async () => {
+    it('stops the run before any change', async () => {
       project.write({
         'code.mjs': typed(
           `roles: [role('app')] }, { name: 'q', hosts: 'one', tasks: ({ vars }) => [t.debug(String(vars.result ?? 0))]`,
@@ -319,7 +292,7 @@ export default { plays: [${plays}] };`;
         ['code.mjs', 'result'],
       ] as const) {
         project.write({ 'out.j2': reads(name) });
-        const { code, output } = await play(4, file, ...vault);
+        const { code, output } = await play(file, ...vault);
         assert.deepEqual([code, exists('changed')], [1, false], output);
         assert.match(output, new RegExp(`reads ${name}, .* of the Ansible role app`));
       }
@@ -332,12 +305,11 @@ export default { plays: [${plays}] };`;
 - { include_tasks: literal.yml, when: false }
 - include_tasks: "setup-{{ 'Debian' }}.yml"`,
         'group_vars/all.yml': '{ replaced: 1, unread: 1, kept: 1, in_literal: 1, in_templated: 1 }',
-        'out.j2': reads('replaced', 'kept', 'in_literal', 'in_templated'),
+        'out.j2': reads('kept', 'in_literal', 'in_templated', 'replaced'),
       });
-      const { code, warnings, output } = await play(3, 'site.mjs', ...vault);
-      assert.deepEqual([code, unseen(warnings), read('out')], [0, ['replaced'], '1 1 1 1'], output);
-      assert.equal((await play(4, 'site.mjs', ...vault)).code, 1);
-      assert.equal((await play(4, 'site.mjs', '-e', 'replaced=3', ...vault)).code, 0);
+      const { code, output } = await play('site.mjs', ...vault);
+      assert.deepEqual([code, unseen(output)], [1, ['replaced']], output);
+      assert.equal((await play('site.mjs', '-e', 'replaced=3', ...vault)).code, 0);
     });
 
     it('does not stop a correct program', async () => {
@@ -349,7 +321,7 @@ export default { plays: [${plays}] };`;
           roles: [t.defineRole({ name: 'm', tasks: () => ${render('first')} })(), role('app')], tasks: ${render('second')} },
           { name: 'r', hosts: 'one', allow: ['unseen-variable'], tasks: ({ vars }) => [t.debug(String(vars.result ?? 0)), ...${render('out')}]`),
       });
-      const { code, warnings, output } = await play(4, 'site.mjs', ...vault);
+      const { code, warnings, output } = await play('site.mjs', ...vault);
       assert.deepEqual([code, warnings], [0, []], output);
       assert.deepEqual(['first', 'second', 'out'].map(read), ['default -', 'default role inventory -', '-']);
     });

@@ -93,7 +93,12 @@ describe('a role of Ansible @full', function () {
   it('runs batch by batch within the limit, and keeps what it has set for later plays', async () => {
     const { exitCode } = await play(
       () => [
-        { hosts: 'all', serial: 1, roles: [role('steps', { vars: { text: '{{x}}', none: undefined } })] },
+        {
+          hosts: 'all',
+          serial: 1,
+          allow: ['jinja-in-text'],
+          roles: [role('steps', { vars: { text: '{{x}}', none: undefined } })],
+        },
         { roles: [role('steps')] },
       ],
       { limit: 'one,two', skipTags: ['real'], undo: project.path('undo') },

@@ -61,9 +61,13 @@ describe('variables of a play', () => {
       );
   });
 
-  it('warns about connection variables in varsFiles', async () => {
-    const { warnings } = await play({ varsFiles: write('a.yml', 'ansible_user: ann'), tasks: () => [] });
-    assert.match(warnings.join(), /ansible_user in varsFiles of play "test" has no effect/);
+  it('refuses connection variables in varsFiles, unless the inventory has the same', async () => {
+    const withFile = (text: string) => play({ varsFiles: write('a.yml', text), tasks: () => [] });
+    await assert.rejects(
+      withFile('ansible_user: ann'),
+      /ansible_user in varsFiles of play "test" has no effect/,
+    );
+    await withFile('ansible_connection: local');
   });
 
   for (const isFile of [true, false])

@@ -85,7 +85,7 @@ describe('a connection variable that a task of another program sets', () => {
     'web: { hosts: { h1: { ansible_port: 22, ansible_user: ops }, h2: , h3: }, vars: { later: "{{ nothing }}" } }',
     'hosts.yml',
   );
-  async function warned(
+  async function refused(
     plays: (program: Partial<Play>) => Partial<Play>[],
     settings: LoginVars = { ansible_port: 2 },
   ) {
@@ -93,36 +93,35 @@ describe('a connection variable that a task of another program sets', () => {
     const program = externalRole(async (job) => {
       for (const _ of [1, 2]) job.noteSettings('h1', settings);
     });
-    await site.run(plays({ roles: [program] }), { inventory });
-    return site
-      .of('warning')
-      .map(({ code, host, text }) => `${code} ${host} ${/changed (\w+)/.exec(text)?.[1]}`);
+    const { exitCode } = await site.run(plays({ roles: [program] }), { inventory });
+    const names = [...new Set(JSON.stringify(site.events).match(/(?<=Ansible task has changed )\w+/g))];
+    assert.equal(exitCode, names.length > 0 ? 2 : 0);
+    if (names.length > 0) assert.deepEqual(site.host('h1').done, []);
+    return names;
   }
   const typed = role('typed', () => () => tasks)();
 
-  it('causes one warning if typed tasks follow on its host', async () => {
+  it('fails its host before a typed task', async () => {
     for (const later of [{ tasks }, { preTasks: tasks }, { roles: [externalRole(async () => {}), typed] }])
-      assert.deepEqual(await warned((own) => [own, { ...later, hosts: 'h2,h1' }]), [
-        'connection-setting h1 ansible_port',
-      ]);
-    assert.equal((await warned((own) => [{ ...own, tasks }])).length, 1);
+      assert.deepEqual(await refused((own) => [own, { ...later, hosts: 'h2,h1' }]), ['ansible_port']);
+    assert.equal((await refused((own) => [{ ...own, tasks }])).length, 1);
   });
 
-  it('causes none if typed tasks run only earlier or on other hosts', async () => {
+  it('can be allowed', async () =>
+    assert.deepEqual(await refused((own) => [own, { tasks, allow: ['ignored-login'] }]), []));
+
+  it('does not matter if typed tasks run only earlier or on other hosts', async () => {
     const elsewhere = defineRole({ name: 'elsewhere', tasks, appliesTo: ({ name }) => name === 'h2' })();
     assert.deepEqual(
-      await warned((own) => [{ tasks }, own, { hosts: 'h2', tasks }, { roles: [elsewhere] }]),
+      await refused((own) => [{ tasks }, own, { hosts: 'h2', tasks }, { roles: [elsewhere] }]),
       [],
     );
   });
 
-  it('causes one only if it differs, or if ts-play cannot evaluate it', async () => {
+  it('matters only if it differs, or if ts-play cannot evaluate it', async () => {
     const plays = (own: Partial<Play>) => [own, { tasks }];
-    assert.deepEqual(await warned(plays, { ansible_port: '22', ansible_user: 'ops' }), []);
-    assert.deepEqual(await warned(plays, { ansible_user: 'ann', later: 'x' }), [
-      'connection-setting h1 ansible_user',
-      'connection-setting h1 later',
-    ]);
+    assert.deepEqual(await refused(plays, { ansible_port: '22', ansible_user: 'ops' }), []);
+    assert.deepEqual(await refused(plays, { ansible_user: 'ann', later: 'x' }), ['ansible_user', 'later']);
   });
 });
 

@@ -1,10 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import type { Inventory } from '../../../../inventory/inventory.ts';
-import type { ExtraVars } from '../../../../inventory/vars/extra-vars.ts';
 import type { RoleSource } from '../../../../model/vars/role-source.ts';
 import { someOf } from '../../../../util/text/some-of.ts';
-import { hostVarsPartOf, inventoryHead, inventoryPartOf, inventoryText, roleText } from './type-text.ts';
+import { inventoryHead, inventoryPartOf, inventoryText, roleText } from './type-text.ts';
 
 /** The text of a file of types, with the line ends that it was written with. */
 export function readTypes(file: string): string {
@@ -35,23 +34,6 @@ export function staleTypes(
   return all.length === 0
     ? undefined
     : `the types in ${relative('.', file)} are stale for ${someOf(all, 5)}: run ts-play types`;
-}
-
-/**
- * A sentence for each `-e name=value` that stays a text, although the file of types promises a boolean or a number.
- * @param declared the variables that a role or a schema converts
- */
-export function textsInExtraVars(
-  file: string,
-  { loose }: ExtraVars,
-  declared: readonly string[],
-): readonly string[] {
-  const members = hostVarsPartOf(readTypes(file)).matchAll(/^ {2}readonly (\w+): (boolean|number);$/gm);
-  return [...members].flatMap(([, name = '', type]) =>
-    loose.has(name) && !declared.includes(name)
-      ? `-e ${name}=… gives a string, but tasks expect a ${type}: write -e '{"${name}": ${type === 'number' ? 1 : false}}'`
-      : [],
-  );
 }
 
 /** Each variable has one line. */
