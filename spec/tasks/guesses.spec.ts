@@ -15,8 +15,8 @@ import { eachWorld } from '../undo/world.ts';
 describe('a task that has to guess @ci', () => {
   const world = eachWorld();
   const password = secret('Zx81-kq77-Tt0p');
-  const warnings = async (tasks: readonly Task[], strict: 1 | 2) =>
-    (await world().change(tasks, { strict })).events
+  const warnings = async (tasks: readonly Task[]) =>
+    (await world().change(tasks)).events
       .flatMap((event) => (event.type === 'warning' ? `${event.code}: ${event.text}` : []))
       .join('\n');
 
@@ -28,39 +28,35 @@ describe('a task that has to guess @ci', () => {
     'in a group of edits': (path) => [line({ path, line: 'first' }), line({ path, line: password })],
     'in a replacement': (path) => [replace({ path, match: /old/, with: password })],
   }))
-    it(`writes no secret without a mode at level 2, ${how}`, async () => {
+    it(`writes no secret without a mode, ${how}`, async () => {
       world().sh('echo old >conf; chmod 644 conf');
       const tasks = tasksFor(world().at('conf'));
-      const { exitCode, said } = await world().play(tasks, { strict: 2 });
+      const { exitCode, said } = await world().play(tasks);
       assert.equal(exitCode, 2);
       assert.match(said, /set mode/);
       assert.doesNotMatch(world().sh('cat conf'), /Zx81/);
-      assert.match(await warnings(tasks, 1), /^task: .*set mode/);
-      assert.match(world().sh('cat conf'), /Zx81/);
     });
 
-  it('writes no edit of a validated group if level 2 stops one of them', async () => {
+  it('writes no edit of a validated group if one of them needs a mode', async () => {
     world().sh('echo old >conf; chmod 644 conf');
     const validate = () => sh`true`;
     const tasks = ['first', password, 'last'].map((text) =>
       line({ path: world().at('conf'), line: text, secret: true, validate }),
     );
-    const { exitCode, said } = await world().play(tasks, { strict: 2 });
+    const { exitCode, said } = await world().play(tasks);
     assert.deepEqual([exitCode, world().sh('cat conf')], [2, 'old']);
     assert.match(said, /set mode/);
   });
 
-  it('chooses the mode if its role allows that', async () => {
+  it('writes no secret to a public file even if its role allows a guess', async () => {
     world().sh('echo old >conf; chmod 644 conf');
     const role = defineRole({
       name: 'r',
       allow: ['guessed-mode'],
       tasks: [file({ path: world().at('conf'), content: password })],
     });
-    await world().run(definePlaybook({ plays: [{ name: 'p', hosts: 'all', roles: [role()] }] }), {
-      strict: 2,
-    });
-    assert.equal(world().sh('stat -c %a conf'), '640');
+    await world().run(definePlaybook({ plays: [{ name: 'p', hosts: 'all', roles: [role()] }] }));
+    assert.equal(world().sh('cat conf'), 'old');
   });
 
   const release = (version: number, files: string, series?: string | false): readonly Task[] => {
@@ -80,23 +76,18 @@ describe('a task that has to guess @ci', () => {
 
   it('keeps an earlier archive that shares a single file', async () => {
     await world().change(release(1, 'index a b'));
-    assert.match(await warnings(release(2, 'index c d'), 2), /^task: .*keeps files.*: a, b\./);
+    assert.match(await warnings(release(2, 'index c d')), /^task: .*keeps files.*: a, b\./);
     assert.equal(extracted(), 'a:1 b:1 c:2 d:2 index:2');
   });
 
-  it('deletes the files of an archive without series only below level 2, and names them', async () => {
+  it('does not delete the files of an archive without series, and names them', async () => {
     await world().change(release(1, 'a b old'));
     const next = release(2, 'a b');
     const { events } = await world().change(next, { check: true });
     assert.match(JSON.stringify(events), /"only if obsolete:","from":"old"/);
     for (const options of [{}, { undo: false }])
-      assert.match(
-        (await world().play(next, { ...options, strict: 2 })).said,
-        /would lose .*: old, 1 in total/,
-      );
+      assert.match((await world().play(next, options)).said, /would lose .*: old, 1 in total/);
     assert.equal(extracted(), 'a:1 b:1 old:1');
-    assert.match(await warnings(next, 1), /^guessed-series: .*has deleted old;/);
-    assert.equal(extracted(), 'a:2 b:2');
   });
 
   for (const [how, files, series, result] of [
@@ -104,9 +95,9 @@ describe('a task that has to guess @ci', () => {
     ['it has a series', 'a b', 'app', 'a:2 b:2'],
     ['it has series: false', 'a b', false, 'a:2 b:2 old:1'],
   ] as const)
-    it(`extracts the next archive at level 2 if ${how} @full`, async () => {
+    it(`extracts the next archive if ${how} @full`, async () => {
       await world().change(release(1, 'a b old'));
-      assert.equal(await warnings(release(2, files, series), 2), '');
+      assert.equal(await warnings(release(2, files, series)), '');
       assert.equal(extracted(), result);
     });
 });

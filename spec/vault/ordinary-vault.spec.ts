@@ -79,50 +79,50 @@ describe('a vault with words and credentials @ci', () => {
     write('defaults.yml', 'db: { password: none, tls: true }');
     const common = { name: 'r', defaults: world().at('defaults.yml') };
     const reading = defineRole({ ...common, tasks: ({ vars }) => (Object(vars).db.tls ? render('') : []) });
-    await assert.rejects(deploy({ roles: [reading()] }, { strict: 2 }), /db.tls is read, but not set/);
+    await assert.rejects(deploy({ roles: [reading()] }), /db.tls is read, but not set/);
     for (const role of [
       defineRole({ ...common, tasks: render('{{ db.tls | default(5) }}') }),
       defineRole({ name: 'r', defaults: { db: { tls: true } }, tasks: render('{{ db.tls | default(5) }}') }),
     ]) {
-      await deploy({ roles: [role()] }, { strict: 2 });
+      await deploy({ roles: [role()] });
       assert.equal(world().sh('cat f; rm f'), '5');
     }
   });
 
-  it('is not written by a later edit of a group at strict level 2', async () => {
+  it('is not written by a later edit of a group', async () => {
     world().sh('echo old >f; chmod 644 f');
     const edit = (text: string) => line({ path: path(), line: text });
     const play: Partial<Play> = { tasks: ({ vars }) => [edit('a'), edit(`p=${vars['db_password']}`)] };
-    assert.match((await deploy(play, { strict: 2 })).said, /guessed-mode is an error/);
+    assert.match((await deploy(play)).said, /all users can read/);
     assert.doesNotMatch(world().sh('cat f'), /p=/);
   });
 
-  const restricted = (to: string, name: string) =>
-    new RegExp(`/f gets mode 0${to} because .* variable ${name}:`);
+  const unclear = (name: string) => new RegExp(`/f may have to be private, .* variable ${name}: set mode`);
   const readable = (name: string) =>
     new RegExp(`all users can read .* variable ${name}: .* add '${name}' to`);
-  for (const [kind, text, before, after, warning] of [
+  for (const [kind, text, before, after, error] of [
     ['file', 'Our workshop', '', '644', /^$/],
-    ['file', 'user=shop', '', '644', readable('db_user')],
-    ['file', 'user=shop', '644', '644', readable('db_user')],
-    ['file', 'Our production site', '', '644', readable('stage')],
-    ['file', 'production', '', '644', readable('stage')],
-    ['file', 'Ask the admin', '', '600', restricted('600', 'admin_pass')],
-    ['file', 'Ask the admin', '644', '644', readable('admin_pass')],
-    ['file', 'key=sk-live-4711', '', '600', restricted('600', 'stripe')],
+    ['file', 'user=shop', '', '', unclear('db_user')],
+    ['file', 'user=shop', '644', '', readable('db_user')],
+    ['file', 'Our production site', '', '', unclear('stage')],
+    ['file', 'production', '', '', unclear('stage')],
+    ['file', 'Ask the admin', '', '', unclear('admin_pass')],
+    ['file', 'Ask the admin', '644', '', readable('admin_pass')],
+    ['file', 'key=sk-live-4711', '', '', unclear('stripe')],
     ['file', 'mysql -pk7-example shop', '', '600', /^$/],
-    ['file', 'p=k7-example', '644', '640', restricted('640', 'db_password')],
+    ['file', 'p=k7-example', '644', '', readable('db_password')],
+    ['file', 'p=k7-example', '640', '640', /^$/],
     ['file', 'user=shop', '600', '600', /^$/],
-    ['line', 'user=shop', '', '644', readable('db_user')],
-    ['line', 'p=admin', '', '600', restricted('600', 'admin_pass')],
+    ['line', 'user=shop', '', '', unclear('db_user')],
+    ['line', 'p=admin', '', '', unclear('admin_pass')],
     ['template', 'Welcome to the shop', '', '644', /^$/],
-    ['template', '{{ db_user | upper }}', '', '600', restricted('600', 'db_user')],
-    ['template', '{{ admin_pass }}', '644', '640', restricted('640', 'admin_pass')],
-    ['template', '{{ db_user }}:{{ db_password | upper }}', '644', '640', restricted('640', 'db_password')],
-    ['file', 'shop:k7-example', '644', '640', restricted('640', 'db_password')],
-    ['template', 'code {{ pin }}', '644', '640', restricted('640', 'pin')],
+    ['template', '{{ db_user | upper }}', '', '', unclear('db_user')],
+    ['template', '{{ admin_pass }}', '644', '', readable('admin_pass')],
+    ['template', '{{ db_user }}:{{ db_password | upper }}', '644', '', readable('db_password')],
+    ['file', 'shop:k7-example', '644', '', readable('db_password')],
+    ['template', 'code {{ pin }}', '644', '', readable('pin')],
   ] as const)
-    it(`gives ${before ? 'an existing' : 'a new'} file mode ${after} for the ${kind} "${text}"`, async () => {
+    it(`${after ? `uses mode ${after}` : 'asks for a mode'} for the ${kind} "${text}" in ${before ? `a ${before}` : 'a new'} file`, async () => {
       if (before) world().sh(`echo old >f; chmod ${before} f`);
       const tasks: Play['tasks'] = ({ vars }) => {
         assert.deepEqual(
@@ -136,9 +136,9 @@ describe('a vault with words and credentials @ci', () => {
             : line({ path: path(), line: text, create: true }),
         ];
       };
-      assert.match((await deploy({ tasks })).said, warning);
-      assert.equal(mode(), after);
-      assert.equal((await deploy({ tasks })).said, '');
+      assert.match((await deploy({ tasks })).said, error);
+      if (after) assert.deepEqual([mode(), (await deploy({ tasks })).said], [after, '']);
+      else assert.equal(world().sh('cat f 2>/dev/null || :'), before && 'old');
     });
 
   it('removes access for others from a Secret with a symbolic mode', async () => {
@@ -168,7 +168,7 @@ describe('a vault with words and credentials @ci', () => {
     template: () => render('{{ secrets.domain }}'),
     file: ({ vars }) => [file({ path: path(), content: JSON.stringify(vars['secrets']) })],
   }))
-    it(`keeps the mode when ${name} writes secrets.domain, and warns unless publicVars lists the map`, async () => {
+    it(`keeps the mode when ${name} writes secrets.domain, and fails unless publicVars lists the map`, async () => {
       write('group_vars/all.yml', await encryptVault('secrets: { domain: www.example.org }', vault));
       assert.deepEqual([(await deploy({ tasks }, {}, ['secrets'])).said, mode()], ['', '644']);
       write('f', 'old');
@@ -177,44 +177,45 @@ describe('a vault with words and credentials @ci', () => {
     });
 
   for (const map of ['secrets', 'passwords'])
-    it(`keeps a new file private for a plain word under any key of ${map}`, async () => {
+    it(`asks for a mode for a plain word under any key of ${map}`, async () => {
       write('group_vars/all.yml', await encryptVault(`${map}: { anna: hunter }`, vault));
-      await deploy({ tasks: ({ vars }) => [file({ path: path(), content: JSON.stringify(vars[map]) })] });
-      assert.equal(mode(), '600');
+      const tasks: Play['tasks'] = ({ vars }) => [file({ path: path(), content: JSON.stringify(vars[map]) })];
+      assert.match((await deploy({ tasks })).said, unclear(`${map}.anna`));
     });
 
-  it('names the !secret variable for which a template removes access', async () => {
+  it('names the !secret variable that a template would make public', async () => {
     write('group_vars/all.yml', 'maps: { api_key: !secret k7-example }');
     world().sh('echo old >f; chmod 644 f');
     assert.match(
       (await deploy({ tasks: render('key={{ maps.api_key }}') })).said,
-      restricted('640', 'maps.api_key'),
+      /all users can read .* the secret variable maps.api_key: set mode/,
     );
   });
 
-  it('treats a plain word that a template reads from a role variable as certain', async () => {
+  it('notices a plain word that a template reads from a role variable', async () => {
     const app = defineRole({ name: 'app', defaults: { stage: '' }, tasks: () => render('{{ stage }}!') });
-    await deploy({ roles: [app()] });
-    assert.equal(mode(), '600');
+    assert.match((await deploy({ roles: [app()] })).said, unclear('stage'));
   });
 
   it('hides the old password that a line replaces in a world-readable file', async () => {
     write('f', 'relay old-4711\n');
     const { diff } = await deploy({
-      tasks: ({ vars }) => [line({ path: path(), match: /^relay/, line: `relay ${vars['db_password']}` })],
+      tasks: ({ vars }) => [
+        line({ path: path(), match: /^relay/, line: `relay ${vars['db_password']}`, mode: '0644' }),
+      ],
     });
     assert.match(diff, /^-relay \*{3}$/m);
   });
 
   it('hides the first word of a passphrase that is the only line of a template', async () => {
-    write('f', 'correct horse\n');
+    world().sh('umask 077; echo correct horse >f');
     assert.match((await deploy({ tasks: render('{{ db_password }}\n') })).diff, /^-\*{3}$/m);
   });
 
-  it('warns when code compares a !vault value with a string', async () => {
+  it('fails when code compares a !vault value with a string', async () => {
     write('group_vars/all.yml', `state: !vault ${JSON.stringify(await encryptVault('on', vault))}`);
-    const { said } = await deploy({ tasks: ({ vars }) => render(vars['state'] === 'on' ? 'a' : 'b') });
-    assert.match(said, /the variable state is a Secret/);
+    const tasks: Play['tasks'] = ({ vars }) => render(vars['state'] === 'on' ? 'a' : 'b');
+    await assert.rejects(deploy({ tasks }), /the variable state is a Secret/);
   });
 
   it('masks unread values in output, but not in the result that code gets', async () => {
@@ -293,6 +294,7 @@ describe('a vault with words and credentials @ci', () => {
 
   it('shows which settings change in a template with a credential', async () => {
     write('f', OLD);
+    world().sh('chmod 640 f');
     const { diff } = await deploy({ tasks: render('PORT=2\nPAYMENT={{ db_password | upper }}\n') });
     assert.deepEqual(diff.split('\n').slice(3), [
       '-PORT=1',
@@ -311,6 +313,7 @@ describe('a vault with words and credentials @ci', () => {
       const added = ['+key "***";', '+zone here', '+type master;'];
       assert.deepEqual(await lines(), ['+type master;', ...added]);
       write('f', 'type master;\nauth old-4711\n');
+      world().sh('chmod 640 f');
       assert.deepEqual(await lines(), [' type master;', '-auth ***', ...added]);
     });
 
@@ -348,7 +351,7 @@ log('patched:', console.log !== log, 'reveal' in String.prototype);`,
       console.log('log', vars.db_password);
       console.warn('warn', vars.db_password);
       console.dir([vars.db_password], { depth: null });
-      return [file({ path: '${path()}', content: vars.db_user })];`);
+      return [file({ path: '${path()}', content: vars.db_user, mode: '0644' })];`);
     assert.ok(output.includes("log ***\nwarn ***\n[ '***' ]\n"), output);
     assert.doesNotMatch(output, /k7-example/);
     assert.match(output, /^patched: false false$/m);

@@ -137,11 +137,11 @@ describe('a file that gets a secret as an ordinary string @ci', () => {
     ['an ordinary line', '644', () => ({ line: 'port=1' }), false],
   ] as const;
   for (const [title, mode, args, warns] of WARNINGS)
-    it(`gets ${warns ? 'a' : 'no'} warning if an edit adds ${title}`, async () => {
+    it(`is ${warns ? 'refused' : 'written'} if an edit adds ${title}`, async () => {
       world().sh(`echo old=hunter-1 >f; chmod ${mode} f`);
       const { said } = await deploy({
         tasks: ({ vars }) => [line({ path: path(), ...args(String(vars['app_key'])) })],
       });
-      assert.match(said, warns ? /all users can read \S+f, which gets a secret/ : /^$/);
+      assert.match(said, warns ? /all users can read \S+f, which contains .*: set mode/ : /^$/);
     });
 });

@@ -48,12 +48,15 @@ describe('encrypted files on the controller @ci', () => {
     assert.equal(await deploy(() => copies()), 'ok');
   });
 
-  it('accept a world-readable mode, and cause a warning if the task has no mode', async () => {
+  it('accept a world-readable mode, and fail if the task has no mode', async () => {
     encrypted('tls/key', seededBytes(40));
     const warnings = () => site.events.filter(({ type }) => type === 'warning').length;
     await deploy(() => copies({ mode: '0644' }));
     assert.deepEqual([COPIES.map(modeOf), warnings()], [[0o644, 0o644, 0o644], 0]);
-    assert.deepEqual([await deploy(() => copies()), warnings()], ['ok', 3]);
+    for (const copy of copies()) {
+      assert.equal(await deploy(() => [copy]), 'failed');
+      assert.match(JSON.stringify(site.events), /all users can read .* an encrypted source: set mode/);
+    }
   });
 
   it('are copied as ciphertext with decrypt: false, without a password', async () => {

@@ -31,7 +31,14 @@ import { type Content, isLarge, localContent, textContent } from './support/cont
 import { type Entry, exists, isPrivate } from './support/entry.ts';
 import { modeAfter } from './support/mode.ts';
 import { type Backup, keepOld, replaceFile, type Validate } from './support/replace.ts';
-import { fragmentOrigin, isCertain, modeWarnings, secretMode } from './support/secret-mode.ts';
+import {
+  DECRYPTED,
+  exposure,
+  fragmentOrigin,
+  isCertain,
+  modeWarnings,
+  secretMode,
+} from './support/secret-mode.ts';
 import { jointWrite } from './support/write-many.ts';
 
 export type { Attributes } from './support/attributes.ts';
@@ -268,7 +275,9 @@ function secrecyOf(want: FileWant): Origin | undefined {
     const origin =
       content.inline instanceof Secret && !want.source ? secretOrigin(content.inline) : UNKNOWN_ORIGIN;
     if (want.secret) return { name: origin.name, isCredential: true, isMarked: true };
-    return origin.isMarked ? origin : (content.secrecy ?? origin);
+    if (origin.isMarked) return origin;
+    // An encrypted template or lookup file is no variable.
+    return content.secrecy ?? (origin === UNKNOWN_ORIGIN ? DECRYPTED : origin);
   }
   if (content?.secrecy || typeof want.content !== 'string' || !content) return content?.secrecy;
   return (rendered.has(want) ? undefined : findOrigin(want.content)) ?? fragmentOrigin(want.content);
@@ -277,7 +286,10 @@ function secrecyOf(want: FileWant): Origin | undefined {
 function warnings({ entry, sha256 }: FileState, want: FileWant): readonly string[] {
   if (want.mode !== undefined || (exists(entry) && want.update === false)) return [];
   const origin = secrecyOf(want);
-  return sha256 === contentOf(want)?.sha256 && !isCertain(origin) ? [] : modeWarnings(want, entry, origin);
+  // This is no guess, so `allow` does not permit it.
+  if (origin && isCertain(origin) && entry.kind === 'file' && !isPrivate(entry))
+    throw new Error(exposure(want.path, origin));
+  return sha256 === contentOf(want)?.sha256 ? [] : modeWarnings(want, entry, origin);
 }
 
 /** The attributes that were given, and the defaults for the others. */

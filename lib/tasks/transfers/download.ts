@@ -1,6 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
 import type { Reply } from '../../model/fact.ts';
-import { unmarked } from '../../model/results/warning.ts';
 import type { Apply, Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import {
@@ -15,7 +14,7 @@ import { type Entry, entryProbe, exists, isPrivate, parseEntry } from '../files/
 import { newParents } from '../files/support/home-parents.ts';
 import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import { replaceFile } from '../files/support/replace.ts';
-import { exposure, modeWarnings, PRIVATE_KEY, privateKeyTest } from '../files/support/secret-mode.ts';
+import { exposure, PRIVATE_KEY, privateKeyTest } from '../files/support/secret-mode.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { fetchedResource, fileResource, pathAfter, pathResource } from '../support/path-resource.ts';
@@ -143,17 +142,11 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
 export const download = defineTask(downloadType);
 
 function warnings(
-  { entry, isUnrecorded, hasNoRecord, hasPrivateKey }: DownloadState,
+  { entry, isUnrecorded, hasNoRecord }: DownloadState,
   want: DownloadWant,
-  rule = unmarked,
 ): readonly string[] {
-  if (want.update === false) return [];
-  const secrecy = hasPrivateKey ? PRIVATE_KEY : localSource(want)?.secrecy;
   const loss = `${want.to} is replaced, although it may have been modified: its content matches no recorded download. Set update: true to always replace it, or update: false to keep it`;
-  return [
-    ...(isUnrecorded && !hasNoRecord && exists(entry) ? [loss] : []),
-    ...rule('guessed-mode', modeWarnings({ path: want.to, mode: want.mode }, entry, secrecy)),
-  ];
+  return isUnrecorded && !hasNoRecord && exists(entry) ? [loss] : [];
 }
 
 function isAskedAgain({ update, source, sha256 }: DownloadWant): boolean {
@@ -221,7 +214,7 @@ function parse({ stdout, stderr }: Reply, want: DownloadWant): DownloadState {
 }
 
 function diff(
-  { entry, sha256, source, served, isFromOtherUrl, isModified }: DownloadState,
+  { entry, sha256, source, served, isFromOtherUrl, isModified, hasPrivateKey }: DownloadState,
   want: DownloadWant,
   pending: readonly Pending[],
 ): readonly Change[] {
@@ -230,6 +223,9 @@ function diff(
     throw new Error(
       `${want.to} has a new URL, but was modified after its download: delete it to download it again, set update: true to replace it whenever it differs, or set update: false to keep it`,
     );
+  const secrecy = hasPrivateKey ? PRIVATE_KEY : localSource(want)?.secrecy;
+  if (secrecy && want.mode === undefined && exists(entry) && !isPrivate(entry))
+    throw new Error(exposure(want.to, secrecy));
   const wanted = served ?? (sha256 === knownSum(want) ? sha256 : sourceSum(want, source, pending));
   // The checksum of a guessable secret would reveal it.
   const isSecret = localSource(want)?.decrypted !== undefined;

@@ -1,12 +1,12 @@
 import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
-import { unmarked } from '../../model/results/warning.ts';
 import type { TaskType } from '../../model/task.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { accountsOf, validateAttributes } from '../files/support/attributes.ts';
 import { backupWarnings, validateBackup } from '../files/support/backup.ts';
-import { modeWarnings } from '../files/support/secret-mode.ts';
+import { isPrivate } from '../files/support/entry.ts';
+import { exposure } from '../files/support/secret-mode.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { hostPath } from '../support/paths.ts';
 import { FIND } from '../support/programs.ts';
@@ -33,19 +33,13 @@ const treeType: TaskType<TreeWant, TreeState> = {
   programs: () => [FIND],
   undo: (want, state) => ({ files: treeTouches(compare(state, want, sourceOf(want)), want) }),
   fact: (want) => treeFact(want, sourceOf(want)),
-  warnings: ({ found }, want, rule = unmarked) => [
+  warnings: (_state, want) => [
     ...backupWarnings(want, want.backup ? sourceOf(want).map(({ name }) => posix.join(want.path, name)) : []),
-    ...sourceOf(want).flatMap(({ name, secrecy }) => {
-      const now = found.get(name);
-      if (!secrecy || want.mode !== undefined || now?.type !== 'file') return [];
-      const texts = modeWarnings({ path: posix.join(want.path, name) }, now.entry, secrecy);
-      return rule(
-        'guessed-mode',
-        texts.map((text) => `${text}; for this file alone, add a permissions task before the tree`),
-      );
-    }),
   ],
-  diff: (state, want) => changesOf(compare(state, want, sourceOf(want)), want),
+  diff(state, want) {
+    refuseExposure(state, want);
+    return changesOf(compare(state, want, sourceOf(want)), want);
+  },
   apply: (want, _changes, state) => treeApply(compare(state, want, sourceOf(want)), want, state.hasTar),
 };
 
@@ -61,6 +55,16 @@ const sources = perRun(() => new WeakMap<TreeWant, readonly SourceEntry[]>());
 /** The entries as they were first read: a run sends exactly what it compared. */
 function sourceOf(want: TreeWant): readonly SourceEntry[] {
   return getOrInsert(sources(), want, () => readTree(want.source, excluder(want.exclude), want.decrypt));
+}
+
+function refuseExposure({ found }: TreeState, want: TreeWant): void {
+  for (const { name, secrecy } of want.mode === undefined ? sourceOf(want) : []) {
+    const now = secrecy && found.get(name);
+    if (secrecy && now?.type === 'file' && !isPrivate(now.entry))
+      throw new Error(
+        `${exposure(posix.join(want.path, name), secrecy)}; to restrict only this file, add a permissions task before the tree`,
+      );
+  }
 }
 
 function validate(want: TreeWant): void {

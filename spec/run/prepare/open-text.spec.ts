@@ -4,7 +4,7 @@ import { runRedactor } from '../../../lib/util/secrets/redact.ts';
 import { Site } from '../site.ts';
 
 describe('a part of a password', () => {
-  /** The text as the run shows it, and whether a public file with it would cause `exposed-credential`. */
+  /** The text as the run shows it, and whether a file with it must be private. */
   async function shown(text: string, hosts: string): Promise<readonly unknown[]> {
     let result: readonly unknown[] = [];
     const tasks: Play['tasks'] = () => {

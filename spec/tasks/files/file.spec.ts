@@ -121,11 +121,11 @@ describe('file @quick', () => {
     assert.match(script.reveal(), /printf %s 's3cret value' \| cat >"\$candidate"/);
   });
 
-  it("removes the permissions of others from a secret file, but not the group's", () => {
+  it("refuses a secret for a file that others can read, and keeps a group's access", () => {
     const task = file({ path: '/k', content: secret('x') });
-    assert.deepEqual(task.assess(reply(`1:81a4:0:0:root:root\n${sha256Of('x')}`), []).changes, [
-      { what: 'mode', from: '0644', to: '0640' },
-    ]);
+    const assess = (mode: string) => task.assess(reply(`1:${mode}:0:0:root:root\n${sha256Of('x')}`), []);
+    assert.throws(() => assess('81a4'), /all users can read \/k, which contains a secret: set mode/);
+    assert.deepEqual(assess('81a0').changes, []);
   });
 
   it('uploads a large local file, and sends a short one in the script', () => {

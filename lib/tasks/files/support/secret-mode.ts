@@ -52,11 +52,9 @@ export function modeWarnings(
   entry: Entry,
   origin: Origin | undefined,
 ): readonly string[] {
-  if (mode !== undefined || origin === undefined || (exists(entry) ? isPrivate(entry) : isCertain(origin)))
-    return [];
-  return [
-    exists(entry) ? exposure(path, origin) : `${path} may have to be private, because it ${advice(origin)}`,
-  ];
+  if (mode !== undefined || origin === undefined || isPrivate(entry)) return [];
+  if (exists(entry)) return [exposure(path, origin)];
+  return isCertain(origin) ? [] : [`${path} may have to be private, because it ${advice(origin)}`];
 }
 
 /** The message for a world-readable file. Removing the access could stop a service that depends on it. */
