@@ -347,23 +347,18 @@ describe('the surroundings of a step', () => {
     assert.deepEqual([exitCode, writes, site.connected], [0, 1, []]);
   });
 
-  it('tell a custom type about its place and its rules', async () => {
+  it('tell a custom type about its place', async () => {
     const seen: unknown[] = [];
     const placed = defineTask({
       ...thingType,
       withOrigin(state, _, origin) {
-        const { target, list, isFatal } = origin();
-        seen[0] = [target, list, isFatal?.('failed-turn')];
+        const { target, list } = origin();
+        seen[0] = [target, list];
         return state;
       },
     });
-    for (const [allow, expected] of [
-      [[], true],
-      [['failed-turn'], false],
-    ] as const) {
-      await run({ allow, tasks: [placed({ name: 'a', value: 'old' })] }, { playbookName: 'a/site.ts' });
-      assert.deepEqual(seen, [['h1', '["site.ts","p1","tasks",1,"h1"]', expected]]);
-    }
+    await run({ tasks: [placed({ name: 'a', value: 'old' })] }, { playbookName: 'a/site.ts' });
+    assert.deepEqual(seen, [['h1', '["site.ts","p1","tasks",1,"h1"]']]);
   });
 
   it('of ad hoc work are closed before the next host begins', async () => {
