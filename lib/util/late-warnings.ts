@@ -38,6 +38,13 @@ export function reportLateWarnings(warn: (text: string, code: LateCode) => void)
   }
 }
 
+/** Drops the waiting warnings that have one of these codes. */
+export function dropLateWarnings(codes: readonly string[]): void {
+  const { warnings, reported } = late.ofRun();
+  for (const [text, code] of [...late.every, ...late.next, ...warnings])
+    if (codes.includes(code)) reported.add(text);
+}
+
 /** Reports all warnings again: `apply` executes a playbook twice, and shows only the second execution. */
 export function repeatLateWarnings(): void {
   late.ofRun().reported.clear();

@@ -1,15 +1,19 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { action, packageUpgrade, replace, service, sh } from '../../lib/index.ts';
+import { action, packageUpgrade, parseInventory, replace, run, service, sh } from '../../lib/index.ts';
 import { localPlays } from './local-play.ts';
 
 describe('a run that would succeed with a wrong result', () => {
-  const { play, log, path } = localPlays();
+  const { play, log, path, append } = localPlays();
 
   it('stops at a reference in env, which is not expanded', async () => {
     const env = { GOPATH: '$HOME/go' };
     const show = sh`"$GOPATH"`;
-    for (const own of [{ env, tasks: [log(show)] }, { tasks: [log(show, { env })] }]) {
+    for (const own of [
+      { env, tasks: [log(show)] },
+      { tasks: [log(show, { env })] },
+      { tasks: [action({ title: 'show', run: append(show), env })] },
+    ]) {
       const { exitCode, errors, logged } = await play(own);
       assert.deepEqual([exitCode, logged], [2, []]);
       assert.match(errors[0]?.what ?? '', /\$HOME in the environment variable GOPATH is not expanded/);
@@ -33,6 +37,15 @@ describe('a run that would succeed with a wrong result', () => {
   it('stops before a value is executed as code', async () => {
     await assert.rejects(play({ tasks: [evaluate('a; echo b')] }), /its special characters become code/);
     assert.deepEqual((await play({ tasks: [evaluate('plain')] })).logged, ['plain']);
+  });
+
+  it('accepts the declaration for such a value in a later play', async () => {
+    const plays = [
+      { name: 'first', hosts: 'localhost', tasks: [log(sh`first`)] },
+      { name: 'second', hosts: 'localhost', tasks: [evaluate('a; echo b')], allow: ['script-quoting'] },
+    ] as const;
+    await run({ plays }, { inventory: parseInventory('all:', 'hosts.yml') });
+    assert.equal(readFileSync(path('log'), 'utf8'), 'first\na\nb\n');
   });
 
   it('rejects the user of a system service', () => {

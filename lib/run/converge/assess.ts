@@ -26,10 +26,13 @@ export async function assess(entry: Entry, step: HostStep): Promise<Assessment> 
   return assessment;
 }
 
-function checkSudoersName({ kind, id, state }: Resource, { warn }: HostStep): void {
+function checkSudoersName({ kind, id, state }: Resource, step: HostStep): void {
   const isRemoved = typeof state === 'string' ? state === 'absent' : state['exists'] === false;
-  if (kind === 'file' && !isRemoved && /(?:\.[^/]*|~)$/.test(id))
-    warn(`sudo ignores ${id}, because its name contains a dot or ends with ~: rename the file`, 'task');
+  if (kind === 'file' && !isRemoved && /(?:\.[^/]*|~)$/.test(id) && step.isFatal?.('ignored-sudoers'))
+    throw strictFailure(
+      `sudo ignores ${id}, because its name contains a dot or ends with ~`,
+      'ignored-sudoers',
+    );
 }
 
 /** @throws PlayError `failed` if the task breaks a rule */

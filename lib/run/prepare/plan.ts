@@ -14,7 +14,7 @@ import { checkAllow, unlessAllowed } from '../../model/results/strict.ts';
 import { type CodedWarn, withCode } from '../../model/results/warning.ts';
 import type { RoleUse } from '../../model/role.ts';
 import { asInputError, inputError, type PlayError } from '../../util/errors.ts';
-import { reportLateWarnings } from '../../util/late-warnings.ts';
+import { dropLateWarnings, reportLateWarnings } from '../../util/late-warnings.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
@@ -123,6 +123,8 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   }
   for (const use of uses)
     for (const text of use.warnings ?? []) unlessAllowed(warn, use)(text, argumentCode(text));
+  // Code outside of steps belongs to no single play or role.
+  dropLateWarnings(allowedAnywhere(playbook).allow ?? []);
   for (const gate of [...playbook.plays, ...uses].flatMap(({ gates }) => gates ?? []))
     mistakes.attempt(() => checkAllow(gate, `gate "${gate.name}"`));
   for (const role of selection.roles ?? []) mistakes.attempt(() => refuseUnknownRole(role, uses));

@@ -21,7 +21,7 @@ export const actionType: TaskType<ActionWant, null> = {
   argumentShape: SHAPES.ActionWant,
   judge: judgeOf,
   hasSecretOutput: ({ secret }) => secret === true,
-  warnings: (_, { env }) => unexpandedReferences(env),
+  warnings: (_, { env }, rule) => unexpandedReferences(env, rule),
   sideEffects: () => 'anything',
   always: true,
   title: ({ title }) => title,

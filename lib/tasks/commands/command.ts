@@ -64,7 +64,7 @@ export const commandType: TaskType<CommandWant, CommandState> = {
   argumentShape: SHAPES.CommandWant,
   judge: judgeOf,
   hasSecretOutput: ({ secret }) => secret === true,
-  warnings: (_, { env }) => unexpandedReferences(env),
+  warnings: (_, { env }, rule) => unexpandedReferences(env, rule),
   sideEffects: () => 'anything',
   title: ({ run }) => `command ${firstLine(run)}`,
   validate(want) {

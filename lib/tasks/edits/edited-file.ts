@@ -16,7 +16,7 @@ import {
   validateAttributes,
   withAttributes,
 } from '../files/support/attributes.ts';
-import { type BackupLocation, backupWarnings, validateBackup } from '../files/support/backup.ts';
+import { type BackupLocation, validateBackup } from '../files/support/backup.ts';
 import { exists, newEntry } from '../files/support/entry.ts';
 import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import type { Validate } from '../files/support/replace.ts';
@@ -155,7 +155,7 @@ export function editType<Want>(
       const { file } = editOf(want);
       hostPath(file.path);
       validateAttributes(file);
-      validateBackup(file);
+      validateBackup(file, [file.path]);
     },
     fact(want) {
       const { path } = editOf(want).file;
@@ -167,10 +167,7 @@ export function editType<Want>(
     },
     accounts: (want) => accountsOf(editOf(want).file),
     diff: (state, want, pending) => diff(state, editFor(want, state), pending),
-    warnings(state, want, rule = unmarked) {
-      const { file } = editOf(want);
-      return [...secretWarnings(state, want, rule), ...backupWarnings(file, [file.path])];
-    },
+    warnings: (state, want, rule = unmarked) => secretWarnings(state, want, rule),
     resources(want) {
       const edit = editOf(want);
       const { file, part, desired } = edit;

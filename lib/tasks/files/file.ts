@@ -26,7 +26,7 @@ import {
   setChanged,
   validateAttributes,
 } from './support/attributes.ts';
-import { type BackupLocation, backupWarnings, validateBackup } from './support/backup.ts';
+import { type BackupLocation, validateBackup } from './support/backup.ts';
 import { type Content, isLarge, localContent, textContent } from './support/content.ts';
 import { type Entry, exists, isPrivate } from './support/entry.ts';
 import { modeAfter } from './support/mode.ts';
@@ -114,10 +114,7 @@ export const fileType: BuiltInType<FileWant, FileState> = {
   accounts: accountsOf,
   builtInRemoval: fileRemoval,
   diff,
-  warnings: (state, want, rule = unmarked) => [
-    ...rule('guessed-mode', warnings(state, want)),
-    ...backupWarnings(want, [want.path]),
-  ],
+  warnings: (state, want, rule = unmarked) => rule('guessed-mode', warnings(state, want)),
   apply,
   expects(want) {
     const content = contentOf(want);
@@ -178,7 +175,7 @@ function contentOf(want: FileWant): Content | undefined {
 function validate(want: FileWant): void {
   hostPath(want.path);
   validateAttributes(want);
-  validateBackup(want);
+  validateBackup(want, [want.path]);
   if (want.path.endsWith('/')) throw new Error(`'${want.path}' names a directory, not a file`);
   if (want.state !== 'absent' && (want.content === undefined) === (want.source === undefined)) {
     throw new Error(`file ${want.path} needs either content or source`);

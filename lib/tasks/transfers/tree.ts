@@ -4,7 +4,7 @@ import type { TaskType } from '../../model/task.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { accountsOf, validateAttributes } from '../files/support/attributes.ts';
-import { backupWarnings, validateBackup } from '../files/support/backup.ts';
+import { validateBackup } from '../files/support/backup.ts';
 import { isPrivate } from '../files/support/entry.ts';
 import { exposure } from '../files/support/secret-mode.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
@@ -33,9 +33,6 @@ const treeType: TaskType<TreeWant, TreeState> = {
   programs: () => [FIND],
   undo: (want, state) => ({ files: treeTouches(compare(state, want, sourceOf(want)), want) }),
   fact: (want) => treeFact(want, sourceOf(want)),
-  warnings: (_state, want) => [
-    ...backupWarnings(want, want.backup ? sourceOf(want).map(({ name }) => posix.join(want.path, name)) : []),
-  ],
   diff(state, want) {
     refuseExposure(state, want);
     return changesOf(compare(state, want, sourceOf(want)), want);
@@ -71,9 +68,11 @@ function validate(want: TreeWant): void {
   const path = hostPath(want.path);
   if (!want.source) throw new Error(`tree ${path} needs a source`);
   validateAttributes({ owner: want.owner, group: want.group });
-  validateBackup(want);
   if (want.delete && path === '/') throw new Error('refusing to delete in /');
   for (const name of ['follow', 'backup'] as const)
     if (want.delete && want[name]) throw new Error(`tree ${path} takes either delete or ${name}`);
-  sourceOf(want);
+  validateBackup(
+    want,
+    sourceOf(want).map(({ name }) => posix.join(path, name)),
+  );
 }

@@ -29,8 +29,8 @@ describe('the rule failed-probe', () => {
       apply: touch,
     })({});
   const parse: Fact<boolean>['parse'] = ({ code }) => code === 0;
-  async function outcome(task: Task, strict: 2 | 3): Promise<string> {
-    const { exitCode, said } = await world().play([task], { strict });
+  async function outcome(task: Task): Promise<string> {
+    const { exitCode, said } = await world().play([task]);
     return `${exitCode} ${world().sh('ls')} ${said}`.trim();
   }
 
@@ -40,19 +40,18 @@ describe('the rule failed-probe', () => {
     'a failed task type': () => custom(sh`echo zz-cause >&2; exit 2`),
     'a task type that reads the code 127': () => custom(sh`zz-cause`, { parse }),
   }))
-    it(`stops level 3 and warns level 2 at ${name}`, async () => {
-      assert.match(await outcome(task(), 3), /^2 {2}the .* exit code \d+ \(.*zz-cause/);
-      assert.match(await outcome(task(), 2), /^0 ran the .* exit code \d+ \(.*zz-cause/);
+    it(`stops at ${name}`, async () => {
+      assert.match(await outcome(task()), /^2 {2}the .* exit code \d+ \(.*zz-cause/);
     });
 
   for (const [name, task] of Object.entries({
     'a declared pipeline in a task type': () => custom(sh`cat /zz-missing | head -n 1`, { exitCodes: [0] }),
     'a code that a task type reads': () => custom(sh`exit 3`, { parse }),
   }))
-    it(`accepts ${name}`, async () => assert.equal(await outcome(task(), 3), '0 ran'));
+    it(`accepts ${name}`, async () => assert.equal(await outcome(task()), '0 ran'));
 
   it('leaves the exit code of a check to its function', async () => {
-    assert.equal(await outcome(check({ that: 't', probe: sh`zz-cause`, holds: () => true }), 3), '0');
+    assert.equal(await outcome(check({ that: 't', probe: sh`zz-cause`, holds: () => true })), '0');
   });
 
   it('stops at a query without its program', async () => {
@@ -62,17 +61,14 @@ describe('the rule failed-probe', () => {
       hosts: 'all',
       tasks: async ({ query }) => [file({ path: world().at('ran'), content: `${await query(fact)}` })],
     });
-    assert.deepEqual(
-      [(await world().run({ plays: [play] }, { strict: 3 })).exitCode, world().sh('ls')],
-      [2, ''],
-    );
+    assert.deepEqual([(await world().run({ plays: [play] })).exitCode, world().sh('ls')], [2, '']);
   });
 });
 
 describe('a file in /etc/sudoers.d', () => {
   const world = eachWorld();
 
-  it('causes a warning if sudo ignores its name', async () => {
+  it('fails its task if sudo ignores its name', async () => {
     const task = defineTask<{ id: string; exists: boolean }, null>({
       name: 'rule',
       title: ({ id }) => id,
@@ -83,9 +79,10 @@ describe('a file in /etc/sudoers.d', () => {
       diff: () => [],
       apply: () => sh`:`,
     });
-    const { said } = await world().play(
-      ['a.b', 'c~', 'd', 'old.e'].map((id) => task({ id, exists: id !== 'old.e' })),
-    );
-    assert.deepEqual(said.match(/(?<=sudo ignores \/etc\/sudoers.d\/)[^,]+/g), ['a.b', 'c~']);
+    for (const id of ['a.b', 'c~', 'd', 'old.e']) {
+      const { said, exitCode } = await world().play([task({ id, exists: id !== 'old.e' })]);
+      const isIgnored = ['a.b', 'c~'].includes(id);
+      assert.deepEqual([exitCode, said.includes('sudo ignores')], [isIgnored ? 2 : 0, isIgnored], id);
+    }
   });
 });

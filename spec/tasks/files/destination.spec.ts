@@ -18,21 +18,21 @@ describe('the destination of a file', () => {
     assert.equal(world().state(), before);
   });
 
-  it('causes a warning if a service would load its backup, unless the backup is kept elsewhere', async () => {
+  it('is rejected if a service would load its backup, unless the backup is kept elsewhere', async () => {
     world().sh(
       'mkdir sites-enabled new; echo new >new/c; for f in a b c; do echo $f >sites-enabled/$f; done',
     );
     const path = world().at('sites-enabled');
-    const tasks = (backupDirectory?: string): readonly Task[] => [
-      file({ path: `${path}/a`, content: 'new', backup: true, backupDirectory }),
-      line({ path: `${path}/b`, line: 'new', backup: true, backupDirectory }),
-      tree({ path, source: world().at('new'), backup: true, backupDirectory }),
+    const makers = [
+      (backupDirectory?: string) =>
+        file({ path: `${path}/a`, content: 'new', backup: true, backupDirectory }),
+      (backupDirectory?: string) => line({ path: `${path}/b`, line: 'new', backup: true, backupDirectory }),
+      (backupDirectory?: string) => tree({ path, source: world().at('new'), backup: true, backupDirectory }),
     ];
-    assert.equal(
-      (await world().change(tasks(), { check: true })).said.match(/set backupDirectory/g)?.length,
-      3,
-    );
-    assert.equal((await world().change(tasks(world().at('backups')))).said, '');
+    for (const make of makers)
+      await assert.rejects(async () => world().change([make()]), /set backupDirectory/);
+    const tasks: readonly Task[] = makers.map((make) => make(world().at('backups')));
+    assert.equal((await world().change(tasks)).said, '');
     assert.equal(world().sh(`{ ls sites-enabled; cat backups${path}/*~; } | xargs`).trim(), 'a b c a b c');
     assert.throws(() => file({ path, content: '', backupDirectory: '/backups' }), /set backup: true/);
   });

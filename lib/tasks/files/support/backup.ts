@@ -12,20 +12,17 @@ type BackupWant = BackupLocation & { readonly backup?: boolean | string | undefi
 const INCLUDED =
   /(?:(?<!apache2|httpd)\/(?:sites|streams)-enabled|\/network\/interfaces\.d|\/kubernetes\/manifests)\/[^/]+$/;
 
-export function validateBackup({ backup, backupDirectory }: BackupWant): void {
-  if (backupDirectory === undefined) return;
-  hostPath(backupDirectory);
-  if (backup === undefined) throw new Error('backupDirectory has no effect without backup: set backup: true');
-}
-
-/** Warns if a service would load the backup of one of these files. */
-export function backupWarnings(
-  { backup, backupDirectory }: BackupWant,
-  paths: readonly string[],
-): readonly string[] {
-  const path = backup && backupDirectory === undefined && paths.find((each) => INCLUDED.test(each));
-  if (!path) return [];
-  return [
-    `a service may load the backup of ${path} as configuration: set backupDirectory, such as '/var/backups/ts-play'`,
-  ];
+/** @param paths the files that the task may replace */
+export function validateBackup({ backup, backupDirectory }: BackupWant, paths: readonly string[]): void {
+  if (backupDirectory !== undefined) {
+    hostPath(backupDirectory);
+    if (backup === undefined)
+      throw new Error('backupDirectory has no effect without backup: set backup: true');
+    return;
+  }
+  const path = backup && paths.find((each) => INCLUDED.test(each));
+  if (path)
+    throw new Error(
+      `a service may load the backup of ${path} as configuration: set backupDirectory, such as '/var/backups/ts-play'`,
+    );
 }
