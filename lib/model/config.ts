@@ -18,8 +18,6 @@ export interface ProjectConfig {
   readonly vaultId?: string | readonly string[];
   /** Encrypted variables that are not secret, such as `db_user` or `users.name`. They are not masked and do not affect file modes. */
   readonly publicVars?: readonly string[];
-  /** Has no effect. */
-  readonly strict?: boolean | number;
   /** How a run is shown. */
   readonly output?: 'live' | 'plain' | 'json';
   /** Show the changes in text files. */

@@ -90,7 +90,7 @@ export interface Apply {
 }
 
 /** @internal Additional changes that a script has made, and its warnings. */
-export interface ApplyReport extends Pick<Assessment, 'rules'> {
+export interface ApplyReport {
   /** The `what` of the predicted changes that were only an estimate of `changes`. */
   readonly replaces?: string;
   readonly changes: readonly Change[];

@@ -187,7 +187,6 @@ export const OPTIONS: { readonly [Name in OptionName]: Row<Name> } = {
   scripts: ['request run', flag, false],
   journal: ['request config', JOURNAL, false],
   undo: ['request run config', UNDO, false],
-  strict: ['request run config', [() => true, 'anything'], false],
   output: ['config', [oneOf(OUTPUTS)[0], OUTPUTS.join(', ')]],
   publicVars: ['config', texts],
   playbookName: ['run', text],

@@ -89,8 +89,6 @@ export interface RunOptions extends Selection, OmitOptions {
   readonly ask?: AskSecret;
   /** Accept and save the host key of an unknown host. */
   readonly acceptNew?: boolean;
-  /** Has no effect. */
-  readonly strict?: boolean | number;
   /**
    * How long to try to connect again after a connection was lost, in seconds. Default 30. A change continues on its host
    * meanwhile, and the run then waits for its end.

@@ -73,8 +73,8 @@ export function misfitsOf(
 
 /** What to do about an unknown option or setting, which an earlier release may have had. @param kind such as `options` */
 export function adviceFor(name: string, names: readonly string[], kind: string): string {
-  const known = didYouMean(name, names) ?? `the ${kind} are: ${names.join(', ')}`;
-  return `${known}\nafter an upgrade, remove it, and follow the upgrade steps in CHANGELOG.md of ts-play`;
+  const upgrade = 'remove it; after an upgrade, follow the upgrade steps in CHANGELOG.md of ts-play';
+  return didYouMean(name, names) ?? `${upgrade}\nthe ${kind} are: ${names.join(', ')}`;
 }
 
 /**

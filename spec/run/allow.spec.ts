@@ -92,7 +92,7 @@ describe('the option allow', () => {
     ],
     ['missing-key', 'a play for its role', (allow) => [{ allow, roles: [withMap()] }], true],
     ['unset-secret', 'a play for its role', (allow) => [{ allow, roles: [withSecret()] }]],
-    ['misspelled-variable', 'a play', (allow) => [{ allow, roles: [withPort()] }], true],
+    ['unknown-variable', 'a play', (allow) => [{ allow, roles: [withPort()] }], true],
     [
       'failed-play',
       'a role for its play',

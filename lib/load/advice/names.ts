@@ -4,6 +4,8 @@ import { OPTION_SHAPES } from '../../model/arguments/option-shapes.ts';
 import { OPTIONS } from '../../model/arguments/task-arguments.ts';
 import { forKey, forModule } from '../../model/mistakes/ansible-names.ts';
 import { SHAPES } from '../../tasks/support/argument-shapes.ts';
+import { adviceFor } from '../../util/kinds.ts';
+import { settingNames } from '../settings.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import type { Complaint, Rule } from './advice.ts';
 
@@ -67,6 +69,8 @@ const unknownKey: Rule = (complaint) => {
     };
   if (/^StandardSchema<.*\bVarsSchema\b/.test(type))
     return { what: 'vars of a role is a schema, not values', next: `write defaults: { ${key}: … }` };
+  if (call === 'defineConfig')
+    return { what: `unknown setting "${key}"`, next: adviceFor(key, settingNames, 'settings') };
   const [subject, known] = ownerOf(complaint, type);
   const isOption = subject.startsWith('task ') && OPTIONS.has(key);
   const next = isOption

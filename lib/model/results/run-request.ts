@@ -65,8 +65,6 @@ export interface RunRequest {
   readonly journal?: string | false;
   /** False: hosts keep no records for `ts-play undo`. An absolute path: the folder for them on the hosts. */
   readonly undo?: boolean | string;
-  /** Has no effect. */
-  readonly strict?: boolean | number;
   /** The file for the HTML page of the run. */
   readonly report?: string;
   /** The file for its JUnit report. */

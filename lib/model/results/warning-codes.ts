@@ -26,10 +26,6 @@ const RULES = {
     declaration:
       "if the secret may be empty, set the variable to '', or give the play or role allow: ['unset-secret']",
   },
-  'misspelled-variable': {
-    cause: 'A variable differs from a known variable only by a typo.',
-    declaration: 'if they are different variables, set both in the inventory',
-  },
   'early-error': {
     cause: 'A step has an error before the run, but may read a value that earlier code sets.',
     declaration:
@@ -201,10 +197,6 @@ const FIXED_RULES = {
   'failed-once': {
     cause: 'A task with `once` fails or does not run on the first host.',
     declaration: 'if the other hosts do not depend on the task, give it ignoreFailure: true',
-  },
-  'failed-guard-part': {
-    cause: 'A part of an `unless` guard fails, although the guard succeeds or continues, as in `a || b`.',
-    declaration: 'if the exit code of that part is an answer, list it in unlessExitCodes',
   },
   'guessed-series': {
     cause: 'A merging `archive` without `series` would delete files of an earlier archive.',

@@ -106,7 +106,7 @@ async function change(entry: Entry, step: HostStep, finish?: Finish, found?: Ass
   const what = failure ? failure(reply) : exitFailure(shown);
   if (what !== undefined) throw failed(what, explainFailure(shown));
   const report = sent.report?.(reply.stdout);
-  for (const text of report?.warnings ?? []) step.warn(text, report?.rules?.get(text) ?? 'task');
+  for (const text of report?.warnings ?? []) step.warn(text, 'task');
   await finish?.(entry, step);
   checkUntil(task, reply);
   const made = changes.filter((each) => !report || each.what !== report.replaces);

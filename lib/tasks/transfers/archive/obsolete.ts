@@ -1,8 +1,6 @@
 // The members that only the previous archive of a merging task had. Modified files and the files of other archives stay.
 
 import { strictError } from '../../../model/results/strict.ts';
-import { withRules } from '../../../model/results/warning.ts';
-import { withDeclaration } from '../../../model/results/warning-codes.ts';
 import type { ApplyReport } from '../../../model/task.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import { losses, MOST_NAMED } from '../../support/losses.ts';
@@ -159,23 +157,16 @@ for list in removed left; do
 done`;
 
 /** Reads the output of {@link removeObsolete}. */
-export function reportObsolete(stdout: string, { to, series }: ArchiveWant): ApplyReport {
+export function reportObsolete(stdout: string, { to }: ArchiveWant): ApplyReport {
   const rows = (prefix: string) =>
     stdout.split('\n').flatMap((row) => (row.startsWith(prefix) ? row.slice(prefix.length) : []));
   const total = (list: string) => Number(rows(`total ${list}: `)[0] ?? 0);
   const named = (list: string) =>
     rows(`${list} `).join(', ') + (total(list) > MOST_NAMED ? ` and ${total(list) - MOST_NAMED} more` : '');
   const warning = `${to} keeps files of an earlier archive, because the new archive may not be its next release: ${named('left')}. Delete them if they are obsolete. To declare which archives replace each other, give their tasks the same series, such as series: 'shop', and give unrelated archives series: false`;
-  const guess = withDeclaration(
-    `the new archive in ${to} seems to be the next release of an earlier archive, so the task has deleted ${named('removed')}`,
-    'guessed-series',
-  );
   return {
     replaces: CANDIDATE,
     changes: losses('obsolete member', rows('removed '), total('removed')),
-    ...withRules((rule) => [
-      ...(total('left') > 0 ? [warning] : []),
-      ...rule('guessed-series', total('removed') > 0 && series === undefined ? [guess] : []),
-    ]),
+    warnings: total('left') > 0 ? [warning] : [],
   };
 }

@@ -24,8 +24,8 @@ export interface ArchiveWant extends Sourced, Unpacking {
   readonly merge?: boolean | undefined;
   /**
    * With `merge`: names the application. An archive replaces the earlier archives of the same series in the directory, and no
-   * archive of another series. If false, it replaces no archive. Default: the task guesses whether the archive is the next
-   * release of its previous archive.
+   * archive of another series. If false, it replaces no archive. Default: the task fails if the archive seems to be the next
+   * release of its previous archive, and lacks some of its files.
    */
   readonly series?: string | false | undefined;
   /**
