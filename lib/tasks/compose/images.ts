@@ -40,10 +40,10 @@ function giveUp(what: string, detail = ''): Script {
   return sh`give_up none ${`${what}, so no container was changed${detail}`}`;
 }
 
-/** As with `up`, an image that can be built need not be in a registry. */
+/** As with `up`, a missing image that can be built need not be in a registry. An existing one would stay outdated. */
 function tryPull({ name, image, imageId }: Service): Script {
-  const warning = `the pull of ${image} failed, so service ${name} keeps its image: if no registry has it, set its pull_policy to build`;
-  return sh`show dc pull ${name} || ${imageId ? sh`warn ${warning}` : sh`:`}`;
+  const advice = `: if no registry has it, set the pull_policy of service ${name} to build`;
+  return sh`show dc pull ${name} || ${imageId ? giveUp(`the pull of ${image} failed`, advice) : sh`:`}`;
 }
 
 /** In the containerd image store, each build has a new ID, which covers an attestation. An equal image keeps its old ID. */

@@ -163,6 +163,15 @@ describe('the scripts of compose @ci', function () {
     assert.equal(existsSync(read('login')), false);
   });
 
+  it('fail if an image that can also be built stays outdated after a failed pull', async () => {
+    await deploy('1');
+    const buildable = DOCKER.replace('{ "image": "%s" }', '{ "build": {}, "image": "%s" }');
+    install('docker', buildable.replace('[ "$image" != 404 ]', 'false'));
+    const { exitCode, said } = await deploy('1', { pull: 'always', build: 'missing' });
+    assert.match(said, /the pull of 1 failed, so no container was changed: if no registry has it/);
+    assert.equal(exitCode, 2);
+  });
+
   it('keep the volumes of an absent project', async () => {
     await deploy('1');
     await deploy('1', { state: 'absent', project: 'shop' });
