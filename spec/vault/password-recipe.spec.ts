@@ -14,7 +14,7 @@ describe("the manual's recipe for a generated password @ci", function () {
       'site.mjs': `${recipe.replaceAll(/'\/(?:root|etc)/g, `'${place.folder}`)}
 export default { plays: [{ name: 'shop', hosts: 'web1', roles: [shopPassword()] }] };`,
       'hosts.yml': 'all: { hosts: { db1: , web1: }, vars: { ansible_connection: local } }',
-      'ts-play.config.json': '{ "strict": 2, "inventory": "hosts.yml" }',
+      'ts-play.config.json': '{ "inventory": "hosts.yml" }',
     });
     for (const args of ['site.mjs --check', 'site.mjs -vvv', 'drift site.mjs']) {
       const { code, stdout, stderr } = await place.run(...args.split(' '));

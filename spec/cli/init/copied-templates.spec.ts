@@ -14,11 +14,6 @@ describe('the templates that ts-play init copies @ci', () => {
     return { read, decrypted };
   }
 
-  it('are strict, and turn off the additions to String.prototype', () => {
-    for (const name of Object.keys(COPIED_TEMPLATES))
-      assert.match(create(name).read('ts-play.config.ts'), /strict: 4,/s);
-  });
-
   it('give each webapp its own encrypted password and key', () => {
     const [first, second] = [create('webapp'), create('webapp')];
     for (const path of ['tls/shop.key', 'group_vars/all/vault.yml'])

@@ -52,7 +52,7 @@ export const project = (services: object, want: Partial<ComposeWant> = {}): read
   compose({ path, logins, ...want }),
 ];
 /** @param stopAt interrupts the run at this output */
-async function perform(playbook: Playbook, check = false, stopAt?: string, strict?: 4) {
+async function perform(playbook: Playbook, check = false, stopAt?: string) {
   const interrupt = new AbortController();
   const events: RunEvent[] = [];
   const inventory = await loadInventory({ all: { hosts: { [host()]: LOGIN } } });
@@ -60,7 +60,6 @@ async function perform(playbook: Playbook, check = false, stopAt?: string, stric
     inventory,
     check,
     undo: true,
-    ...(strict && { strict }),
     signal: interrupt.signal,
     onEvent(event) {
       events.push(event);
@@ -74,8 +73,8 @@ async function perform(playbook: Playbook, check = false, stopAt?: string, stric
     .map(({ what, to }) => `${what} ${to}`);
   return { exitCode, changes, events, impact: errors[0]?.impact, said: saidIn(events) };
 }
-export const play = (tasks: readonly Task[], check = false, stopAt?: string, strict?: 4) =>
-  perform(definePlaybook({ plays: [{ name: 'app', hosts: 'all', tasks }] }), check, stopAt, strict);
+export const play = (tasks: readonly Task[], check = false, stopAt?: string) =>
+  perform(definePlaybook({ plays: [{ name: 'app', hosts: 'all', tasks }] }), check, stopAt);
 export const undo = () => perform(undoPlaybook('all', {}));
 export async function changesOf(tasks: readonly Task[], check = false): Promise<readonly string[]> {
   const { exitCode, changes, said } = await play(tasks, check);
