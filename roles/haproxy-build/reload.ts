@@ -25,7 +25,7 @@ const manualStates = sh`ask show servers state 2>/dev/null | while read -r _ bac
   if [ ! -e ${OUT_FOLDER}/"server-$server" ] && { [ ! -e ${LOADED} ] || grep -qF "server $server " ${LOADED}; }; then
     echo "$backend/$server=$state"
   fi
-done`;
+done || :`;
 
 /**
  * Reloads only if the running HAProxy can't take over the changes in any other way: after a reload, the connections of the
@@ -77,7 +77,7 @@ export function verifiedReload(reload: Handler): Handler {
     script: sh`(
 set -eu
 ${askFunction}
-worker() { ask show info 2>/dev/null | sed -n 's/^Pid: //p'; }
+worker() { ask show info 2>/dev/null | sed -n 's/^Pid: //p' || :; }
 stamp() { systemctl show -p ExecMainStartTimestampMonotonic -p NRestarts haproxy.service </dev/null; }
 before=$(worker) began=$(date +%s) was=$(stamp)
 output=$(

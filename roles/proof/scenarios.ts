@@ -260,7 +260,7 @@ function cutOff(on: string, addresses: readonly string[], what: string): Fault {
 
 /** Drops the packets of Erlang's distribution port, whose number epmd knows. The host's own tools still reach the broker. */
 const linksCut = sh`bash -c ${String.raw`exec 3<>/dev/tcp/127.0.0.1/4369; printf '\0\1n' >&3; tail -c +5 <&3`} |
-  sed -n '/^name rabbitmqcli/d; s/^name .* at port //p' >ports
+  sed -n '/^name rabbitmqcli/d; s/^name .* at port //p' >ports || :
 [ -s ports ] || rm began
 ${portRules('add', sh`rm -f began`)}`;
 const linksRestored = portRules('del', sh`:`);

@@ -43,6 +43,7 @@ if true; then echo a; elif false; then :; else :; fi 2>&1 | (cat)|cat>|out;cat o
 echo 'a | b' "c | d" e\|f | cat # g | h
 echo "$(echo "$(echo a | cat)" | cat)" $((1 | 2)) | cat
 echo done fi } | cat
+((echo a; echo b) | sort -r) | cat
 echo a | { (sleep 0) >/dev/null 2>&1 & }
 echo a | sh -c 'echo $$ >pid' & job=$!; wait; kill -0 $$; [ "$job" = "$(cat pid)" ]`
   .split('\n')

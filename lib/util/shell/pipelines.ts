@@ -24,7 +24,7 @@ interface Token {
   readonly end: number;
 }
 
-const TOKEN = /&&|\|\||;;|\|&|&>|\(\(|\d*(?:<<<|<<-?|[<>][&|>]?)|[;&|()\n]|[^ \t\n;&|()<>]+/g;
+const TOKEN = /&&|\|\||;;|\|&|&>|\(\((?=[^()]*\)\))|\d*(?:<<<|<<-?|[<>][&|>]?)|[;&|()\n]|[^ \t\n;&|()<>]+/g;
 const OPERATOR = /^(?:[;&|()\n]|$)/;
 const REDIRECTION = /^\d*[<>]/;
 const END_OF_LIST = /^(?:then|elif|else|fi|do|done|esac|[})]|;;|)$/;

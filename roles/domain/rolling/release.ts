@@ -35,7 +35,7 @@ end_connections() {
   ss -Kt ${filter} >/dev/null 2>&1 || :
   remaining=$(clients)
   [ -n "$remaining" ] || return 0
-  sessions=$(printf '%s\n' "$remaining" | { ask show sess | grep -F -f /dev/fd/3; } 3<&0 | sed 's/:.*//')
+  sessions=$(printf '%s\n' "$remaining" | { ask show sess | grep -F -f /dev/fd/3; } 3<&0 | sed 's/:.*//') || :
   commands='' count=0
   for session in $sessions; do
     commands="\${commands:+$commands;}shutdown session $session" count=$((count + 1))

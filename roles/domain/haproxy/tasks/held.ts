@@ -85,7 +85,7 @@ if ! grep -qF ${wanted(hosts, servers).flatMap((name) => ['-e', ` server ${name}
   echo ${`${CONFIG} names another cluster, so clients still wait`} >&2
   exit 1
 fi
-worker() { ask show info 2>/dev/null | sed -n 's/^Pid: //p'; }
+worker() { ask show info 2>/dev/null | sed -n 's/^Pid: //p' || :; }
 before=$(worker) tries=0
 systemctl reload haproxy.service </dev/null
 while now=$(worker); [ -z "$now" ] || [ "$now" = "$before" ]; do

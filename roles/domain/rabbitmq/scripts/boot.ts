@@ -58,7 +58,7 @@ find_boot_log() {
 }
 last_words() {
   find_boot_log
-  words=$(tail -n 400 "$log" 2>/dev/null | sed 's/^[0-9][-0-9]* [0-9:.+ Z]*\[\([a-z]*\)\] <[0-9.]*> */\1: /; s/   */ /g')
+  words=$(tail -n 400 "$log" 2>/dev/null | sed 's/^[0-9][-0-9]* [0-9:.+ Z]*\[\([a-z]*\)\] <[0-9.]*> */\1: /; s/   */ /g') || :
   case $words in
     *'BOOT FAILED'*) {
       # This cause precedes the heading.

@@ -16,7 +16,7 @@ export const DROP_IN = `/etc/systemd/system/${BROKER_SERVICE}.service.d/ts-play-
 export const defineFindLog: Script = sh`find_log() {
   log=$set_LOG_BASE conf=\${set_CONFIG_FILE:-$broker_prefix/etc/rabbitmq/rabbitmq}
   if [ -z "$log" ]; then
-    log=$(sed -n 's/^[[:space:]]*log\.dir[[:space:]]*=[[:space:]]*//p' "\${conf%.conf}.conf" "$broker_prefix"/etc/rabbitmq/conf.d/*.conf 2>/dev/null | tail -n 1)
+    log=$(sed -n 's/^[[:space:]]*log\.dir[[:space:]]*=[[:space:]]*//p' "\${conf%.conf}.conf" "$broker_prefix"/etc/rabbitmq/conf.d/*.conf 2>/dev/null | tail -n 1) || :
   fi
   log=\${log:-$broker_prefix/var/log/rabbitmq}
   log=\${log%/}/$node.log
