@@ -11,7 +11,7 @@ import { withoutWaiting } from './secrets/slow-secrets.ts';
 import { collectingUnsetReads } from './secrets/unset-reads.ts';
 import { Holes, outlineOfWord } from './shell/holes.ts';
 import { asWord, isPlain, type Quoting } from './shell/quoting.ts';
-import { checkTemplate } from './shell/warnings.ts';
+import { checkSecretArgument, checkTemplate } from './shell/warnings.ts';
 import { escapeQuotes } from './text/escape-quotes.ts';
 import { UnsetValue } from './unset-value.ts';
 import { isBundled, isCalledByUser } from './user-caller.ts';
@@ -34,9 +34,6 @@ interface Source {
   /** For a template: its stack names the file in which it stands. */
   readonly place?: Traced;
 }
-
-const VISIBLE_SECRET =
-  'a secret is an argument of a program, so every user on the host can see it with ps: pass it through stdin or env. If the program accepts only an argument, put the secret in env and write "$NAME"';
 
 /** The parts of a script, for a script of another copy of the library that it is put into. */
 const parts: unique symbol = Symbol.for('ts-play.script.parts');
@@ -77,10 +74,8 @@ export class Script {
         continue;
       }
       const isObject = typeof value === 'object';
-      if (isObject && hasSecret(value))
-        checkTemplate(source.place, () =>
-          holes.isProcessArgument(i, outlines) ? VISIBLE_SECRET : undefined,
-        );
+      if (isObject && secretsOf(value).length > 0)
+        checkSecretArgument(source, secretsOf(value), () => holes.isProcessArgument(i, outlines));
       if (isObject && value instanceof Script) {
         const inner = Script.#toQuoteAgain(value);
         if (inner && holes.isNested(i, outlines)) {
@@ -216,10 +211,10 @@ function holesOf(literals: readonly string[]): Holes {
 }
 
 /** Whether a value puts a secret into the words around it. An inserted script has its own commands, unless it is quoted. */
-function hasSecret(value: Interpolated | undefined): boolean {
-  if (typeof value !== 'object') return false;
-  if (value instanceof Script) return value.source?.literals.length === 0 && value.secrets.length > 0;
-  return Array.isArray(value) ? value.some(hasSecret) : value instanceof Secret;
+function secretsOf(value: Interpolated | undefined): readonly Secret[] {
+  if (value instanceof Script) return value.source?.literals.length === 0 ? value.secrets : [];
+  if (Array.isArray(value)) return value.flatMap(secretsOf);
+  return value instanceof Secret ? [value] : [];
 }
 
 /** What stands for a value while the template is parsed. A script of one line may supply a command word, such as `ssh`. */
