@@ -3,7 +3,7 @@ import type { Playbook } from '../model/play.ts';
 import { adHocReporter } from '../report/ad-hoc.ts';
 import type { ReporterOptions } from '../report/options.ts';
 import type { CommandContext, RunFlags } from './context.ts';
-import { withOptionsOfRun, withUnused } from './options/run-options.ts';
+import { withOptionsOfRun } from './options/run-options.ts';
 
 /** Options of a run that select or check tasks of a playbook. */
 const ONLY_PLAYBOOKS = new Set(
@@ -18,19 +18,25 @@ const ONLY_PLAYBOOKS = new Set(
     'confirm-removal',
     'syntax-check',
     'no-write',
+    'resume',
+    'run-validators',
   ].map((name) => `--${name}`),
 );
 /** Options that need tasks with a state. */
-const NEED_STATE = new Set(['--check', '--diff']);
+const NEED_STATE = new Set(['--check', '--diff', '--diff-scripts']);
+/** Options that concern the lock of a host. */
+const NEED_LOCK = new Set(['--wait', '--follow']);
 
 /**
  * Adds the options of a run that choose the hosts, the login and the output. A new option of a run is added by itself.
  * With `hasState`, the command changes a state, so it has `--check` and `--diff`. With `isReadOnly`, it waits for no other run.
  */
 export function withRunOptions(command: Command, { hasState = false, isReadOnly = false } = {}): Command {
-  withOptionsOfRun(command, (long) => ONLY_PLAYBOOKS.has(long) || (NEED_STATE.has(long) && !hasState));
-  const unused = [hasState ? [] : '--diff-scripts', isReadOnly ? ['--wait', '--follow'] : []].flat();
-  return withUnused(command, ['--resume', '--run-validators', ...unused]);
+  return withOptionsOfRun(
+    command,
+    (long) =>
+      ONLY_PLAYBOOKS.has(long) || (NEED_STATE.has(long) && !hasState) || (NEED_LOCK.has(long) && isReadOnly),
+  );
 }
 
 export interface AdHocRun {

@@ -15,7 +15,7 @@ export function hashKey(): string | undefined {
     if (!existsSync(path)) create(path);
     return readFileSync(path, 'utf8').trim() || undefined;
   } catch {
-    // A read-only home does not stop a run. Applying its plan warns that secrets were not compared.
+    // A read-only home does not stop a run. Its plan can't be applied if it has secrets.
     return undefined;
   }
 }

@@ -19,10 +19,12 @@ export function missingModule(
   if (name === undefined) return undefined;
   // The packages of npm have a name, or a scope and a name.
   const [, installed] = /^((?:@[\w.-]+\/)?[\w-][\w.-]*)(?:\/|$)/.exec(name) ?? [];
+  const asOperation = name.replace('/roles/', '/operations/');
   return {
     where: placeOf(name, file),
     next:
-      didYouMean(name, known) ??
+      // The name of an operation is nearer to that of a role than to its own.
+      didYouMean(known.includes(asOperation) ? asOperation : name, known) ??
       aliasAdvice(name, lookup) ??
       (installed === undefined
         ? 'correct the path'

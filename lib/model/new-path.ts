@@ -1,10 +1,6 @@
 // A new path inherits the SELinux label of its directory, which is often not the one that the policy has for it.
 
 import { lines, type Script, sh } from '../util/sh.ts';
-import { sharedValue } from '../util/shared.ts';
-
-/** Shared by all copies of the library: a playbook in JavaScript does not import the command line's copy. */
-const makers = sharedValue('script.makers.1', () => new WeakMap<Script, Script>());
 
 /** Runs code only on a host that has SELinux and `restorecon`. */
 export function withSelinux(code: Script): Script {
@@ -29,26 +25,10 @@ export function newPath(path: string | Script, make: Script = sh`mkdir -p -- ${p
 while [ ! -e "$new_at" ] && [ ! -L "$new_at" ] && [ "$new_at" != "$new_top" ]; do
   new_top=$new_at; new_at=\${new_at%/*}; new_at=\${new_at:-/}
 done`;
-  return labelling(make, lines(findTop, make, sh`[ -z "$new_top" ] || ${relabel(sh`-R "$new_top"`)}`));
+  return lines(findTop, make, sh`[ -z "$new_top" ] || ${relabel(sh`-R "$new_top"`)}`);
 }
 
 /** Like {@link newPath}, for code that puts a new link in the place of whatever is there. */
 export function newLink(path: string, make: Script): Script {
-  return labelling(make, lines(make, relabel(sh`${path}`)));
-}
-
-/** The code that {@link newPath} or {@link newLink} was given, if the script is theirs. Plans of earlier versions have only that. */
-export function withoutLabels(script: Script): Script {
-  return makers.get(script) ?? script;
-}
-
-/** Marks code that was added to a released script, and does not alter its successful result. {@link withoutLabels} omits it. */
-export function addition(code: Script): Script {
-  return labelling(sh``, code);
-}
-
-/** Returns `whole`, for which {@link withoutLabels} returns `make`. */
-export function labelling(make: Script, whole: Script): Script {
-  makers.set(whole, make);
-  return whole;
+  return lines(make, relabel(sh`${path}`));
 }

@@ -22,7 +22,7 @@ export function lacking({ name, from = name }: Program): string {
   return `the host has no ${name}: add packages({ names: ['${from}'] }) before it`;
 }
 
-/** Whether an error's text is that of {@link lacking}. Scripts print it too, so it has no code, and plans have its hash. */
+/** Whether an error's text is that of {@link lacking}. Scripts print it too, so it has no code. */
 export function isLacking(text: string): boolean {
   return /^the host has no .*: add packages\(/.test(text);
 }

@@ -25,6 +25,8 @@ export interface Validated<Want> {
   readonly searches: ReadonlyMap<string, readonly string[]>;
   /** Why a source can't be read now. */
   readonly unread?: PlayError | undefined;
+  /** What to do about it. */
+  readonly advice?: readonly string[];
 }
 
 /**
@@ -41,7 +43,7 @@ export function validateTask<Want, State>(
 ): Validated<Want> {
   const searches = new Map<string, readonly string[]>();
   let want = given;
-  const advice: string[] = [];
+  const advice = [...(earlier?.advice ?? [])];
   try {
     want =
       type.localPaths?.(given, (path) => {
@@ -77,6 +79,7 @@ export function validateTask<Want, State>(
     return {
       want,
       searches: missing.size > 0 ? missing : searches,
+      advice,
       unread: asInputError(error, earlier?.unread?.where ?? ownPlace(error)),
     };
   }

@@ -92,7 +92,7 @@ export function runOfPlan(
         now.filter((event) => event.type === 'task' && !finished.has(event.host)),
       );
     refuseDependants(refused, now);
-    const unusable = whyUnusable(plan, remaining, refused, options);
+    const unusable = whyUnusable(plan, refused, options);
     if (unusable) for (const host of hosts) refused.set(host, unusable);
     const isDone = refused.size === 0 && predicted.size === 0;
     if (!isDone && !options.signal?.aborted)
@@ -109,22 +109,24 @@ export function runOfPlan(
 
 /** Why no host may be changed: the plan can't be compared, or it is of another ts-play and does not match. */
 function whyUnusable(
-  { start }: RecordedRun,
-  planned: Predicted,
+  plan: RecordedRun,
   refused: ReadonlyMap<string, PlayError>,
   { hashKey }: RunOptions,
 ): PlayError | undefined {
-  if (needsOtherKey(planned, hashKey?.()))
+  if (needsOtherKey(plan, hashKey?.()))
     return failedError('the plan was made with another hash key, or with none', {
       why: 'its secrets and unknown tasks cannot be compared',
       next: `set TS_PLAY_HASH_KEY to the same value for plan and apply, or ${NEXT} on this machine`,
     });
   const [host, error] = [...refused].find(([, { kind }]) => kind === 'failed') ?? [];
-  if (error === undefined || start.build === buildHash()) return undefined;
-  return failedError(`the plan does not match, and another version of ts-play (${start.program}) made it`, {
-    why: `${host}: ${error.why ?? error.what}`,
-    next: NEXT,
-  });
+  if (error === undefined || plan.start.build === buildHash()) return undefined;
+  return failedError(
+    `the plan does not match, and another version of ts-play (${plan.start.program}) made it`,
+    {
+      why: `${host}: ${error.why ?? error.what}`,
+      next: NEXT,
+    },
+  );
 }
 
 /** Adds the goal to the basis of each change, unless the task is unknown or says that it depends on earlier tasks. */

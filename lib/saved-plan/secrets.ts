@@ -1,13 +1,18 @@
+import type { RecordedRun } from '../model/results/recorded-run.ts';
 import type { TaskEvent } from '../report/state.ts';
 import { keyedHash } from '../run/predict/basis.ts';
 import { isSameTask, type Predicted } from './compare.ts';
 
-/** Whether the plan has hashes of secrets that this key can't check. */
-export function needsOtherKey(planned: Predicted, key: string | undefined): boolean {
+/** Whether only another key can check a part of the plan: a secret, or the variables of a task whose change is not known. */
+export function needsOtherKey({ start, events }: RecordedRun, key: string | undefined): boolean {
   const own = key && keyedHash(key, '');
-  return [...planned.values()]
-    .flat()
-    .some(({ basis }) => basis?.secrets !== undefined && (own === undefined || basis.secrets.key !== own));
+  return events.some(({ event }) => {
+    if (event.type !== 'task') return false;
+    const { basis, status, preview } = event;
+    if (basis?.secrets) return own === undefined || basis.secrets.key !== own;
+    const isOpen = status === 'unknown' || (preview !== undefined && status !== 'would change');
+    return isOpen && start.variables !== undefined && start.variables.key !== own;
+  });
 }
 
 /**

@@ -5,7 +5,7 @@ import { Workplace } from './command.ts';
 const SITE = `import { action, definePlaybook, file, secret, sh } from 'ts-play';
 export default definePlaybook({ plays: [
   { name: 'first', hosts: 'all', tasks: ({ vars: { folder, server, word, user, isRandom } }) => [
-    file({ path: folder + '/conf', content: secret\`server=\${String(server)} password=\${secret(isRandom ? crypto.randomUUID() : 'geheim7')}\` }),
+    file({ path: folder + '/conf', mode: '0640', content: secret\`server=\${String(server)} password=\${secret(isRandom ? crypto.randomUUID() : 'geheim7')}\` }),
     action({ title: 'log', run: sh\`echo \${String(word)} >> \${folder + '/log'}\` }, user ? { as: String(user) } : {}),
   ] },
   { name: 'second', hosts: 'all', tasks: ({ vars }) => [action({ title: 'test', run: sh\`test ! -e \${vars.folder + '/broken'}\` })] },
@@ -52,8 +52,7 @@ describe('the identity of a change @full', () => {
     await apply(2);
     assert.equal(read('conf'), 'odd');
     place.write({ conf: 'old' });
-    const warnings = (await apply(0)).match(/warning.*/g) ?? [];
-    assert.match(warnings.join('\n'), /^warning: .*conf gets mode 0640 .*$/);
+    assert.doesNotMatch(await apply(0), /warning/);
     assert.equal(read('conf'), 'server=staging password=geheim7');
   });
 
@@ -83,15 +82,15 @@ describe('the identity of a change @full', () => {
     assert.match(read('conf'), /password=[\da-f-]{36}$/);
   });
 
-  it('lets resume warn of skipped tasks that have changed, and only of those', async () => {
+  it('lets resume fail for skipped tasks that have changed, and only for those', async () => {
     place.write({ broken: '' });
     await ends(2, 'site.ts', '-i', 'hosts.yml');
-    assert.doesNotMatch(await ends(2, 'resume'), /warning/);
+    assert.doesNotMatch(await ends(2, 'resume'), /has changed since/);
     set({ server: 'production' });
-    assert.match(await ends(2, 'resume'), /warning.*has changed since: "file \S+conf";/);
+    assert.match(await ends(2, 'resume'), /has changed since: "file \S+conf"$/m);
     set({ word: 'b' });
     rmSync(place.path('broken'));
-    assert.match(await ends(0, 'resume'), /warning.*has changed since: "log";/);
+    assert.match(await ends(2, 'resume'), /has changed since: "log"$/m);
     assert.equal(read('log'), 'a\n');
   });
 });

@@ -39,7 +39,7 @@ describe('a project in another directory, run by the library @ci', () => {
       'host_vars/here.yml': 'app: { b: 2 }\n',
       'out.j2': '{{ app.a }} {{ app.b }} {{ token }} {{ word }}\n',
       'site.js': `import { template } from 'ts-play';
-export default { plays: [{ name: 'p', hosts: 'all', tasks: [template({ source: '${cwd}/out.j2', path: '${cwd}/www/out' })] }] };`,
+export default { plays: [{ name: 'p', hosts: 'all', tasks: [template({ source: '${cwd}/out.j2', path: '${cwd}/www/out', mode: '0640' })] }] };`,
       'www/out': 'old',
     });
   });

@@ -7,6 +7,7 @@ import type { RunEvent } from '../../lib/model/results/events.ts';
 import type { Connect } from '../../lib/run/options.ts';
 import { runOfPlan } from '../../lib/saved-plan/apply.ts';
 import { buildHash } from '../../lib/saved-plan/origin.ts';
+import { basisOfUnknown } from '../../lib/saved-plan/want.ts';
 import { PlayError } from '../../lib/util/errors.ts';
 import { type Override, Site } from '../run/site.ts';
 import { action, thing } from '../run/things.ts';
@@ -31,10 +32,17 @@ async function planned(
     inventory: parseInventory(`all: {hosts: {${hosts}}}`, 'hosts.yml'),
     connect,
     reconnectSeconds: 0,
+    hashKey: () => 'key',
     onEvent: (event: RunEvent) => void events.push(event),
   });
   const plan: RunEvent[] = [];
-  await run(playbook, { ...options('h1: , h2: ', plan), check: true, basis: true, diff: true });
+  await run(playbook, {
+    ...options('h1: , h2: ', plan),
+    check: true,
+    basis: true,
+    diff: true,
+    basisOf: (change) => basisOfUnknown(change, 'key') ?? change.basis,
+  });
   between(site, failOnce);
   const start = { program: '', started: '', folder: '', args: [], playbook: '', inventory: [], check: true };
   const recorded = {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { Workplace } from '../cli/command.ts';
 
 describe('the review of a plan @ci', function () {
@@ -18,7 +18,7 @@ describe('the review of a plan @ci', function () {
   function write(tasks: string, play = "hosts: 'a'", config = {}): void {
     hosts();
     place.write({
-      'ts-play.config.json': JSON.stringify({ inventory: 'hosts.yml', strict: 2, ...config }),
+      'ts-play.config.json': JSON.stringify({ inventory: 'hosts.yml', ...config }),
       'site.mjs': `import * as t from 'ts-play';
 const { sh } = t, at = (name) => '${place.folder}/' + name;
 export default t.definePlaybook({ plays: [{ name: 'p', ${play}, tasks: ({ name, vars }) => [${tasks}] }] });`,
@@ -43,7 +43,7 @@ export default t.definePlaybook({ plays: [{ name: 'p', ${play}, tasks: ({ name, 
     t.file({ path: at('long'), content: 'line\\n'.repeat(300) + 'SHOWN8' })`;
 
   it('shows everything that would be sent, and no secret', async () => {
-    write(SCRIPTS, undefined, { diffScripts: true });
+    write(SCRIPTS);
     assert.match(await plan(), /^0 /);
     const shown = await run('show', 'plan.json', '--diff');
     assert.equal(
@@ -57,8 +57,8 @@ export default t.definePlaybook({ plays: [{ name: 'p', ${play}, tasks: ({ name, 
     assert.doesNotMatch(saved(), /HIDDEN/);
   });
 
-  it('stores no script without the setting', async () => {
-    write(SCRIPTS);
+  it('stores no script with diffScripts: false', async () => {
+    write(SCRIPTS, undefined, { diffScripts: false });
     assert.match(await plan(), /^0 /);
     assert.doesNotMatch(saved(), /SHOWN/);
   });
@@ -95,13 +95,51 @@ export default t.definePlaybook({ plays: [{ name: 'p', ${play}, tasks: ({ name, 
     'a follow-up task': `t.withResult(${ACT}, () => [${ECHO}])`,
   }))
     it(`refuses a changed variable that only ${kind} uses`, async () => {
-      write(tasks, undefined, { strict: 3 });
+      write(tasks);
       await plan();
       hosts('', 2);
       assert.match(await run('apply', 'plan.json'), /^2 .*a variable has changed/);
       hosts();
       assert.match(await run('apply', 'plan.json'), /^0 /);
     });
+
+  describe('of another version', () => {
+    const planByOther = async () => {
+      write(FILE, "hosts: 'all'");
+      await plan();
+      place.write({ 'plan.json': saved().replace(/"build":"\w+"/, '"build":"other"') });
+    };
+
+    it('is applied if it matches', async () => {
+      await planByOther();
+      assert.match(await run('apply', 'plan.json'), /^0 /);
+      assert.equal(readFileSync(place.path('a.conf'), 'utf8'), '1');
+    });
+
+    it('changes no host if one script differs, and can still be shown', async () => {
+      await planByOther();
+      place.write({ 'plan.json': saved().replace(/("host":"b".*"script":)"\w+"/, '$1"other"') });
+      assert.match(await run('apply', 'plan.json'), /^2 .*another version of ts-play.*b: .*make a new plan/);
+      assert.deepEqual(
+        readdirSync(place.folder).filter((name) => name.endsWith('.conf')),
+        [],
+      );
+      assert.match(await run('show', 'plan.json'), /^0 .*b\.conf/);
+    });
+  });
+
+  it('needs the same hash key only if it has secrets or unknown tasks', async () => {
+    const withOtherKey = async (tasks: string) => {
+      write(tasks);
+      await plan();
+      rmSync(place.path('state/hash-key.v1'));
+      return run('apply', 'plan.json');
+    };
+    assert.match(await withOtherKey(`${FILE}, t.withResult(${ACT}, () => [])`), /^2 .*another hash key/);
+    assert.equal(existsSync(place.path('a.conf')), false);
+    assert.match(await withOtherKey(FILE), /^0 /);
+    assert.equal(existsSync(place.path('a.conf')), true);
+  });
 
   it('keeps the first line of a long error in the recap', async () => {
     write("t.action({ title: 'a', run: sh`echo zz-cause >&2; seq 30 >&2; false` })");
@@ -150,14 +188,11 @@ export default t.definePlaybook({ plays: [{ name: 'p', ${play}, tasks: ({ name, 
       if (title.startsWith('accepts')) assert.match(await run('apply', 'plan.json'), /^0 /);
     });
 
-  it('masks an escaped credential, and at level 3 does not write it for all users', async () => {
+  it('masks an escaped credential, and does not write it for all users', async () => {
     const task = `t.file({ path: at('role.sql'), content: 'PASSWORD ' + t.secret("Zk4'madeup-77q").reveal().replace("'", "''") })`;
-    write(`${ACT}, ${task}`, undefined, { strict: 3 });
-    assert.match(await run('site.mjs'), /^2 .*all users can read/);
-    assert.match(await plan(), /^2 .*all users can read/);
-    assert.equal(existsSync(place.path('role.sql')), false);
     write(task);
-    assert.match(await run('site.mjs', '--diff'), /^0 .*all users can read.*\+PASSWORD \*\*\* /);
+    assert.match(await run('site.mjs', '--diff'), /^0 .*\+PASSWORD \*\*\* /);
+    assert.equal(statSync(place.path('role.sql')).mode & 0o777, 0o600);
   });
 
   it('shows the old text of a private file with secret: false', async () => {

@@ -15,12 +15,6 @@ export const NOT_IN_CHECKS = [
 /** The options of a run that a plan can't have. */
 export const NOT_IN_PLANS = [...NOT_IN_CHECKS, '--step', '--resume'];
 
-/** Omits options from the help that a command accepts, because earlier releases did, but does not use. */
-export function withUnused(command: Command, unused: readonly string[]): Command {
-  for (const option of command.options) if (unused.includes(option.long ?? '')) option.hideHelp();
-  return command;
-}
-
 /**
  * Adds the options of a run to a command, except those that it has already. A new option of a run is added by itself,
  * but not `--temporal`.

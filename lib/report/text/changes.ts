@@ -1,4 +1,4 @@
-// Stored plans identify a task by its title and its changes, so their wording is fixed. This file rewords changes for people.
+// Describes changes for people.
 import type { Change } from '../../model/task.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';

@@ -131,7 +131,7 @@ function shellQuoting(embedded: Embedded): Quoting {
   const opened = openedAt(hole.before);
   if (embedded.guess && opened.at(-1)?.kind === 'a comment') return (text) => text.replaceAll('\n', ' ');
   const quoting = quotingAt(hole);
-  // 0.2.0 added no quotes after a guess. Where none are needed, its files and saved plans must still match.
+  // After a guess, needless quotes are left out: they would change the text of a file.
   const mayStay = embedded.guess && opened.length === 1 && !/\$\w*$/.test(hole.before);
   return (text) => {
     if (isCronSyntax(embedded, text)) return text;

@@ -32,7 +32,7 @@ export function unifiedDiff({ before, after, path = 'text' }: WithUndefined<Chan
     timeout: TIME_LIMIT,
     headerOptions: OMIT_HEADERS,
   });
-  // The library's header would escape non-ASCII paths, and saved plans contain them unescaped.
+  // The library's header would escape non-ASCII paths.
   const header = `--- ${path}\tnow\n+++ ${path}\twanted\n`;
   const lines = (header + (patch ?? tooDifferent(before, after))).trimEnd().split('\n');
   if (lines.length <= MAX_LINES) return lines.join('\n');

@@ -73,7 +73,7 @@ function lastLine(text: string): string {
   return trimmed.slice(trimmed.lastIndexOf('\n') + 1).trim();
 }
 
-/** How the log names taking a component out of service, and returning it. A field would change the hashes in saved plans. */
+/** How the log names taking a component out of service, and returning it. */
 function labelsOf({ id, title }: Component): readonly [string, string] {
   if (id.startsWith('server-')) return [`drain ${title}`, `undrain ${title}`];
   if (id.endsWith('maintenance')) return ['drain the broker', 'undrain the broker'];

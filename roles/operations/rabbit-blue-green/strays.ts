@@ -6,7 +6,6 @@ import { isOffered } from '../../domain/migration/report/rules/clients.ts';
 import { brokerWriter } from '../../domain/rabbitmq/erlang/call.ts';
 import { CONTINUE } from './stage.ts';
 
-/** With an argument its script counts as secret, as it does in stored plans. */
 const disconnect = brokerWriter<[null]>('switching:disconnect');
 
 export const disconnected = (): Task =>

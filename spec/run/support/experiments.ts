@@ -18,6 +18,7 @@ import { asRun } from '../../../lib/run/as-run.ts';
 import { prepareRun } from '../../../lib/run/prepare/prepare.ts';
 import { runOfPlan } from '../../../lib/saved-plan/apply.ts';
 import { buildHash } from '../../../lib/saved-plan/origin.ts';
+import { basisOfUnknown } from '../../../lib/saved-plan/want.ts';
 import { attempted } from '../../extras/temporal/support/attempts.ts';
 import { driftReport } from '../../support/drift-report.ts';
 import { type Played, rewriting, type World } from '../../undo/world.ts';
@@ -50,7 +51,12 @@ export const EXPERIMENTS: Readonly<Record<keyof Support, Experiment>> = {
   },
 
   async plan(sample, world) {
-    const planned = await play(sample, world, { check: true, basis: true, diff: true });
+    const planned = await play(sample, world, {
+      check: true,
+      basis: true,
+      diff: true,
+      basisOf: (change) => basisOfUnknown(change, 'key') ?? change.basis,
+    });
     const status = lastStatus(planned);
     const apply = async (events: readonly RunEvent[]) => {
       const start = {
@@ -130,7 +136,7 @@ function playbookOf(made: readonly Task[] | Play): Playbook {
 }
 
 function optionsOf(world: World): RunOptions {
-  return { inventory, undo: world.store, connect: async () => rewriting(world, []) };
+  return { inventory, undo: world.store, hashKey: () => 'key', connect: async () => rewriting(world, []) };
 }
 
 function play(sample: Sample, world: World, options: Partial<RunOptions> = {}): Promise<Played> {

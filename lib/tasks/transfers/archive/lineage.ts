@@ -30,7 +30,7 @@ export interface Author {
 export interface Predecessor extends Omit<StampHeader, 'author' | 'members'> {
   /**
    * How many of its files the new archive must overwrite to count as its next release. `one` means more than one, or half of them.
-   * `never` only reports them. Stored plans have a hash of these values.
+   * `never` only reports them.
    */
   readonly overlap: 'none' | 'one' | 'half' | 'never';
   /** Whether the kept members are reported even if the archives have no file in common. */

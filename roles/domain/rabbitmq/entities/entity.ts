@@ -66,7 +66,7 @@ interface EntityWant {
   readonly held: () => Fact<Entities>;
 }
 
-/** The task for one entity. Stored plans have a hash of its arguments, so those are without `things`, `user` and `policy`. */
+/** The task for one entity. */
 export function entityTask(
   { entity: { things: _, user: __, policy: ___, ...entity }, held }: EntityWant,
   options?: TaskOptions,

@@ -7,7 +7,7 @@ const WRITE_SECONDS = 3600;
 
 interface Options {
   readonly seconds?: number | undefined;
-  /** Only Secrets in the arguments are confidential. Stored plans depend on this: they record whether a change has a secret. */
+  /** Only Secrets in the arguments are confidential. */
   readonly isPublic?: boolean | undefined;
 }
 

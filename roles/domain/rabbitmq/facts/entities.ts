@@ -156,7 +156,7 @@ export const readEntities = brokerReader<[EntityQuery], ReportedEntities>(
   parseEntities,
 );
 
-/** The queues as a broker sends them. Each has an index into `kinds`, whose keys have the order that stored plans have hashed. */
+/** The queues as a broker sends them. Each has an index into `kinds`. */
 interface QueueColumns {
   readonly kinds: readonly object[];
   readonly indexes: readonly number[];

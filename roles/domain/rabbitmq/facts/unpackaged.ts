@@ -14,7 +14,7 @@ export interface Unpackaged {
 /** Prints what {@link unpackagedIn} reads. Must follow `findBroker`. */
 export const printUnpackaged: Script = sh`[ -z "$broker_pid" ] || printf 'foreign-%s\n' "user=$broker_user" "home=$broker_home" "tools=$broker_tools"`;
 
-/** To be spread into the state of a fact: the states of other brokers have no such key, and plans hash them. */
+/** To be spread into the state of a fact. */
 export function unpackagedIn(stdout: string): { readonly foreign?: Unpackaged } {
   if (!stdout.includes('foreign-user=')) return {};
   const fields = fieldsOf(stdout);
