@@ -87,7 +87,8 @@ export function randomProject(
       service: '',
     },
   });
-  const code = `tasks: ({ vars }) => [${tasks.join(',\n')}]`;
+  // Most of the encrypted values are not credentials.
+  const code = `allow: ['guessed-mode'], tasks: ({ vars }) => [${tasks.join(',\n')}]`;
   const role = `roles: [defineRole({ name: 'app', defaults: ${form === 'files' ? "'defaults.yml'" : defaults}, ${code} })()]`;
   files['defaults.yml'] = defaults;
   files['site.mjs'] =

@@ -32,7 +32,7 @@ describe('an encrypted file of variables @ci', () => {
     if (folder === 'encrypted') place.write({ [varsFile]: await encryptVault(files[varsFile] ?? '', vault) });
     for (const name of existing) {
       place.write({ [`${folder}/${name}`]: '# old\n' });
-      chmodSync(place.path(`${folder}/${name}`), 0o644);
+      chmodSync(place.path(`${folder}/${name}`), 0o640);
     }
     const site: { default: (folder: string) => Playbook } = await import(place.path('site.mjs'));
     const events: RunEvent[] = [];
@@ -59,14 +59,13 @@ describe('an encrypted file of variables @ci', () => {
       const plain = await deploy(project, 'plain', project.existing);
       const { host, output } = await deploy(project, 'encrypted', project.existing);
       const expected = plain.host.map((file, index) => {
-        if (/mode/.test(file.name) || file.text === 'workshop') return file;
-        if (/old-template/.test(file.name) && file.text.includes(PASSWORD)) return { ...file, mode: '640' };
-        if (/old/.test(file.name)) return host[index]?.mode === '640' ? { ...file, mode: '640' } : file;
+        if (/mode|old/.test(file.name) || file.text === 'workshop') return file;
+        if (file.text.includes(PASSWORD)) assert.equal(file.mode, '600', file.name);
         // Other strings of the file, such as names, may make a new file private, too.
-        return file.text.includes(PASSWORD) || host[index]?.mode === '600' ? { ...file, mode: '600' } : file;
+        return host[index]?.mode === '600' ? { ...file, mode: '600' } : file;
       });
       assert.deepEqual(host, expected);
-      assert.doesNotMatch(output, new RegExp(`${PASSWORD}|instead of a secret`));
+      assert.doesNotMatch(plain.output + output, new RegExp(`${PASSWORD}|instead of a secret`));
 
       const vars =
         project.files[project.varsFile]?.replaceAll('8080', '9090').replaceAll('anna', 'deploy') ?? '';

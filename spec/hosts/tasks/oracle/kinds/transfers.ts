@@ -64,7 +64,9 @@ export const downloadKind: Kind = {
       'url' in each.args &&
       !each.args['checksum'] &&
       !each.args['force'] &&
-      isKept({ ...each, key: 'content d/f' }) &&
+      // Ansible asks by the file's date, and ts-play compares the content once.
+      each.ansible.state['content d/f'] === each.before['content d/f'] &&
+      !isKept({ ...each, key: 'content d/f' }) &&
       each.ours.status !== 'failed',
   },
 };
