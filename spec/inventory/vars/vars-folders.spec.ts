@@ -110,7 +110,7 @@ describe('group_vars and host_vars', () => {
     assert.equal(hosts.get('web1.example')?.vars['a'], 'folder');
     assert.match(
       warnings?.join('\n') ?? '',
-      /group_vars\/web\.yml is ignored, as in Ansible, because .*\/web exists$/,
+      /group_vars\/web\.yml is ignored, as in Ansible, because .*\/web exists: merge the two files$/,
     );
   });
 

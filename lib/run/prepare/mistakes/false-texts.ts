@@ -4,7 +4,6 @@ import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import { writtenVar } from '../../../inventory/vars/templates.ts';
 import { FALSE_WORD, falseTexts } from '../../../template/false-text.ts';
 import { filePlace } from '../../../util/errors.ts';
-import { scan } from '../../../util/text/literals.ts';
 
 /** Code before and after a value that uses it as a text, or only gives it another name. */
 const TEXT_USES: readonly (readonly [before: RegExp, after: RegExp])[] = [
@@ -23,12 +22,13 @@ const TRUTH_USES: typeof TEXT_USES = [
 /**
  * The variables whose text means false, and which the code may test for truth.
  * @param declared the variables that a schema converts or declares as texts
+ * @param code without comments and the content of strings
  */
 export function falseTextDoubts(
   hosts: readonly InventoryHost[],
   extra: ExtraVars,
   declared: ReadonlySet<string>,
-  source: () => string,
+  code: () => string,
 ): readonly Doubt[] {
   const { untyped } = falseTexts();
   const found = new Map<string, { readonly word: string; readonly host: InventoryHost }>();
@@ -38,10 +38,8 @@ export function falseTextDoubts(
       if (typeof word !== 'string' || !FALSE_WORD.test(word) || declared.has(name)) continue;
       if (/^\w+$/.test(name) && (untyped?.has(name) || /^f/i.test(word))) found.set(name, { word, host });
     }
-  if (found.size === 0) return [];
-  const code = scan(source().replaceAll(/\[['"](\w+)['"]\]/g, '.$1')).code.replaceAll(/\s+/g, ' ');
   return [...found].flatMap(([name, { word, host }]) => {
-    if (!mayTestTruth(code, name)) return [];
+    if (!mayTestTruth(code(), name)) return [];
     const repair = Object.hasOwn(extra.vars, name)
       ? `give it a boolean default in the inventory, or write -e '{"${name}": false}'`
       : 'write False in an INI file, or false without quotes in YAML';

@@ -8,6 +8,7 @@ import { writtenVar } from '../../../inventory/vars/templates.ts';
 import { nestedValues } from '../../../model/mistakes/nested-values.ts';
 import type { CodedWarn } from '../../../model/results/warning.ts';
 import { runSources } from '../../../util/run-sources.ts';
+import { scan } from '../../../util/text/literals.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import { processPath } from '../../../util/working-directory.ts';
 import type { RunOptions } from '../../options.ts';
@@ -25,6 +26,7 @@ export class VariableUsage {
   readonly #inventory: Inventory;
   readonly #readCode: () => string;
   #code: string | undefined;
+  #syntax: string | undefined;
   #inJinja: ReadonlySet<string> | undefined;
 
   constructor(inventory: Inventory, readCode: () => string) {
@@ -37,13 +39,25 @@ export class VariableUsage {
     return this.#code;
   }
 
+  /** The code without comments and the content of strings, and with `.name` for `['name']`. */
+  get syntax(): string {
+    this.#syntax ??= scan(this.code.replaceAll(/\[['"](\w+)['"]\]/g, '.$1')).code.replaceAll(/\s+/g, ' ');
+    return this.#syntax;
+  }
+
+  /** Whether code has the name as a property or in a destructuring pattern. */
+  isReadByCode(name: string): boolean {
+    const word = RegExp.escape(name);
+    return new RegExp(`\\.${word}\\b|[{,] ?${word} ?[,}=:]`).test(this.syntax);
+  }
+
   /** Whether the code can read a variable without naming it. */
   get isDynamic(): boolean {
     return DYNAMIC.test(this.code);
   }
 
   /** Whether code has the name as a property, as a string, in a destructuring pattern or in Jinja's braces. */
-  isInCode(name: string): boolean {
+  #isInCode(name: string): boolean {
     const word = name.replaceAll(/\W/g, '.');
     return new RegExp(
       `\\.${word}\\b|['"\`]${word}['"\`]|[{,]\\s*${word}\\s*[,}=:]|^\\s*${word}\\s*[,=:]|\\{[{%][^}]*\\b${word}\\b`,
@@ -52,7 +66,7 @@ export class VariableUsage {
   }
 
   isUsed(name: string): boolean {
-    if (RESERVED.test(name) || this.isInCode(name)) return true;
+    if (RESERVED.test(name) || this.#isInCode(name)) return true;
     const { hosts, playbookFolder = processPath('.') } = this.#inventory;
     this.#inJinja ??= wordsIn([
       ...[...runSources(), ...templatesAndVars(playbookFolder)].map(sourceOf),

@@ -79,9 +79,9 @@ function lostZero(
   const aliases = all.filter(
     (each) => typeof each.value === 'string' && each.value.replaceAll(' ', '') === `{{${path.join('.')}}}`,
   );
-  // Templates print 8.0 as it is written.
-  if (source.endsWith('.0') && ![name, ...aliases.map((each) => each.path[0] ?? '')].some(usage.isReadByCode))
-    return undefined;
+  // Templates print 8.0 as it is written, and a role converts it for a variable of its own.
+  const readers = [name, ...aliases.map((each) => each.path[0] ?? '').filter((each) => !usage.isTyped(each))];
+  if (source.endsWith('.0') && !readers.some(usage.isReadByCode)) return undefined;
   return `is a number, so ${source} becomes ${value} in a string: write "${source}" for a version, or ${value} for a number`;
 }
 

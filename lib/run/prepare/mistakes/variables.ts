@@ -48,10 +48,10 @@ export function checkVariables(
   const doubts = [
     ...(inventory.doubts ?? []).filter(({ variable }) => variable !== undefined),
     ...valueDoubts([...new Set(scopes)], {
-      isReadByCode: (name) => usage.isInCode(name),
+      isReadByCode: (name) => usage.isReadByCode(name),
       isTyped: (name) => declared.has(name),
     }),
-    ...falseTextDoubts(hosts, extraVars, new Set(schemas.flatMap(acceptedNames)), () => usage.code),
+    ...falseTextDoubts(hosts, extraVars, new Set(schemas.flatMap(acceptedNames)), () => usage.syntax),
   ];
   for (const { text, code, variable } of doubts)
     if (variable === undefined || usage.isUsed(variable) || usage.isDynamic) report(text, code);

@@ -19,11 +19,9 @@ export function withLoginVars(host: InventoryHost, login: LoginVars, running: Ru
 
 /** Records how tasks of the program have changed the login of a host, so that no typed task runs with the earlier one. */
 export function noteChangedLogin(host: InventoryHost, settings: LoginVars, running: Running): void {
-  const texts = Object.keys(differing(host, settings, running)).map(
-    (variable) =>
-      `an Ansible task has changed ${variable}, but typed tasks keep its earlier value: set it in the inventory`,
-  );
-  changedLogins().set(host.name, texts);
+  const names = Object.keys(differing(host, settings, running));
+  const text = `an Ansible task has changed ${names.join(', ')}, but typed tasks keep the earlier login: set it in the inventory`;
+  changedLogins().set(host.name, names.length > 0 ? [text] : []);
 }
 
 function differing(host: InventoryHost, login: LoginVars, { connections }: Running): LoginVars {

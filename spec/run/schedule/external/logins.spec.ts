@@ -94,7 +94,8 @@ describe('a connection variable that a task of another program sets', () => {
       for (const _ of [1, 2]) job.noteSettings('h1', settings);
     });
     const { exitCode } = await site.run(plays({ roles: [program] }), { inventory });
-    const names = [...new Set(JSON.stringify(site.events).match(/(?<=Ansible task has changed )\w+/g))];
+    const names =
+      /Ansible task has changed (.*?), but/.exec(JSON.stringify(site.events))?.[1]?.split(', ') ?? [];
     assert.equal(exitCode, names.length > 0 ? 2 : 0);
     if (names.length > 0) assert.deepEqual(site.host('h1').done, []);
     return names;
