@@ -88,6 +88,9 @@ describe('the identity of a change @full', () => {
     assert.doesNotMatch(await ends(2, 'resume'), /has changed since/);
     set({ server: 'production' });
     assert.match(await ends(2, 'resume'), /has changed since: "file \S+conf"$/m);
+    rmSync(place.path('log'));
+    set({});
+    await ends(2, 'site.ts', '-i', 'hosts.yml');
     set({ word: 'b' });
     rmSync(place.path('broken'));
     assert.match(await ends(2, 'resume'), /has changed since: "log"$/m);
