@@ -39,7 +39,7 @@ describe('secret output', () => {
       ...withResult(action({ title: 'read', run: print(), secret: true }), ({ stdout }) => [copy(stdout)]),
       command({
         run: sh`${print()}; : >${world().at('done')}`,
-        unless: sh`${print()}; [ -e ${world().at('done')} ]`,
+        unless: sh`cat ${world().at('password')} ${world().at('done')} >&2`,
         secret: true,
       }),
     ]);
