@@ -11,6 +11,7 @@ import { filesIn, isRecordFile, type PrunedRecord, type RecordFiles } from '../.
 import { RECORDS_UPDATE } from '../../model/results/events.ts';
 import { storedOptions } from '../../model/stored-handler.ts';
 import type { Task } from '../../model/task.ts';
+import { checkingPipes } from '../../model/user-pipes.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { lines, Script, sh } from '../../util/sh.ts';
@@ -101,7 +102,8 @@ export function recordOf(
 ): PrunedRecord {
   let hasSecrets = want['secret'] === true;
   const open = (value: string | Script | Secret) => {
-    const text = typeof value === 'string' ? value : value.reveal();
+    const text =
+      typeof value === 'string' ? value : (value instanceof Script ? checkingPipes(value) : value).reveal();
     hasSecrets ||= value instanceof Script ? value.secrets.length > 0 : typeof value === 'object';
     hasSecrets ||= withoutSecrets(text) !== text && (type === 'line' || value instanceof Script);
     return text;

@@ -133,6 +133,12 @@ describe('pruned', () => {
     assert.deepEqual([ls(), world().sh('wc -l <log')], ['log', '2']);
   });
 
+  it('fails for a failure inside a pipe of a stored handler', async () => {
+    const notify = { name: 'reload', script: sh`cat ${at('a')} | cat` };
+    await world().change(list([write('a', { notify })]));
+    assert.equal((await world().play(list([]))).exitCode, 2);
+  });
+
   it('asks for a handler with tasks before it removes anything', async () => {
     const notify = { name: 'safe', tasks: [action({ title: 't', run: sh`echo ran >>${at('log')}` })] };
     await world().change(list([write('a', { notify })]));
