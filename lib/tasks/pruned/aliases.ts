@@ -49,7 +49,7 @@ export async function withAliases(
       keeps({
         block,
         what: `pruned "${block}" keeps ${record.label}, because it may be the same as ${others[0]?.label}: ${error}`,
-        next: 'run the playbook again when both servers answer',
+        next: `run the playbook again when both servers answer; if the old one is gone, run ts-play pruned-blocks with --forget ${block}, and give the block adopt: true`,
         isAccess: isAccess(record),
       });
   }

@@ -158,7 +158,8 @@ function tests(cluster: () => Cluster, programs: () => string): void {
     const other = new Cluster(programs());
     try {
       cluster().control('stop');
-      const { said } = await world().change(list(other.server), { undo: false });
+      const { exitCode, said } = await world().play(list(other.server), { undo: false });
+      assert.equal(exitCode, 2);
       assert.match(said, /keeps PostgreSQL role web at [^\n]*, because it may be the same as/);
       cluster().control('start');
       assert.equal(seen(), 't|7MB');
