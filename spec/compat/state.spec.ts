@@ -94,8 +94,11 @@ for (const release of releasesSince('77a4931f'))
       assert.deepEqual([code, /pruned "crew", including user ann/.test(stdout)], [2, true]);
     });
 
-    it('removes a group that has left the task of a user', () => {
+    it('fails for a group that has left an older account, and removes it with adopt', () => {
+      const { code, stdout } = play('TEAMS=dev');
+      assert.deepEqual([code, /keeps membership of ann in dev/.test(stdout)], [2, true]);
       assert.match(site.read('system/etc/group'), /^dev:.*:ann$/m);
+      site.write({ 'crew.mjs': site.read('crew.mjs').replace("'crew', tasks", '$&, adopt: true') });
       crew('TEAMS=dev');
       assert.match(site.read('system/etc/group'), /^dev:.*:$/m);
     });
