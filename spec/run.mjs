@@ -6,20 +6,12 @@ import { whyNoLab } from '../lib/launch/lab-probe.mjs';
 import { prepareClone } from '../lib/launch/setup.mjs';
 import { checkAnswers, declaredQueries, hasData, loggedAnswers } from './runner/answers.mjs';
 import { root } from './runner/files.mjs';
-import { lastRun, recordAnswered, recordLastRun, unanswered } from './runner/last-runs.mjs';
+import { LOCAL, lastSeconds, writeLastRuns } from './runner/last-runs.mjs';
 import { NO_FILE } from './runner/mocha.mjs';
 import { phasesOf } from './runner/phases.mjs';
-import {
-  cancelRepeat,
-  forgetLocalPasses,
-  forgetPasses,
-  passedEarlier,
-  rememberPass,
-  SEED,
-} from './runner/progress.mjs';
+import { isWholePass, Progress, SEED } from './runner/progress.mjs';
 import { makeResult, mergeByName, minutes, recordSkip, summary, total } from './runner/results.mjs';
 import { select } from './runner/selection.mjs';
-import { LOCAL, sourceHash, subjectHash } from './runner/subjects.mjs';
 
 /** @import { Result } from './runner/results.mjs' */
 
@@ -30,35 +22,17 @@ process.chdir(root);
 // The exit listeners remove the temporary directories.
 process.once('SIGINT', () => process.exit(130));
 process.once('SIGTERM', () => process.exit(143));
-const selection = selectOrExit();
+const selection = orExit(() => select(process.argv.slice(2)));
 const { parts, tier } = selection;
 
 process.env['TS_PLAY_TEST_TIER'] = tier;
 
-const description = spawnSync('git', ['describe', '--always', '--dirty'], { encoding: 'utf8' });
-const commit = description.stdout?.trim() || 'an unknown commit';
-const isFull = parts.includes('full');
-const source = parts.includes('record') ? sourceHash() : '';
-if (parts.includes('record')) {
-  process.env['TS_PLAY_TEST_RECORD'] = 'true';
-  // A record has the subject as it was built, even if a file is edited during the run.
-  for (const name of [LOCAL, ...selection.hosts, ...selection.checks.map((check) => check.name)])
-    subjectHash(name);
-}
-const resumable = [
-  ...selection.hosts,
-  ...selection.checks.filter((check) => check.isExclusive).map(({ name }) => name),
-];
-if (parts.includes('afresh')) {
-  forgetLocalPasses();
-  forgetPasses(resumable);
-}
-const earlier = isFull ? passedEarlier(resumable, source) : [];
+const progress = parts.includes('full') ? orExit(() => new Progress(!parts.includes('afresh'))) : undefined;
+if (progress) process.env['TS_PLAY_TEST_RECORD'] = 'true';
 /** @type {Result[]} */
-const results = [...earlier];
+const results = (progress?.passes ?? []).map((result) => ({ ...result, note: 'earlier run' }));
 /** What the time limit has left for a later run. @type {string[]} */
 const postponed = [];
-const isLocal = (/** @type {Result} */ { name }) => name === NO_FILE || selection.local.includes(name);
 const hasPassed = () => results.every(({ failures }) => failures.length === 0);
 const notes = [`Tier ${tier}, SEED=${SEED}, Node.js ${process.version}`];
 console.log(notes[0]);
@@ -66,12 +40,13 @@ console.log(notes[0]);
 verifyPrerequisites();
 if (hasPassed()) await runPhases();
 await judgeAnswers();
-recordLocalSpecs();
+if (progress) recordPass(progress.commit);
 finish();
 
-function selectOrExit() {
+/** @template T @param {() => T} make */
+function orExit(make) {
   try {
-    return select(process.argv.slice(2));
+    return make();
   } catch (error) {
     console.error(error instanceof Error ? error.message : error);
     process.exit(1);
@@ -111,39 +86,37 @@ async function runPhases() {
   }
 }
 
-/** Checks the answers of the brokers in this run. The records remember which queries have had data. */
+/** Checks the answers of the brokers in this run. `full` also names the queries that have had no data. */
 async function judgeAnswers() {
   const answers = loggedAnswers();
-  if (answers.length > 0) {
-    const result = await checkAnswers(answers);
-    results.push(result);
-    if (parts.includes('record') && result.failures.length === 0)
-      recordAnswered(answers.filter(hasData).map(({ id }) => id));
-  }
-  if (!isFull) return;
-  const missing = unanswered((await declaredQueries()).map(({ id }) => id));
+  if (answers.length > 0) results.push(await checkAnswers(answers));
+  if (!progress) return;
+  progress.addAnswered(answers.filter(hasData).map(({ id }) => id));
+  const missing = (await declaredQueries())
+    .map(({ id }) => id)
+    .filter((id) => !progress.answered.includes(id));
   if (missing.length > 0)
-    notes.push(`NO DATA: no broker has answered these queries with data: ${missing.join(', ')}`);
+    notes.push(`NO DATA: no broker has answered these queries with data: ${missing.sort().join(', ')}`);
 }
 
 /** @param {Result} result */
 function record(result) {
   results.push(result);
-  if (isFull) rememberPass(result, commit, source);
-  if (result.failures.length > 0) forgetPasses([result.name]);
-  if (isFull && result.name === NO_FILE) forgetLocalPasses();
-  if (!parts.includes('record') || tier !== 'full') return;
-  cancelRepeat(result);
-  if (!isLocal(result)) recordLastRun(result, { commit, source, seed: SEED });
+  progress?.add(result);
+  // A failure that belongs to no file may come from any of them.
+  if (result.name === NO_FILE) progress?.forget(selection.local);
 }
 
-/** The specs without hosts share one record, which needs a failure or a result of each. */
-function recordLocalSpecs() {
-  const local = results.filter(isLocal);
-  const hasAllRun = selection.local.every((file) => local.some(({ name }) => name === file));
-  const sum = total(LOCAL, local);
-  if (parts.includes('record') && tier === 'full' && (sum.failures.length > 0 || hasAllRun))
-    recordLastRun(sum, { commit, source, seed: SEED });
+/** Writes spec/last-runs.json if every test has run and passed. @param {string} commit */
+function recordPass(commit) {
+  if (postponed.length > 0 || !results.every(isWholePass))
+    return void notes.push(`INCOMPLETE: run this again on ${commit} to continue with what has not passed`);
+  const local = results.filter(({ name }) => selection.local.includes(name));
+  const others = results.filter((result) => !local.includes(result));
+  writeLastRuns([...others, total(LOCAL, local)], { commit, seed: SEED });
+  notes.push(
+    `COMPLETE on ${commit}: run \`npm run generate\`, and commit its files with spec/last-runs.json`,
+  );
 }
 
 /**
@@ -152,7 +125,7 @@ function recordLocalSpecs() {
  * @param {number} [share] the part of it that would start
  */
 function hasTimeFor(name, share = 1) {
-  const seconds = share * (lastRun(name)?.seconds ?? 0);
+  const seconds = share * lastSeconds(name);
   const fits = process.uptime() + seconds < 60 * selection.minutes;
   if (!fits) postponed.push(name);
   if (seconds >= 60 * selection.minutes)
@@ -165,18 +138,9 @@ function finish() {
   const exit = () => process.stdout.write('', () => process.exit(hasPassed() ? 0 : 1));
   // The runner that has started this one as an ordinary user prints the summary.
   if (process.send) return void process.send(results, exit);
-  const merged = mergeByName(results);
-  for (const { name, note } of earlier.filter((each) => each.source !== source))
-    notes.push(
-      `OTHER SOURCE: ${name} passed before the latest change (${note}); \`npm test -- full afresh\` repeats it`,
-    );
   if (postponed.length > 0)
     notes.push(`NOT RUN within the time limit, so run this again: ${[...new Set(postponed)].join(', ')}`);
-  // A run that skipped whole specs, for example without root, is not finished.
-  const isComplete =
-    postponed.length === 0 && merged.every(({ passed, skipped }) => passed > 0 || skipped === 0);
-  if (isFull && hasPassed() && isComplete) forgetLocalPasses();
   if (parts.includes('quick')) notes.push(CLUSTER_HINT);
-  console.log(`\n${summary(merged, process.uptime(), notes)}`);
+  console.log(`\n${summary(mergeByName(results), process.uptime(), notes)}`);
   exit();
 }

@@ -1,4 +1,4 @@
-# Runs `npm test -- full` every week. The artifact has the new spec/last-runs.json and support matrix, for a maintainer to commit.
+# Runs `npm test -- full` every week. After a complete pass, the artifact has the new spec/last-runs.json and support matrix, for a maintainer to commit.
 name: full
 
 on:
@@ -31,8 +31,7 @@ jobs:
         with:
           init-shell: none
       - run: npm test -- full afresh
-      - if: ${{ !cancelled() }}
-        run: npm run generate
+      - run: npm run generate
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v6
         with:
@@ -40,6 +39,7 @@ jobs:
           include-hidden-files: true
           path: |
             spec/last-runs.json
+            docs/measurements.md
             docs/reference/support.md
             .ts-play/tests/*.log
             .ts-play/tests/*-hosts

@@ -35,9 +35,9 @@ putTable('docs/reference/api.md', 'api', apiReference(root));
 putTable('docs/measurements.md', 'benchmark', benchmarkTable(publishedResults()));
 putTable('README.md', 'speed', speedSentence(publishedResults()));
 const read = (path) => readFileSync(join(root, path), 'utf8');
-const { runs } = JSON.parse(read('spec/last-runs.json'));
-put(SUPPORT, withRecordedRuns(read(SUPPORT), runs));
-put('docs/measurements.md', withRecordedFigures(read('docs/measurements.md'), runs));
+const lastPass = JSON.parse(read('spec/last-runs.json'));
+put(SUPPORT, withRecordedRuns(read(SUPPORT), lastPass));
+put('docs/measurements.md', withRecordedFigures(read('docs/measurements.md'), lastPass));
 // Schemas and descriptions are read from compiled code.
 if (!process.argv.includes('--sources') && (stale.length === 0 || !checkOnly)) {
   await prepareClone({ specs: true });

@@ -1,43 +1,37 @@
 // @ts-check
 // Generated from spec/last-runs.json: the claims of the support matrix that rest on specs outside CI, and their figures.
 
-/** @typedef {Readonly<Record<string, { version: string, failed: number, skipped?: number, figures?: string[] }>>} Runs */
+/** @typedef {{ release: string, runs: Readonly<Record<string, { figures?: string[] }>> }} Pass */
 
 /**
  * Replaces the text between each `<!-- runs: SPEC, SPEC -->` and `<!-- /runs -->` with the status of these specs.
  * @param {string} page
- * @param {Runs} runs
+ * @param {Pass} pass
  */
-export function withRecordedRuns(page, runs) {
+export function withRecordedRuns(page, pass) {
   return page.replaceAll(
     /(<!-- runs: (.+?) -->).*?(?=<!-- \/runs -->)/g,
-    (_, /** @type {string} */ mark, /** @type {string} */ names) => mark + statusOf(names.split(', '), runs),
+    (_, /** @type {string} */ mark, /** @type {string} */ names) => mark + statusOf(names.split(', '), pass),
   );
 }
 
 /**
- * Replaces the text between each `<!-- figures: SPEC -->` and `<!-- /figures -->`, unless the spec's last run has no figures.
+ * Replaces the text between each `<!-- figures: SPEC -->` and `<!-- /figures -->`, unless the pass has no figures of the spec.
  * @param {string} page
- * @param {Runs} runs
+ * @param {Pass} pass
  */
-export function withRecordedFigures(page, runs) {
+export function withRecordedFigures(page, pass) {
   return page.replaceAll(/(<!-- figures: (\S+) -->).*?(?=<!-- \/figures -->)/gs, (old, mark, name) => {
-    const { version, figures } = runs[name] ?? {};
+    const { figures } = pass.runs[name] ?? {};
     return figures
-      ? `${mark}\nMeasured with ${version}:\n\n${figures.map((each) => `- ${each}\n`).join('')}`
+      ? `${mark}\nMeasured with ${pass.release}:\n\n${figures.map((each) => `- ${each}\n`).join('')}`
       : old;
   });
 }
 
-/** A claim holds only if all of its specs have passed, and only for the oldest of their versions. @type {(names: string[], runs: Runs) => string} */
-function statusOf(names, runs) {
-  const found = names.flatMap((name) => runs[name] ?? []);
-  const failed = found.find((run) => run.failed > 0);
-  if (failed) return `failed outside CI with ts-play ${failed.version}`;
-  if (found.length < names.length) return 'no recorded run';
-  if (found.some((run) => run.skipped)) return 'the recorded run skipped tests';
-  const [oldest] = found
-    .map((run) => run.version)
-    .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
-  return `tested outside CI with ts-play ${oldest}`;
+/** A claim holds only if the pass had all of its specs. @type {(names: string[], pass: Pass) => string} */
+function statusOf(names, { release, runs }) {
+  return names.every((name) => name in runs)
+    ? `tested outside CI with ts-play ${release}`
+    : 'no recorded run';
 }

@@ -11,16 +11,13 @@ const { chosenHostSpecs, partsOf } = await import(join(packageRoot, 'spec/runner
 
 describe('the support matrix @ci', () => {
   const row = (status: string) => `| 4.3 | <!-- runs: one, two -->${status}<!-- /runs --> |`;
-  const passed = (version: string) => ({ version, failed: 0 });
 
   for (const [status, runs] of [
-    ['tested outside CI with ts-play 0.2.9', { one: passed('0.2.10'), two: passed('0.2.9') }],
-    ['failed outside CI with ts-play 0.3.0', { one: passed('0.2.9'), two: { version: '0.3.0', failed: 1 } }],
-    ['the recorded run skipped tests', { one: passed('0.3.0'), two: { ...passed('0.3.0'), skipped: 1 } }],
-    ['no recorded run', { one: passed('0.2.9') }],
+    ['tested outside CI with ts-play 0.2.9', { one: {}, two: {} }],
+    ['no recorded run', { one: {} }],
   ] as const)
     it(`says "${status}" for such runs`, () =>
-      assert.equal(withRecordedRuns(row('tested'), runs), row(status)));
+      assert.equal(withRecordedRuns(row('tested'), { release: '0.2.9', runs }), row(status)));
 
   const page = readFileSync(join(packageRoot, 'docs/reference/support.md'), 'utf8');
 
@@ -45,9 +42,9 @@ describe('the support matrix @ci', () => {
 describe('the figures of long specs @ci', () => {
   it('replace the earlier figures only if the last run has some', () => {
     const section = (name: string, text: string) => `<!-- figures: ${name} -->\n${text}\n<!-- /figures -->\n`;
-    const runs = { a: { version: '2', figures: ['$& s', '0 lost'] }, b: { version: '2' } };
+    const runs = { a: { figures: ['$& s', '0 lost'] }, b: {} };
     assert.equal(
-      withRecordedFigures(section('a', 'old') + section('b', 'old'), runs),
+      withRecordedFigures(section('a', 'old') + section('b', 'old'), { release: '2', runs }),
       section('a', 'Measured with 2:\n\n- $& s\n- 0 lost') + section('b', 'old'),
     );
   });

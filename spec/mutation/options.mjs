@@ -7,27 +7,6 @@ import { parseArgs } from 'node:util';
 const USAGE = 'usage: npm run mutate -- [DIRECTORY | FILE]… [--since COMMIT] [--count 150] [--seed 1]';
 const PRODUCT = ['lib', 'roles', 'playbooks'];
 
-/** The deprecated group names, and the directories that they stand for. */
-const ALIASES = new Map(
-  Object.entries({
-    files: ['lib/tasks/files', 'lib/tasks/transfers'],
-    system: ['lib/tasks/accounts', 'lib/tasks/git', 'lib/tasks/mounts', 'lib/tasks/packages'],
-    run: ['lib/run'],
-    temporal: ['lib/extras/temporal'],
-    plans: ['lib/saved-plan'],
-    undo: ['lib/undo'],
-    cluster: [
-      'roles/domain/rabbitmq/rules',
-      'roles/operations/rabbit-forget',
-      'roles/operations/rabbit-leave',
-    ],
-    proxies: ['roles/haproxy-build', 'roles/domain/rolling'],
-    rolling: ['roles/domain/rolling'],
-    'shared-settings': ['roles/domain/shared-settings'],
-    migration: ['roles/operations/rabbit-blue-green', 'roles/operations/rabbit-migrate'],
-  }),
-);
-
 /**
  * Paths are relative to the working directory, which must be the root of the clone.
  * @param {string[]} args
@@ -42,13 +21,11 @@ export function parseOptions(args, env) {
         since: { type: 'string' },
         count: { type: 'string', default: '150' },
         seed: { type: 'string', default: env['SEED'] ?? '1' },
-        // This deprecated flag ignores cached results, and no run caches any.
-        all: { type: 'boolean' },
       },
     });
     const { since, count, seed } = values;
     if (!/^[1-9]\d*$/.test(count)) throw new Error(`--count must be a positive integer, not "${count}"`);
-    const paths = positionals.flatMap((word) => ALIASES.get(word) ?? word).map(productPath);
+    const paths = positionals.map(productPath);
     return { paths: paths.length > 0 ? paths : PRODUCT, since, count: Number(count), seed };
   } catch (error) {
     throw new Error(`${error instanceof Error ? error.message : error}\n${USAGE}`);

@@ -35,16 +35,6 @@ describe('the options of npm run mutate @ci', () => {
     });
   });
 
-  it('accept the released group names and --all', () => {
-    assert.deepEqual(parseOptions(['rolling', '--all'], {}).paths, ['roles/domain/rolling']);
-    assert.doesNotThrow(() =>
-      parseOptions(
-        'files system run temporal plans undo cluster proxies shared-settings migration'.split(' '),
-        {},
-      ),
-    );
-  });
-
   it('reject bad input with the usage', () => {
     for (const [word, error] of [
       ['nothing', 'no file'],

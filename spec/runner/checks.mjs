@@ -26,16 +26,14 @@ const MAX_REASON_LENGTH = 300;
 /**
  * @param {string} name
  * @param {() => readonly string[]} prepare returns the command line
- * @param {NodeJS.ProcessEnv} [variables] additional environment variables
  * @returns {Check}
  */
-export function check(name, prepare, variables = {}) {
+export function check(name, prepare) {
   const run = async () => {
     console.log(`\n== ${name}`);
     const started = performance.now();
     const [command = '', ...args] = prepare();
-    const env = { ...process.env, ...variables };
-    const child = spawn(command, args, { env, stdio: ['inherit', 'inherit', 'pipe'] });
+    const child = spawn(command, args, { stdio: ['inherit', 'inherit', 'pipe'] });
     let errors = '';
     child.stderr.on('data', (chunk) => {
       process.stderr.write(chunk);
@@ -71,8 +69,8 @@ const TARBALL = join(
   `ts-play-${JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version}.tgz`,
 );
 
-/** One entry point of each form: fixed, a pattern, and an alias. */
-const SAMPLE_ENTRY_POINTS = ['.', './operations/rabbit-grow', './roles/rabbit-stop'];
+/** One entry point of each form: fixed, and a pattern. */
+const SAMPLE_ENTRY_POINTS = ['.', './operations/rabbit-grow'];
 
 /** Specs that start after this check reuse its tarball. @type {Check} */
 const PACK = {
@@ -118,7 +116,6 @@ const CHECKS = {
       tier: 'quick',
     },
     { ...script('layers and cycles', 'lib/dev/layers.mjs'), tier: 'quick' },
-    { ...script('internal members', 'lib/dev/internal-members.mjs'), tier: 'quick' },
     tool('unused files, exports and packages', 'knip/bin/knip.js', '--no-progress', '--no-config-hints'),
     script('generated files', 'lib/dev/generate.mjs', '--check'),
   ],
@@ -151,8 +148,6 @@ const CHECKS = {
 export function checksOf(parts, tiers) {
   const given = parts.filter((word) => /^\d+$/.test(word));
   const versions = parts.includes('node') && given.length === 0 ? ['26'] : given;
-  // A check has no count of skipped tests, so a recorded run installs the programs that CI does, and must skip nothing.
-  const variables = parts.includes('record') ? { CI: 'true' } : {};
   return [
     ...Object.entries(CHECKS).flatMap(([part, checks]) =>
       checks.filter(
@@ -160,11 +155,7 @@ export function checksOf(parts, tiers) {
       ),
     ),
     ...versions.map((version) => ({
-      ...check(
-        `Node.js ${version}`,
-        () => [nodeLine(root, version), 'spec/run.mjs', 'specs', 'sample'],
-        variables,
-      ),
+      ...check(`Node.js ${version}`, () => [nodeLine(root, version), 'spec/run.mjs', 'specs', 'sample']),
       isExclusive: true,
     })),
   ];

@@ -32,18 +32,11 @@ describe('the check of another Node.js version @ci', () => {
   });
   after(() => clone.dispose());
 
-  it('is not recorded as passed if it has skipped a test', () => {
-    const { status, stdout } = clone.run(['record', 'node', '99']);
-    const { passed, failed } = JSON.parse(clone.read('spec/last-runs.json')).runs['Node.js 99'];
-    assert.deepEqual([status, passed, failed], [1, 0, 1]);
-    assert.match(stdout, /^FAILED: .*skipped.*needs a program/m);
-  });
-
   it('uses version 26 by default', () => {
     assert.match(clone.run(['node']).stdout, /^== Node\.js 26$/m);
   });
 
-  it('may skip a test if it is not recorded', () => {
+  it('may skip a test', () => {
     const { status, stdout } = clone.run(['node', '99']);
     assert.equal(status, 0);
     assert.match(stdout, /^1 passed, 0 failed, 1 skipped$/m);

@@ -1,10 +1,8 @@
 // @ts-check
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { HOST_SPECS } from '../host-specs.mjs';
-import { root, specName } from './files.mjs';
+import { specName } from './files.mjs';
 
-const PROPERTIES = ['subject', 'isKept', 'playbooks', 'isLong'];
+const PROPERTIES = ['playbooks', 'isLong'];
 
 /** The rows of the specs on real hosts, in the order in which they start. */
 export const HOST_ROWS = Object.entries(HOST_SPECS).map(([key, row]) => ({ key, ...row }));
@@ -19,14 +17,6 @@ export function tableMistakes(files) {
       Object.keys(row)
         .filter((name) => !PROPERTIES.includes(name))
         .map((name) => `the row "${key}" has the unknown property "${name}"`),
-    ),
-    ...HOST_ROWS.filter(({ subject }) => !subject?.length).map(
-      ({ key }) => `the row "${key}" has no subject`,
-    ),
-    ...HOST_ROWS.flatMap(({ key, subject = [] }) =>
-      subject
-        .filter((path) => !existsSync(join(root, path)))
-        .map((path) => `the subject ${path} of the row "${key}" does not exist`),
     ),
     ...HOST_ROWS.filter(
       ({ key }, index) => HOST_ROWS.findIndex((row) => specName(row.key) === specName(key)) < index,

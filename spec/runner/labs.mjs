@@ -72,7 +72,7 @@ export async function runHostSpec(file, tiers, env, log) {
   rmSync(hostLogs, { recursive: true, force: true });
   const variables = { ...env, ...answerLog(specName(file)), TS_PLAY_TEST_HOST_LOGS: hostLogs };
   const result = total(file, await runMocha([file], tiers, variables, log));
-  // The record is written before the run checks all answers, and must not count a spec with a wrong answer as passed.
+  // `full` stores a pass before it checks all answers, and must not count a spec with a wrong answer as passed.
   const answers = process.env['TS_PLAY_TEST_RECORD'] ? loggedAnswers([specName(file)]) : [];
   if (answers.length > 0) result.failures.push(...(await checkAnswers(answers)).failures);
   if (result.failures.length === 0) rmSync(hostLogs, { recursive: true, force: true });

@@ -7,21 +7,16 @@ import { hasTestsIn, TIER_NAMES } from './tiers.mjs';
 /** @import { Tier } from './tiers.mjs' */
 
 const ALL = ['checks', 'coverage', 'hosts'];
-const FULL = ['full', ...ALL, 'long', 'record'];
 /** The words that stand for other parts. `checks` selects every check of the tier. @type {Readonly<Record<string, readonly string[]>>} */
 const GROUPS = {
   quick: ['quick', 'checks', 'specs'],
   ci: ['ci', 'checks', 'specs', 'hosts'],
-  full: FULL,
-  rest: FULL,
+  full: ['full', ...ALL, 'long'],
   all: ALL,
   core: ['specs'],
-  repetitions: ['specs'],
-  e2e: ['hosts'],
-  life: ['hosts'],
 };
 /** The words that set the tier. @type {Readonly<Record<Tier, readonly string[]>>} */
-const TIER_WORDS = { quick: ['quick', 'core'], ci: ['ci', 'sample'], full: ['full', 'rest', 'all'] };
+const TIER_WORDS = { quick: ['quick', 'core'], ci: ['ci', 'sample'], full: ['full', 'all'] };
 const OTHERS = ['lint', 'types', 'scripts', 'package', 'api', 'newest-ansible', 'node', 'rare', 'sample'];
 
 /**

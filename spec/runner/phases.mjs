@@ -5,11 +5,10 @@ import { join } from 'node:path';
 import { COVERAGE, runChecks } from './checks.mjs';
 import { root } from './files.mjs';
 import { runHostSpec, runOnLabs } from './labs.mjs';
-import { byUrgency } from './last-runs.mjs';
+import { LOCAL } from './last-runs.mjs';
 import { runMocha } from './mocha.mjs';
 import { runQuickTierAsNobody } from './ordinary-user.mjs';
 import { getPrograms } from './programs.mjs';
-import { LOCAL } from './subjects.mjs';
 import { hasTestsIn, tiersUpTo } from './tiers.mjs';
 
 /** @import { Tier } from './tiers.mjs' */
@@ -26,19 +25,13 @@ const FILES_PER_CHECKPOINT = 100;
  * @param {(name: string, share?: number) => boolean} hasTimeFor whether to start a spec or check, or a part of it
  * @returns {{ name: string, run: () => Promise<void> }[]}
  */
-export function phasesOf(
-  { parts, tier, checks, local, hosts, isSerial, minutes },
-  results,
-  record,
-  hasTimeFor,
-) {
+export function phasesOf({ parts, tier, checks, local, hosts, isSerial }, results, record, hasTimeFor) {
   const resumed = new Set(results.map(({ name }) => name));
   const hasQuickPhase = tier === 'ci' && parts.includes('ci');
   const tiers = tiersUpTo(tier).slice(hasQuickPhase ? 1 : 0);
   const quickChecks = checks.filter((check) => hasQuickPhase && check.tier === 'quick');
   const openChecks = checks.filter((check) => !resumed.has(check.name) && !quickChecks.includes(check));
-  const isLimited = Number.isFinite(minutes);
-  const openHosts = (isLimited ? byUrgency(hosts) : hosts).filter((file) => !resumed.has(file));
+  const openHosts = hosts.filter((file) => !resumed.has(file));
 
   async function runLocal(/** @type {readonly Tier[]} */ chosen, env = {}) {
     const files = local.filter((file) => !resumed.has(file) && hasTestsIn(file, chosen));
@@ -76,14 +69,11 @@ export function phasesOf(
   }
 
   if (isSerial) return [{ name: 'the named specs', run: runSerially }];
-  const withHosts = openHosts.length > 0 && { name: 'specs on real hosts', run: runWithHosts };
   const runOpenChecks = () => runChecks(openChecks, record, hasTimeFor);
-  // A limited run spends its time on the specs whose records last.
   return [
     hasQuickPhase && { name: 'the quick tier, without root', run: runQuickTier },
-    isLimited && withHosts,
     openChecks.length > 0 && { name: 'checks', run: runOpenChecks },
     local.length > 0 && { name: LOCAL, run: runWithoutHosts },
-    !isLimited && withHosts,
+    openHosts.length > 0 && { name: 'specs on real hosts', run: runWithHosts },
   ].filter((phase) => phase !== false);
 }

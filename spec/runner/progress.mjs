@@ -1,84 +1,77 @@
 // @ts-check
-// What `npm test -- full` has passed, so that it can run in parts. The committed records say that for the specs on real hosts and
-// the checks that run specs, on any machine. A local file has the rest, and what must run although its record is current.
+// What `npm test -- full` has passed on one commit with one seed, so that it can run in parts.
+import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { needsHosts, root, writeAtomically } from './files.mjs';
-import { lastRun, whyStale } from './last-runs.mjs';
-import { makeResult } from './results.mjs';
+import { root, writeAtomically } from './files.mjs';
 
 /** @import { Result } from './results.mjs' */
 
-/** @typedef {{ seed?: string, results: (Result & { source: string })[], repeat: string[] }} Stored */
-
-const VERSION = 3;
+const VERSION = 4;
 const FILE = join(root, '.ts-play/tests/full.json');
 export const SEED = process.env['SEED'] ?? '1';
 
-/**
- * What has passed with this seed. A change of the source keeps only the records whose subject is unchanged.
- * @param {readonly string[]} names the specs and checks that resume from their records
- * @param {string} source the hash of the source
- * @returns {(Result & { source: string | undefined })[]}
- */
-export function passedEarlier(names, source) {
-  const { seed, results, repeat } = read();
-  const recorded = names.flatMap((name) => {
-    const run = lastRun(name);
-    if (!run || whyStale(name) || (run.seed ?? '1') !== SEED || repeat.includes(name)) return [];
-    const { passed, seconds = 0, commit } = run;
-    return {
-      ...makeResult(name, { passed, seconds, note: `earlier run, at ${commit}` }),
-      source: run.source,
-    };
-  });
-  const local = results.filter(
-    (each) => seed === SEED && each.source === source && !names.includes(each.name),
-  );
-  return [...local, ...recorded];
-}
-
-/** Stores a result if all its tests have run and passed. @type {(result: Result, commit: string, source: string) => void} */
-export function rememberPass(result, commit, source) {
-  if (!isWholePass(result)) return;
-  const { seed, results, repeat } = read();
-  const kept = results.filter((each) => seed === SEED && each.source === source);
-  const added = needsHosts(result.name) ? [] : [{ ...result, source, note: `earlier run, at ${commit}` }];
-  write({ seed: SEED, results: [...kept, ...added], repeat });
-}
-
-/** Cancels the repetition of a spec or check whose recorded run has passed. @param {Result} result */
-export function cancelRepeat(result) {
-  const stored = read();
-  if (isWholePass(result) && stored.repeat.includes(result.name))
-    write({ ...stored, repeat: stored.repeat.filter((name) => name !== result.name) });
-}
-
-/** The specs and checks that must run again in this checkout, whatever their records say. */
-export const toRepeat = () => read().repeat;
-
 /** @param {Result} result */
-const isWholePass = ({ passed, skipped, failures }) => passed > 0 && skipped === 0 && failures.length === 0;
+export const isWholePass = ({ passed, skipped, failures }) =>
+  passed > 0 && skipped === 0 && failures.length === 0;
 
-/** Makes the next `full` run these specs again, as after a failure in any tier. @param {readonly string[]} names */
-export function forgetPasses(names) {
-  const stored = read();
-  const results = stored.results.filter(({ name }) => !names.includes(name));
-  write({ ...stored, results, repeat: [...new Set([...stored.repeat, ...names])] });
+export class Progress {
+  commit = cleanCommit();
+  /** @type {readonly Result[]} */
+  passes = [];
+  /** The queries that brokers have answered with data. @type {readonly string[]} */
+  answered = [];
+
+  /** @param {boolean} isResumed @throws Error if the checkout differs from its commit */
+  constructor(isResumed) {
+    const stored = isResumed && existsSync(FILE) ? JSON.parse(readFileSync(FILE, 'utf8')) : {};
+    if (stored.version === VERSION && stored.commit === this.commit && stored.seed === SEED) {
+      this.passes = stored.passes;
+      this.answered = stored.answered;
+    }
+    this.#save();
+  }
+
+  /** Stores a result if all its tests have run and passed. @param {Result} result */
+  add(result) {
+    if (!isWholePass(result)) return;
+    this.passes = [...this.passes, result];
+    this.#save();
+  }
+
+  /** @param {readonly string[]} names */
+  forget(names) {
+    this.passes = this.passes.filter(({ name }) => !names.includes(name));
+    this.#save();
+  }
+
+  /** @param {readonly string[]} ids */
+  addAnswered(ids) {
+    this.answered = [...new Set([...this.answered, ...ids])];
+    this.#save();
+  }
+
+  #save() {
+    writeAtomically(FILE, JSON.stringify({ version: VERSION, seed: SEED, ...this }));
+  }
 }
 
-/** Forgets the results that need no hosts. */
-export function forgetLocalPasses() {
-  write({ ...read(), results: [] });
+/** A new file at the top, such as the log of this run, is no change. */
+function cleanCommit() {
+  const changes = git('status', '--porcelain', '--', '.', ':!spec/last-runs.json')
+    .split('\n')
+    .filter((line) => !/^(\?\? [^/]+)?$/.test(line));
+  if (changes.length > 0)
+    throw new Error(
+      `full tests a commit, but the checkout has changes: commit them, or run \`npm test -- all\`\n${changes.join('\n')}`,
+    );
+  return git('rev-parse', 'HEAD');
 }
 
-/** @returns {Stored} */
-function read() {
-  const stored = existsSync(FILE) && JSON.parse(readFileSync(FILE, 'utf8'));
-  return stored.version === VERSION ? stored : { results: [], repeat: [] };
-}
-
-/** @param {Stored} content */
-function write(content) {
-  writeAtomically(FILE, JSON.stringify({ ...content, version: VERSION }));
+/** @param {string[]} args */
+function git(...args) {
+  const { status, stdout, stderr, error } = spawnSync('git', args, { cwd: root, encoding: 'utf8' });
+  if (status !== 0)
+    throw new Error(`full tests a commit, so run it in a git clone: ${error?.message ?? stderr.trim()}`);
+  return stdout.trimEnd();
 }

@@ -12,6 +12,7 @@ describe('npm test -- full @full', () => {
   }
 
   function full(...words: readonly string[]) {
+    clone.commit();
     const result = clone.run(['full', ...words]);
     return { ...result, ran: result.ran.sort() };
   }
@@ -24,24 +25,36 @@ describe('npm test -- full @full', () => {
   });
   afterEach(() => clone.dispose());
 
-  it('has the alias rest, whereas all, hosts, e2e and rare omit the long specs', () => {
-    assert.deepEqual(clone.run(['rest', 'afresh']).ran.sort(), ['one', 'two']);
-    for (const word of ['all', 'hosts', 'e2e', 'rare']) assert.deepEqual(clone.run([word]).ran, ['one']);
+  const lastRuns = () => JSON.parse(clone.read('spec/last-runs.json'));
+  const writeSeconds = (name: string, seconds: number) =>
+    clone.write('spec/last-runs.json', JSON.stringify({ runs: { [name]: { seconds } } }));
+
+  it('runs the long specs, which all, hosts and rare omit', () => {
+    assert.deepEqual(full().ran, ['one', 'two']);
+    for (const word of ['all', 'hosts', 'rare']) assert.deepEqual(clone.run([word]).ran, ['one']);
   });
 
-  it('repeats specs without hosts only after a change of the source, and names the older results @ci', () => {
+  it('resumes on its commit, and starts again on another one @ci', () => {
     clone.writeSpec('local', "it('works', () => ran('local'));");
     writeSpec('two', "throw new Error('planted')");
     full();
-    const same = full();
-    assert.deepEqual(same.ran, ['two']);
-    assert.doesNotMatch(same.stdout, /OTHER SOURCE/);
-    clone.write('roles/fix.ts', '');
-    assert.deepEqual(full().ran, ['local', 'two']);
+    assert.deepEqual(full().ran, ['two']);
     clone.write('lib/fix.ts', '');
-    const changed = full();
-    assert.deepEqual(changed.ran, ['local', 'two']);
-    assert.match(changed.stdout, /^OTHER SOURCE: spec\/hosts\/one\.spec\.ts/m);
+    assert.deepEqual(full().ran, ['local', 'one', 'two']);
+  });
+
+  it('rejects a checkout that differs from its commit, except for a log and its own output @ci', () => {
+    assert.match(clone.run(['full']).stderr, /^full tests a commit, so run it in a git clone/);
+    full();
+    clone.write('full.log', '');
+    assert.equal(clone.run(['full']).status, 0);
+    for (const file of ['lib/new.ts', 'lib/launch/lab-probe.mjs']) {
+      clone.write(file, 'export const whyNoLab = () => {};');
+      const { status, stderr } = clone.run(['full']);
+      assert.equal(status, 1);
+      assert.match(stderr, new RegExp(`the checkout has changes.*\\n.. ${file}\\n$`));
+      clone.commit();
+    }
   });
 
   for (const [how, body] of [
@@ -78,30 +91,42 @@ describe('npm test -- full @full', () => {
     assert.deepEqual([status, ran, totals], [0, ['two'], '2 passed, 0 failed']);
   });
 
-  it('records the version and the last result of each spec that has run', () => {
-    const recorded = () =>
-      Object.entries<{ version: string; passed: number; failed: number }>(
-        JSON.parse(clone.read('spec/last-runs.json')).runs,
-      ).map(([name, run]) => [name, run.version, run.passed, run.failed]);
-    const one = ['one', version(), 1, 0];
-    writeSpec('two', 'this.skip()');
-    full();
-    assert.deepEqual(recorded(), [one]);
-    writeSpec('two', "throw new Error('planted')");
-    full();
-    assert.deepEqual(recorded(), [one, ['two', version(), 0, 1]]);
+  it('writes spec/last-runs.json only when every test has passed, with the figures of earlier parts @ci', () => {
+    writeSpec(
+      'one',
+      "process.getBuiltinModule('fs').writeFileSync(process.env.TS_PLAY_TEST_FIGURES, '3 s');",
+    );
+    clone.writeSpec('local', "it('works', () => {}); it('also works', () => {});");
+    for (const body of ['this.skip()', "throw new Error('planted')"]) {
+      writeSpec('two', body);
+      assert.match(full().stdout, /^INCOMPLETE/m);
+      assert.throws(lastRuns, { code: 'ENOENT' });
+    }
     writeSpec('two');
-    full();
-    assert.deepEqual(recorded(), [one, ['two', version(), 1, 0]]);
+    assert.deepEqual(full().ran, ['two']);
+    const { release, commit, runs } = lastRuns();
+    assert.deepEqual([release, commit], [version(), clone.commit()]);
+    assert.deepEqual(
+      [runs.one.figures, runs.two.passed, runs['specs without hosts'].passed],
+      [['3 s'], 1, 2],
+    );
   });
 
-  it('records the figures of a spec that has passed @ci', () => {
-    const report = "process.getBuiltinModule('fs').writeFileSync(process.env.TS_PLAY_TEST_FIGURES, '3 s');";
-    writeSpec('one', report);
-    writeSpec('two', `${report} throw new Error('planted')`);
+  it('is not complete without a lab, and no other selection writes spec/last-runs.json', () => {
+    clone.writeSpec('local', "it('works', () => {});");
+    clone.commit();
+    assert.match(clone.run(['full'], { NO_LAB: 'planted' }).stdout, /^INCOMPLETE/m);
+    for (const words of [['all', 'long'], ['one']]) assert.equal(clone.run(words).status, 0);
+    assert.throws(lastRuns, { code: 'ENOENT' });
+  });
+
+  it('repeats the specs without hosts after a failure that belongs to no file', () => {
+    clone.writeSpec(
+      'local',
+      "it('works', () => { ran('local'); process.on('exit', () => { process.exitCode = 3; }); });",
+    );
     full();
-    const { one, two } = JSON.parse(clone.read('spec/last-runs.json')).runs;
-    assert.deepEqual([one.figures, two.figures], [['3 s'], undefined]);
+    assert.deepEqual(full().ran, ['local']);
   });
 
   it('continues with a spec that was skipped', () => {
@@ -130,18 +155,17 @@ describe('npm test -- full @full', () => {
     assert.deepEqual(clone.run(['full'], { SEED: '7' }).ran.sort(), ['one', 'two']);
   });
 
-  it('repeats a spec that has failed in another run since it passed', () => {
-    writeSpec('two', "throw new Error('planted')");
-    full();
-    writeSpec('one', "throw new Error('planted')");
-    clone.run(['one']);
-    assert.deepEqual(full().ran, ['one', 'two']);
+  it('rejects a spec without a row, and two specs with one name', () => {
+    writeSpec('other/one');
+    assert.match(full().stderr, /other\/one\.spec\.ts has no row/);
+    clone.writeTable({ ...ROWS, 'spec/hosts/other/one.spec.ts': {} });
+    assert.match(full().stderr, /other\/one\.spec\.ts" has the file name of another spec/);
   });
 
   it('rejects words that select no test', () => {
-    const { status, stderr } = clone.run(['record']);
+    const { status, stderr } = clone.run(['sample']);
     assert.equal(status, 1);
-    assert.match(stderr, /record selects no test/);
+    assert.match(stderr, /sample selects no test/);
   });
 
   it('rejects a seed that is no number', () => {
@@ -162,94 +186,32 @@ describe('npm test -- full @full', () => {
     assert.deepEqual(full('afresh').ran, ['one', 'two']);
   });
 
-  it('repeats only the specs without hosts after a run that has passed', () => {
-    clone.writeSpec('local', "it('works', () => ran('local'));");
-    full();
-    assert.deepEqual(full().ran, ['local']);
-  });
-
-  const writeRecords = (runs: Readonly<Record<string, object>>) => {
-    const passed = { version: version(), date: '2020-01-02', passed: 1, failed: 0, skipped: 0, seconds: 1 };
-    full();
-    const recorded = JSON.parse(clone.read('spec/last-runs.json')).runs;
-    const entries = Object.entries(runs).map(([name, run]) => [
-      name,
-      { ...recorded[name], ...passed, ...run },
-    ]);
-    clone.write('spec/last-runs.json', JSON.stringify({ version: 1, runs: Object.fromEntries(entries) }));
-  };
-
-  it('resumes from the committed records of this version, and records the source and the seconds @ci', () => {
-    writeRecords({ one: {}, two: { version: '0.0.1' } });
-    const { ran, totals } = full();
-    assert.deepEqual([ran, totals], [['two'], '2 passed, 0 failed']);
-    const { source, seconds } = JSON.parse(clone.read('spec/last-runs.json')).runs.two;
-    assert.match(`${source} ${seconds}`, /^[\da-f]{16} \d+$/);
-  });
-
-  it('resumes from the record of a check that runs specs, until the product changes or afresh is given @ci', () => {
-    clone.write(
-      'spec/runner/checks.mjs',
-      `import { makeResult } from './results.mjs';
-      export const checksOf = () => [{ name: 'lint' }, { name: 'newer-node', isExclusive: true }];
-      export const COVERAGE = { name: 'coverage' };
-      export function runChecks(checks, record) {
-        for (const { name } of checks) {
-          console.log('RAN', name);
-          record(makeResult(name, { passed: 1 }));
-        }
-      }`,
-    );
-    writeSpec('two', "throw new Error('planted')");
-    full();
-    assert.equal(full().totals, '3 passed, 1 failed');
-    writeSpec('two');
-    assert.deepEqual(full().ran, ['two']);
-    assert.deepEqual(full().ran, ['lint']);
-    clone.write('roles/fix.ts', '');
-    assert.deepEqual(full().ran, ['lint', 'newer-node']);
-    assert.deepEqual(full('afresh').ran, ['lint', 'newer-node', 'one', 'two']);
-  });
-
-  it('takes failed, missing and oldest records first within a time limit, and names the rest', () => {
-    const names = ['one', 'two', 'old', 'older', 'missing', 'failed'];
-    clone.writeTable(Object.fromEntries(names.map((name) => [`spec/hosts/${name}.spec.ts`, {}])));
-    for (const name of names) writeSpec(name);
-    const runs = { one: {}, two: { version: '0.0.1', seconds: 3600 }, failed: { failed: 1 } };
-    writeRecords({ ...runs, old: { version: '0.0.10' }, older: { version: '0.0.9' } });
-    const { status, stdout } = full('--minutes=30');
-    assert.deepEqual([status, stdout.match(/(?<=^== )\w+/gm)], [0, ['failed', 'missing', 'older', 'old']]);
+  it('postpones a spec that would exceed the time limit, and names the limit that it needs', () => {
+    writeSeconds('two', 2000);
+    const { status, ran, stdout } = full('--minutes=5');
+    assert.deepEqual([status, ran, lastRuns().commit], [0, ['one'], undefined]);
+    assert.match(stdout, /^TOO LONG .*two\.spec\.ts needs more than --minutes=34$/m);
     assert.match(stdout, /^NOT RUN within the time limit.*: spec\/hosts\/two\.spec\.ts$/m);
     assert.deepEqual(full().ran, ['two']);
-  });
-
-  it('keeps the duration of a spec that fails early, and names the limit that it needs', () => {
-    writeRecords({ one: {}, two: { version: '0.0.1', seconds: 2000 } });
-    writeSpec('two', "throw new Error('planted')");
-    full();
-    const { ran, stdout } = full('--minutes=5');
-    assert.deepEqual(ran, []);
-    assert.match(stdout, /^TOO LONG .*two\.spec\.ts needs more than --minutes=34$/m);
+    assert.equal(lastRuns().commit, clone.commit());
   });
 
   it('starts a part of the specs without hosts although all of them exceed the limit', () => {
     for (let index = 0; index < 150; index++)
       clone.writeSpec(`a${index}`, "it('works', () => ran('local'));");
-    clone.write(
-      'spec/last-runs.json',
-      JSON.stringify({ version: 1, runs: { 'specs without hosts': { seconds: 4000 } } }),
-    );
+    writeSeconds('specs without hosts', 4000);
     assert.equal(full('--minutes=60').ran.filter((word) => word === 'local').length, 150);
   });
 
-  it('rejects a variable that can change the tests of a recorded run', () => {
-    const { status, stderr, ran } = clone.run(['record', 'one'], { TS_PLAY_ROLLING_TESTS: 'good' });
+  it('rejects a variable that can change the tests', () => {
+    const { status, stderr, ran } = clone.run(['full'], { TS_PLAY_ROLLING_TESTS: 'good' });
     assert.deepEqual([status, ran], [1, []]);
     assert.match(stderr, /^TS_PLAY_ROLLING_TESTS can change/);
     for (const name of ['PROXY_CYCLES', 'ROUNDS', 'SOURCES', 'UPDATE_PICTURE'])
-      assert.match(clone.run(['record', 'one'], { [name]: '1' }).stderr, new RegExp(`^${name} can change`));
+      assert.match(clone.run(['full'], { [name]: '1' }).stderr, new RegExp(`^${name} can change`));
     assert.deepEqual(clone.run(['one'], { TS_PLAY_ROLLING_TESTS: 'good' }).ran, ['one']);
-    assert.deepEqual(clone.run(['record', 'one'], { TS_PLAY_TEST_KVM: 'false' }).ran, ['one']);
+    clone.commit();
+    assert.deepEqual(clone.run(['full'], { TS_PLAY_TEST_KVM: 'false' }).ran.sort(), ['one', 'two']);
   });
 
   it('interrupts the running spec after SIGTERM', () => {

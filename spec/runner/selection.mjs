@@ -13,8 +13,8 @@ import { hasTestsIn, tiersUpTo } from './tiers.mjs';
 const MACHINE_VARIABLES = ['CACHE', 'TEST_CACHE', 'TEST_KVM', 'TEST_LAB', 'TEST_TIER'].map(
   (name) => `TS_PLAY_${name}`,
 );
-/** The variables that the specs read. SEED is missing because a record stores it. */
-const SPEC_VARIABLE = /^(TS_PLAY_.*|PROXY_CYCLES|ROUNDS|SOURCES|UPDATE_PICTURE)$/;
+/** The variables that the specs read. SEED is missing because the pass stores it. */
+const SPEC_VARIABLE = /^(TS_PLAY_.*|PROXY_CYCLES|ROUNDS|SOURCES|UPDATE_(API|PICTURE|SH))$/;
 
 /**
  * @param {readonly string[]} given
@@ -24,7 +24,7 @@ export function select(given) {
   const limit = given.find((word) => word.startsWith('--minutes'));
   const args = given.filter((word) => word !== limit);
   const minutes = limit === undefined ? Infinity : Number(limit.split('=')[1]);
-  if (!(minutes > 0) || (limit && !args.some((word) => ['full', 'rest'].includes(word))))
+  if (!(minutes > 0) || (limit && !args.includes('full')))
     throw new Error(
       `${limit} needs a positive number and the tier full, as in: npm test -- full --minutes=60`,
     );
@@ -36,16 +36,16 @@ export function select(given) {
   if (missing.length > 0) throw new Error(`there is no spec ${missing.join(', ')}`);
   const words = args.length === 0 ? ['quick'] : args.filter((word) => !word.endsWith('.spec.ts'));
   // `npm run spec -- FILE` passes the name of a part before the file.
-  const others = words.filter((word) => !['specs', 'hosts'].includes(word));
+  const others = words.filter((word) => word !== 'specs');
   const parts = partsOf(named.length > 0 ? others : words);
   if (named.length > 0 && others.length > 0)
     throw new Error(`${others.join(', ')} cannot be combined with spec files: run them separately`);
   const variable = Object.keys(process.env).find(
     (name) => SPEC_VARIABLE.test(name) && !MACHINE_VARIABLES.includes(name),
   );
-  if (variable && parts.includes('record'))
+  if (variable && parts.includes('full'))
     throw new Error(
-      `${variable} can change what the specs test, so a recorded run rejects it: unset it, or run the specs by name, without record or full`,
+      `${variable} can change what the specs test, so full rejects it: unset it, or run the specs by name`,
     );
   const mistakes = named.length > 0 ? [] : tableMistakes(files.filter(needsHosts));
   if (mistakes.length > 0) throw new Error(mistakes.join('\n'));
@@ -63,7 +63,7 @@ export function select(given) {
   const checks = checksOf(parts, tiers);
   if (checks.length + local.length + hosts.length === 0)
     throw new Error(`${args.join(' ')} selects no test: add a tier or the name of a spec`);
-  const isSingle = hosts.length === 1 && checks.length + local.length === 0 && !parts.includes('record');
+  const isSingle = hosts.length === 1 && checks.length + local.length === 0;
   // A serial run shows the output of its specs while they run.
   return { parts, tier, checks, local, hosts, minutes, isSerial: named.length > 0 || isSingle };
 }

@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import {
   cpSync,
   mkdirSync,
@@ -22,7 +22,7 @@ export class SmallClone {
   readonly #root = mkdtempSync(join(tmpdir(), 'ts-play-runner-'));
 
   constructor() {
-    for (const path of ['package.json', 'lib/launch', 'spec/runner', 'spec/run.mjs', 'spec/stale.mjs'])
+    for (const path of ['package.json', 'lib/launch', 'spec/runner', 'spec/run.mjs'])
       cpSync(join(packageRoot, path), join(this.#root, path), {
         recursive: true,
         filter: (file) => !file.endsWith('.ts'),
@@ -48,14 +48,17 @@ export class SmallClone {
   }
 
   writeTable(rows: Readonly<Record<string, object | undefined>>): void {
-    const complete = Object.entries(rows).map(([key, row]) => [
-      key,
-      row && { subject: ['lib/launch'], ...row },
-    ]);
-    this.write(
-      'spec/host-specs.mjs',
-      `export const HOST_SPECS = ${JSON.stringify(Object.fromEntries(complete))};`,
-    );
+    this.write('spec/host-specs.mjs', `export const HOST_SPECS = ${JSON.stringify(rows)};`);
+  }
+
+  /** Commits any changes of the source, and returns the current commit. */
+  commit(): string {
+    this.write('.gitignore', '.ts-play\ncoverage\ndist\nnode_modules\n');
+    const script = `git init -q; git add -A -- . ':!spec/last-runs.json'
+git diff --cached --quiet || git -c user.name=x -c user.email=x@example.org commit -qm change
+git rev-parse HEAD`;
+    const env = { PATH: process.env['PATH'] };
+    return execFileSync('sh', ['-ec', script], { cwd: this.#root, env, encoding: 'utf8' }).trim();
   }
 
   /** The source gets only the tags, so it stays the same. The code can call `ran(word)`. */
@@ -64,10 +67,10 @@ export class SmallClone {
     this.write(`dist/spec/${name}.spec.js`, `const ran = (word) => console.log('RAN', word);\n${code}`);
   }
 
-  run(words: readonly string[], variables: Readonly<Record<string, string>> = {}, script = 'spec/run.mjs') {
+  run(words: readonly string[], variables: Readonly<Record<string, string>> = {}) {
     const env = { PATH: process.env['PATH'], ...variables };
     const options = { cwd: this.#root, encoding: 'utf8', env } as const;
-    const { status, stdout, stderr } = spawnSync(process.execPath, [script, ...words], options);
+    const { status, stdout, stderr } = spawnSync(process.execPath, ['spec/run.mjs', ...words], options);
     const ran = [...stdout.matchAll(/^RAN (.*)/gm)].map(([, word]) => word);
     return { status, stdout, stderr, ran, totals: stdout.trimEnd().split('\n').at(-1) };
   }

@@ -56,6 +56,7 @@ describe('the tiers of npm test @ci', () => {
   });
 
   it('run everything in full', () => {
+    clone.commit();
     assert.deepEqual(clone.run(['full']).ran, ['fast', 'hook', 'slow', 'variant', 'site', 'kill']);
   });
 

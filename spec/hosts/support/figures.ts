@@ -1,6 +1,6 @@
 import { appendFileSync } from 'node:fs';
 
-/** Prints a measurement. A recorded run that passes stores it in spec/last-runs.json, for docs/measurements.md. */
+/** Prints a measurement. A complete pass of `full` stores it in spec/last-runs.json, for docs/measurements.md. */
 export function reportFigure(text: string): void {
   console.log(`      ${text}`);
   const path = process.env.TS_PLAY_TEST_FIGURES;
