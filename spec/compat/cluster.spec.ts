@@ -27,6 +27,7 @@ for (const release of releasesSince('dc1be971')) {
         'permissions of admin on /',
         'permissions of admin on shop',
         'policy ha-all on /',
+        ...(releasesSince('d823ab28').includes(release) ? ['policy ha-all-dead-letters on /'] : []),
         'queue orders on shop',
         'user admin',
         // `haproxy_check: member` creates this user.

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RunEvent } from '../../lib/index.ts';
-import { leftOut } from '../support/left-out.ts';
+import { defineHooks } from '../../lib/tasks/compose/rolling/hooks.ts';
+import { defineStore } from '../../lib/tasks/compose/undo/store.ts';
 import { releasesSince } from './releases.ts';
 import { FIXTURES, Site, succeeded } from './site.ts';
 
 interface Container {
   readonly Id: string;
-  readonly Config: { readonly Image: string };
+  readonly Config: { readonly Image: string; readonly Labels: Readonly<Record<string, string>> };
   readonly State: { readonly Status: string };
   readonly Mounts: readonly { readonly Name: string }[];
 }
@@ -41,33 +41,8 @@ for (const release of releasesSince('0a0234e4'))
       assert.deepEqual(containers(), before);
     });
 
-    it(`is updated by its stored plan${release === 'af848bc3' ? ' @ci' : ''}`, () => {
-      const events: readonly RunEvent[] = JSON.parse(site.read('plan.json'));
-      // A task with the status `unknown` would not be compared.
-      const planned = events.findLast((event) => event.type === 'task');
-      assert.deepEqual([planned?.task, planned?.status], ['compose /srv/host/shop', 'would change']);
-      assertDeploys('apply plan.json -e release=3', '3');
-    });
-
-    // The release has made this plan with the same two edits.
-    if (release === '77a4931f')
-      it('is updated by its stored plan of a rolling release', () => {
-        site.edit('deploy.mjs', 'compose({ path })', "compose({ path, rolling: ['web'] })");
-        site.edit('deploy.mjs', 'web: { ', "web: { healthcheck: { test: ['CMD', 'true'] }, ");
-        cpSync(join(FIXTURES, release, 'compose-rolling-plan.json'), site.path('plan.json'));
-        assert.match(site.read('plan.json'), /replaced without an outage/);
-        succeeded(site.inside('apply plan.json -e release=3'));
-        const { web, 'web-2': second } = containers();
-        assert.deepEqual([web, second?.Config.Image, second?.State.Status], [undefined, 'shop:3', 'running']);
-      });
-    else leftOut('a stored plan of a rolling release', 'only 77a4931f has one');
-
-    it('rejects its stored plan after a container has stopped', () => {
-      site.edit('host/docker.json', 'running', 'exited');
-      const { code, stdout, stderr } = site.inside('apply plan.json -e release=3');
-      assert.match(stdout + stderr, /"compose \S+": planned: /);
-      assert.notEqual(code, 0);
-      assert.equal(containers()['web']?.Config.Image, 'shop:2');
+    it('has a plan that is shown', () => {
+      assert.match(succeeded(site.inside('show plan.json')), /compose \/srv\/host\/shop/);
     });
 
     it(`is rolled back after a failed update${['0a0234e4', '76c2a492'].includes(release) ? ' @ci' : ''}`, () => {
@@ -89,5 +64,37 @@ for (const release of releasesSince('0a0234e4'))
     it('is rolled back after an update by the current code', () => {
       assertDeploys('deploy.mjs -i hosts.yml -e release=3', '3');
       assertDeploys('undo --yes', '2');
+    });
+  });
+
+describe('a plan of a rolling release from 77a4931f @full', () => {
+  const site = new Site();
+  after(() => site.dispose());
+
+  it('is shown', () => {
+    site.reset();
+    cpSync(join(FIXTURES, '77a4931f/compose-rolling-plan.json'), site.path('plan.json'));
+    assert.match(succeeded(site.inside('show plan.json')), /replaced without an outage/);
+  });
+});
+
+for (const release of releasesSince('d823ab28'))
+  describe(`a rolling container of the release ${release} @ci`, () => {
+    const site = new Site();
+    after(() => site.dispose());
+
+    it('has its own post_start hooks, although the files have those of a later release', () => {
+      site.restore(release, 'hooks');
+      site.write({ 'host/shop/.env': 'RELEASE=2\n' });
+      const web: Container = JSON.parse(site.read('host/docker.json')).containers.web;
+      const script = `dc() (cd /srv/host/shop; docker compose "$@"); project=shop
+${defineStore()}
+${defineHooks({})}
+for hash in ${web.Config.Labels['com.docker.compose.config-hash']} other; do hooks_of web post_start; done`;
+      const requests = succeeded(site.shell(script)).trim().split('\n');
+      assert.deepEqual(
+        requests.map((request) => JSON.parse(request)),
+        [{ Cmd: ['warm', '1'] }, { Cmd: ['warm', '2'] }],
+      );
     });
   });

@@ -12,7 +12,7 @@ import {
   sh,
   type Vars,
 } from '../../lib/index.ts';
-import { formerly, replacing } from '../../roles/domain/formerly.ts';
+import { formerly } from '../../roles/domain/formerly.ts';
 
 const within = { type: 'integer', default: 1, description: 'Seconds.' } as const;
 const titled = (value: number) => [action({ title: String(value), run: sh`:` })];
@@ -24,10 +24,10 @@ const start = defineOperation({
   params: {
     type: 'object',
     additionalProperties: false,
-    properties: replacing(['start_'], {
-      within,
-      force: { type: 'boolean', default: false, description: 'Allows a loss.' },
-    }),
+    properties: {
+      within: { ...within, formerly: ['start_within'] },
+      force: { type: 'boolean', default: false, description: 'Allows a loss.', formerly: ['start_force'] },
+    },
   },
   steps: (params) => [() => () => titled(params.within)],
 });

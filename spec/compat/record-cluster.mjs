@@ -11,7 +11,7 @@ import { buildRelease } from './release.mjs';
 const LAB = 'record';
 const TOPOLOGY = `rabbitmqctl add_vhost shop
 rabbitmqctl set_permissions -p shop admin '.*' '.*' '.*'
-declare_entity() { rabbitmqadmin -u admin -p lab-admin-password -V shop declare "$@"; }
+declare_entity() { rabbitmqadmin -H 192.0.2.12 -u admin -p lab-admin-password -V shop declare "$@"; }
 declare_entity exchange name=events type=topic
 declare_entity queue name=orders queue_type=quorum
 declare_entity binding source=events destination=orders 'routing_key=order.#'`;

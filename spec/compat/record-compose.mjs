@@ -18,6 +18,7 @@ const directory = join(FIXTURES, commit);
 const site = new Site();
 try {
   recordCompose();
+  recordHooks();
 } finally {
   site.dispose();
 }
@@ -25,16 +26,28 @@ try {
 /** Archives the host after two deployments with a plan for the third, and again after a failed update. */
 function recordCompose() {
   const deploy = 'deploy.mjs -i hosts.yml -e release';
-  const archive = (/** @type {string} */ name, /** @type {string} */ paths) => {
-    succeeded(site.shell(`${Site.SNAPSHOT} ${paths}`));
-    cpSync(site.path('snapshot.tar.gz'), join(directory, `${name}.tar.gz`));
-  };
-  site.resetSystem();
-  site.write({ 'host/docker.json': JSON.stringify({ clock: 0, images: {}, containers: {} }) });
+  resetDocker();
   for (const line of [`${deploy}=1`, `${deploy}=2`, `plan ${deploy}=3 -o plan.json`])
     succeeded(site.inside(line, release));
   archive('compose', 'state plan.json');
   const { stdout, stderr } = site.inside(`${deploy}=bad`, release);
   assert.match(stdout + stderr, /service web is unhealthy/);
   archive('compose-failed', 'state');
+}
+
+function recordHooks() {
+  resetDocker();
+  succeeded(site.inside('hooks.mjs -i hosts.yml', release));
+  archive('hooks', 'state');
+}
+
+function resetDocker() {
+  site.resetSystem();
+  site.write({ 'host/docker.json': JSON.stringify({ clock: 0, images: {}, containers: {} }) });
+}
+
+/** @type {(name: import('./site.ts').Snapshot, paths: string) => void} */
+function archive(name, paths) {
+  succeeded(site.shell(`${Site.SNAPSHOT} ${paths}`));
+  cpSync(site.path('snapshot.tar.gz'), join(directory, `${name}.tar.gz`));
 }

@@ -2,7 +2,7 @@
 // `node spec/compat/record-histories.mjs COMMIT` has a release run playbooks on Temporal, and stores the histories of each workflow
 // with the events that its client has shown.
 import assert from 'node:assert/strict';
-import { existsSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { withFleet } from '../bench/fleet/fleet.mjs';
@@ -30,7 +30,6 @@ export default { plays: [
 const [commit = ''] = process.argv.slice(2);
 const release = buildRelease(commit);
 const start = [join(release, 'lib/bin.mjs')];
-const strict = existsSync(join(release, 'lib/tasks/pruned')) ? 3 : 2;
 const OPTIONS = ['-i', 'hosts.yml', '--slice', '1', '--output', 'json'];
 
 await withFleet(
@@ -42,12 +41,8 @@ await withFleet(
     });
     await fleet.worker('');
     await record(fleet, 'histories', fleet.submit(['site.mjs', ...OPTIONS]));
-    if (!existsSync(join(release, 'lib/model/results/warning-codes.ts'))) return;
     Object.assign(fleet.env, { TS_PLAY_JOURNAL: 'true', TS_PLAY_STATE: join(fleet.folder, 'state') });
-    fleet.write({
-      'strict.mjs': STRICT_PLAYBOOK,
-      'ts-play.config.mjs': `export default { strict: ${strict} };\n`,
-    });
+    fleet.write({ 'strict.mjs': STRICT_PLAYBOOK });
     await record(fleet, 'histories-strict', fleet.submit(['strict.mjs', ...OPTIONS]));
     fleet.write({ ready: '' });
     await record(fleet, 'histories-resumed', fleet.start(['resume']));

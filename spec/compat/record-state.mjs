@@ -14,8 +14,6 @@ await prepareClone({ specs: true });
 const { FIXTURES, Site, succeeded } = await import(
   `${new URL('../../dist/spec/compat/', import.meta.url)}site.js`
 );
-/** @type {typeof import('./releases.ts')} */
-const { releasesSince } = await import(`${new URL('../../dist/spec/compat/', import.meta.url)}releases.js`);
 
 const ACCOUNTS = 'system/etc/passwd system/etc/shadow system/etc/group system/etc/login.defs';
 const release = buildRelease(commit);
@@ -23,7 +21,8 @@ const site = new Site();
 try {
   recordTeam();
   recordJoin();
-  if (releasesSince('77a4931f').includes(commit)) recordCrew();
+  recordCrew();
+  recordPorts();
 } finally {
   site.dispose();
 }
@@ -42,8 +41,16 @@ function recordCrew() {
   site.resetSystem();
   site.write({ 'system/etc/login.defs': 'USERGROUPS_ENAB no\n' });
   const runs = 'for TEAMS in dev,qa dev; do export TEAMS; ts_play crew.mjs -i hosts.yml; done';
-  succeeded(site.shell(`. ./team.sh; export MEMBER_OF=dev TS_PLAY_STRICT=4; ${runs}`, release));
+  succeeded(site.shell(`. ./team.sh; export MEMBER_OF=dev; ${runs}`, release));
   archive('crew', ACCOUNTS);
+}
+
+/** Each of two runs adds a firewall rule and a file to the block. */
+function recordPorts() {
+  site.resetSystem();
+  const runs = 'for PORTS in 8080 8080,9090; do export PORTS; ts_play ports.mjs -i hosts.yml; done';
+  succeeded(site.shell(`. ./team.sh; ${runs}`, release));
+  archive('ports', 'state');
 }
 
 /** One run fails after a task with a shared result, and another run fails in its handler. */

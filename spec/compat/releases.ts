@@ -9,6 +9,7 @@ export const RELEASES: readonly string[] = [
   '76c2a492',
   'af848bc3',
   '77a4931f',
+  'd823ab28',
 ];
 
 /** This release and all later releases. */

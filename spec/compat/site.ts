@@ -54,7 +54,10 @@ export type Snapshot =
   | 'rollout'
   | 'team'
   | 'crew'
-  | 'join';
+  | 'join'
+  | 'hooks'
+  | 'ports'
+  | 'postgres';
 
 /** The output of a command that must have succeeded. */
 export function succeeded({ code, stdout, stderr }: CommandOutput): string {

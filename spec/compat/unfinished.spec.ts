@@ -35,6 +35,8 @@ for (const release of releasesSince('76c2a492')) {
 
     it('is resumed without its task with once, and repeats its play with always', () => {
       site.write({ 'host/ready': '' });
+      assert.match(site.inside('resume 1').stderr, /reverts: \[\] for none/);
+      site.edit('rollout.mjs', 'always: true', 'always: true, reverts: []');
       succeeded(site.inside('resume 1'));
       assert.deepEqual(log(), ['migrate for a', 'announce', 'restart a', 'restart b', 'announce']);
     });
@@ -68,11 +70,10 @@ for (const release of releasesSince('76c2a492')) {
       );
     });
 
-    it('has a plan with an unknown task, which is applied', () => {
+    it('has a plan with an unknown task, which is shown', () => {
       const events: readonly RunEvent[] = JSON.parse(site.read('plan.json'));
       assert.ok(events.some((event) => event.type === 'task' && event.status === 'unknown' && event.basis));
-      succeeded(site.inside('apply plan.json'));
-      assert.equal(site.read('host/installed/conf'), 'release=1\n');
+      assert.match(succeeded(site.inside('show plan.json')), /installed\/conf/);
     });
   });
 

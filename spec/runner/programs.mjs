@@ -20,7 +20,7 @@ export function getPrograms(files) {
   if (names.includes('alerts') || names.includes('fronts')) getPrometheus(root);
   // Labs install system packages anyway. The specs without hosts are skipped instead, which only CI forbids.
   if (names.includes('task-types') || process.env['CI']) getAnsible();
-  if (files.some((file) => file.includes('/extras/postgres/'))) getPostgres();
+  if (files.some((file) => /\/extras\/postgres\/|\/compat\/postgres/.test(file))) getPostgres();
   if (files.every(needsHosts)) return;
   for (const get of [getSshd, getSudo, getShells, getShellcheck, getErlang]) get(root);
 }

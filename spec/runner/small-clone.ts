@@ -15,7 +15,7 @@ import { packageRoot } from '../../lib/util/package.ts';
 
 const NO_CHECKS = `import { makeResult } from './results.mjs';
 export const checksOf = () => [], runChecks = () => {};
-export const COVERAGE = { name: 'coverage', run: () => makeResult('coverage') };`;
+export const COVERAGE = { name: 'coverage', run: () => makeResult('coverage', { passed: 1 }) };`;
 
 /** A copy of the runner in a private directory. It has no checks, installs nothing and boots no lab. */
 export class SmallClone {

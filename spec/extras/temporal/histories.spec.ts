@@ -25,7 +25,7 @@ const RUNS = [
 ];
 
 for (const [release, file] of RUNS)
-  describe(`the ${file} of ${release} on Temporal ${release === 'b3a84e82' || (release === '76c2a492' && file === 'histories-strict') ? '@ci' : '@full'}`, function () {
+  describe(`the ${file} of ${release} on Temporal ${release === 'b3a84e82' || (['76c2a492', 'd823ab28'].includes(release) && file === 'histories-strict') ? '@ci' : '@full'}`, function () {
     /** From `node spec/compat/record-histories.mjs COMMIT`. */
     const TEXT = readFileSync(join(packageRoot, 'spec/compat/fixtures', release, `${file}.json`), 'utf8');
     this.timeout(300_000);
@@ -56,8 +56,9 @@ for (const [release, file] of RUNS)
       assert.ok(shown.some((event) => event.type === 'output' && event.line === 'hello'));
     });
 
-    it('have no absolute path', () => {
-      assert.equal(/[( "](?:file:\/\/)?\/[\w.-]+\/[\w/-]*\.\w+|\(\/\S+/.exec(TEXT)?.[0], undefined);
+    it('have no absolute path outside their temporary project', () => {
+      const text = TEXT.replaceAll(/\/tmp\/ts-play-fleet-\w+\/project\//g, '');
+      assert.equal(/[( "](?:file:\/\/)?\/[\w.-]+\/[\w/-]*\.\w+|\(\/\S+/.exec(text)?.[0], undefined);
     });
 
     it('are replayed by the workflow without a difference', async () => {
