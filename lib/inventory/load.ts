@@ -53,7 +53,7 @@ export interface LoadOptions {
   readonly ansible?: AnsibleConfig | undefined;
   /** The vault passwords for this inventory, and for its runs unless they have their own. */
   readonly vault?: VaultOptions | undefined;
-  /** Encrypted variables that are not secret, as in the configuration setting `publicVars`. */
+  /** Variables that are not secret, although they are encrypted or have a credential's name, as in the configuration setting `publicVars`. */
   readonly publicVars?: readonly string[] | undefined;
   /** Ends scripts and questions for passwords, and the wait for a function. */
   readonly signal?: AbortSignal | undefined;

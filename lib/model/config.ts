@@ -16,7 +16,7 @@ export interface ProjectConfig {
   readonly becomeUser?: string;
   /** Vault identities, as for `--vault-id`: `NAME@FILE`, `NAME@prompt` or `FILE`. */
   readonly vaultId?: string | readonly string[];
-  /** Encrypted variables that are not secret, such as `db_user` or `users.name`. They are not masked and do not affect file modes. */
+  /** Variables that are not secret, although they are encrypted or have a credential's name, such as `db_user` or `users.name`. They are not masked and do not affect file modes. */
   readonly publicVars?: readonly string[];
   /** How a run is shown. */
   readonly output?: 'live' | 'plain' | 'json';

@@ -121,8 +121,7 @@ export function defineTask<Want, State>(
         const inStep = type.beside && step ? type.beside(found, want, step) : found;
         const state = type.withOrigin && origin ? type.withOrigin(inStep, want, origin) : inStep;
         const assessment = (changes: readonly Change[]): Assessment => ({
-          // Stored plans have a hash of the arguments as they were written.
-          want: args.revealed.length === 0 ? written : want,
+          want,
           state,
           changes,
           ...(type.notifies && { notifies: type.notifies(changes) }),

@@ -142,7 +142,7 @@ export interface TaskType<Want, State> {
   download?(want: Want): Download;
   /** The default title of a task, as in `file /etc/motd`. */
   title(want: Want): string;
-  /** Replaces the default title in text output. Saved plans identify a task by its title, so reword a task here. */
+  /** Replaces the default title in text output. */
   label?(want: Want): string | undefined;
   /** @internal How text output lists the task. */
   readonly logStyle?: Pick<Task, 'isAuxiliary' | 'isSelfExplanatory'>;
