@@ -111,7 +111,7 @@ describe('help @ci', () => {
     );
   });
 
-  it('omits the options that a command does not use, and still accepts them', async () => {
+  it('omits the options that a command does not use, and rejects them', async () => {
     assert.doesNotMatch(
       (await place.run('ping', '--help')).stdout,
       /--resume|--diff-scripts|--run-validators/,
@@ -119,7 +119,7 @@ describe('help @ci', () => {
     assert.doesNotMatch((await place.run('drift', '--help')).stdout, /--step/);
     assert.equal(
       (await place.run(...'ping all -i a, -e ansible_connection=local --diff-scripts'.split(' '))).code,
-      0,
+      1,
     );
   });
 

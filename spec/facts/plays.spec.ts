@@ -39,16 +39,17 @@ describe('facts in a play @ci', () => {
     assert.equal(await trips('ops x', { tasks }, 'unused: "{{ ansible_kernel }}", ansible_fqdn: x'), 1);
   });
 
-  it('are read from other hosts, with a warning for one that is down', async () => {
+  it('are read from other hosts, and need allow for one that is down', async () => {
     const tasks = [
       site.task('{% for h in groups.all %}{{ hostvars[h].ansible_system | d("?") }} {% endfor %}'),
     ];
-    await trips('Linux Linux ? ', { tasks });
+    await trips('Linux Linux ? ', { allow: ['incomplete-query'], tasks });
+    assert.equal((await site.play({ tasks })).exitCode, 2);
     assert.match(JSON.stringify(site.events), /the facts of down can't be read/);
-    const strict = site.task(
+    const required = site.task(
       '{% for h in groups.all | reverse %}{{ hostvars[h].ansible_system }}{% endfor %}',
     );
-    assert.equal((await site.play({ tasks: [strict] })).exitCode, 2);
+    assert.equal((await site.play({ allow: ['incomplete-query'], tasks: [required] })).exitCode, 2);
     assert.deepEqual(site.contacted, ['a', 'down', 'b']);
   });
 

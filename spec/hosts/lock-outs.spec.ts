@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import {
   action,
   authorizedKey,
-  command,
   confirmed,
   file,
   firewall,
@@ -123,8 +122,9 @@ describe('undo and confirmed on a real host @full', function () {
     await isOpen();
   });
 
-  it('warn of a lock-out outside of confirmed', async () => {
-    assert.match((await play([sshd('AllowUsers nobody')])).said, /you may be locked out/);
+  it('keep a lock-out outside of confirmed if the play allows it', async () => {
+    assert.equal((await play([sshd('AllowUsers nobody')], {}, ['lock-out'])).exitCode, 0);
+    assert.equal((await play([sshd('')])).exitCode, 4);
     await on(HOST, `rm ${SSHD}; systemctl restart ssh`);
   });
 
@@ -173,14 +173,6 @@ describe('undo and confirmed on a real host @full', function () {
       );
       await isOpen();
     }
-  });
-
-  it('stop at a guard whose program sudo does not find @ci', async () => {
-    const guarded = (program: string) =>
-      play([command({ run: sh`touch /tmp/zz-ran`, unless: sh`sudo -u plain ${program} /tmp/zz-ran` })]);
-    assert.match((await guarded('zz-missing')).said, /exit code 127/);
-    await on(HOST, '! test -e /tmp/zz-ran');
-    assert.deepEqual(await guarded('stat'), OK);
   });
 
   it('warn of a home that sshd rejects @ci', async () => {

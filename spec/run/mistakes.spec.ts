@@ -249,7 +249,7 @@ describe('a task with once', () => {
     'with the free strategy': { strategy: 'free', preTasks: [migrate], tasks: [deploy] },
     'as a follow-up task': { tasks: [...withResult(check(false), () => [migrate]), deploy] },
     'through its follow-up task': {
-      tasks: [...withResult(check(true), () => [action({ name: 'migrate' })]), deploy],
+      tasks: [...withResult(check(true), () => [migrate]), deploy],
     },
     'because an earlier task has failed': { tasks: [action({ name: 'migrate' }), check(true), deploy] },
   };

@@ -57,7 +57,7 @@ describe('the options of a run', () => {
       () => checkOptions(Object.assign({ inventory }, { unheardOf: 1 })),
       (error) => {
         assert.ok(error instanceof PlayError);
-        const listed = error.next?.replace('the options are: ', '').split(', ') ?? [];
+        const listed = /the options are: (.*)/.exec(error.next ?? '')?.[1]?.split(', ') ?? [];
         const omitted = Object.keys(RUN_OPTIONS).filter((name) => !listed.includes(name));
         assert.deepEqual(omitted.sort(), INTERNAL);
         return true;

@@ -34,8 +34,8 @@ describe('the steps of a run', () => {
           return [];
         },
     );
-    // The prefetch calls the steps too, before anything changes.
-    const ahead = names;
+    // The check before the run and the prefetch call the steps too, before anything changes.
+    const ahead = [...names, ...names];
     const site = new Site(async (name, { id }) => {
       if (id === 'apply') {
         if (name === 'h1') await othersFirst();
@@ -44,9 +44,9 @@ describe('the steps of a run', () => {
       return undefined;
     });
     await site.run([{ roles: [two()] }]);
-    assert.deepEqual(order.slice(0, 3), ahead);
-    assert.deepEqual(order.slice(3, 6).sort(), ['h1 applied', 'h2 applied', 'h3 applied']);
-    assert.deepEqual(order.slice(6), names);
+    assert.deepEqual(order.slice(0, 6), ahead);
+    assert.deepEqual(order.slice(6, 9).sort(), ['h1 applied', 'h2 applied', 'h3 applied']);
+    assert.deepEqual(order.slice(9), names);
     assert.equal(site.of('task')[0]?.task, 'saw-old');
   });
 
@@ -117,7 +117,7 @@ describe('the steps of a run', () => {
       (name, { code }) => (name === 'h2' && code === 'get x' ? { code: 1 } : undefined),
       ['h9'],
     );
-    const result = await site.run([{ roles: [asking()] }]);
+    const result = await site.run([{ allow: ['incomplete-query'], roles: [asking()] }]);
     assert.deepEqual(seen, [['h1', 'h3']]);
     assert.equal(result.exitCode, 2);
     assert.deepEqual(Object.keys(result.hosts), names);

@@ -67,7 +67,7 @@ describe('sources that an earlier task builds @ci', () => {
   it('are not shipped by other hosts after the build has failed', async () => {
     await site.play({ tasks: [build('1')] });
     const { tasks } = await site.play(onBoth(local(sh`exit 1`)));
-    assert.match(JSON.stringify(tasks), /its source may be outdated/);
+    assert.match(JSON.stringify(tasks), /runs only once, and has not succeeded/);
     assert.ok(!existsSync(site.path('b-file')));
   });
 
@@ -174,7 +174,7 @@ describe('sources that an earlier task builds @ci', () => {
     const source = site.path('built');
     const copy = () => file({ source, path: site.path('out') });
     const warnings = () =>
-      site.events.filter((event) => event.type === 'warning' && event.code === 'unbuilt-source');
+      site.events.filter((event) => event.type === 'warning' && event.code === 'missing-source');
     const declared = command({ run: sh`touch ${source}`, creates: source }, { on: 'localhost' });
     await site.play({ tasks: [declared, copy()] }, '', { check: true });
     assert.equal(warnings().length, 0);

@@ -26,7 +26,7 @@ describe('the summary of a run', () => {
 
   it('calls a host unfinished if it misses a later play, or runs undo tasks', async () => {
     const stopped = await failingOn('h2').run([
-      { anyErrorsFatal: true, tasks },
+      { anyErrorsFatal: true, allow: ['change-after-failure'], tasks },
       { hosts: 'h1', tasks },
     ]);
     assert.deepEqual(outcomes(stopped), ['unfinished', 'failed', 'changed']);

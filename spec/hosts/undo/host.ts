@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { type UndoOptions, undoPlaybook } from '../../../lib/adhoc/index.ts';
 import {
+  type AllowedCode,
   type Confirmed,
   confirmed,
   definePlaybook,
@@ -48,8 +49,8 @@ async function played(playbook: Parameters<typeof run>[0], { onEvent, ...options
   return { exitCode, said: said.join('\n') };
 }
 
-export const play = (tasks: readonly Task[], options: Options = {}) =>
-  played(definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks }] }), options);
+export const play = (tasks: readonly Task[], options: Options = {}, allow: readonly AllowedCode[] = []) =>
+  played(definePlaybook({ plays: [{ name: 'p', hosts: 'all', allow, tasks }] }), options);
 
 /** One run with a play for each task, so that the tasks may want different states. */
 export const playEach = (tasks: readonly Task[]) =>

@@ -64,7 +64,8 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   },
   'any error is fatal': {
     plays: [play('web', [a({ fails: 'h1' }), b], { anyErrorsFatal: true }), last],
-    result: 'a|ab|ab|2',
+    // These simulated hosts begin after the failure of h1.
+    result: 'a|||2',
     ansible: 'a|a|a|2',
   },
   'any error is fatal and a host is unreachable': {

@@ -164,10 +164,10 @@ inFolder('withResult', () => {
     const tasks = ['x', 'y'].map((tag) =>
       withResult(act(tag, sh`:`, { tags: [tag] }), () => [
         write(`${tag}1`, ''),
-        write(`${tag}2`, '', { tags: ['z'] }),
+        write(`${tag}2`, '', { tags: ['slow'] }),
       ]),
     );
-    const { lines } = await play({ tasks }, { tags: ['x'], skipTags: ['z'] });
+    const { lines } = await play({ tasks }, { tags: ['x'], skipTags: ['slow'] });
     assert.deepEqual(lines, ['changed x', 'changed x1', 'skipped x2', 'skipped y']);
   });
 
@@ -284,6 +284,7 @@ inFolder('an async function of tasks', () => {
     });
 
   it('fails the host for a fact that cannot be parsed, and for an unset variable', async () => {
+    writeFileSync(at('a'), 'x');
     const broken = { ...contentOf('a'), parse: () => assert.fail('no number') };
     assert.equal((await play({ tasks: async ({ query }) => [await query(broken)] })).exitCode, 2);
     assert.match(JSON.stringify(events), /no number/);
@@ -387,6 +388,7 @@ inFolder('conditions in a list of tasks', () => {
   });
 
   it('show that message also after an await', async () => {
+    writeFileSync(at('v'), '');
     await play({
       tasks: async ({ query }) => [!(await query(contentOf('v'))) && fail('no version'), invalid()],
     });

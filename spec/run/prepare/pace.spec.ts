@@ -43,13 +43,13 @@ describe('order', () => {
   });
 
   it('does not change the order of the hosts that roles see as the hosts of the play', async () => {
-    const seen: string[] = [];
+    const seen = new Set<string>();
     const probeSet = role('look', ({ playHosts }) => {
-      seen.push(...playHosts.map(({ name }) => name));
+      seen.add(playHosts.map(({ name }) => name).join());
       return () => [];
     });
     await new Site().run([{ order: 'reverse_sorted', roles: [probeSet()] }]);
-    assert.deepEqual(seen, ['h1', 'h2', 'h3']);
+    assert.deepEqual([...seen], ['h1,h2,h3']);
   });
 });
 

@@ -20,12 +20,15 @@ describe('the word "undefined" in a self-contained role', () => {
   it("does not repeat the step if ts-play's own code has made the task", async () => {
     // As a promise's callback, the factory has no caller outside the library.
     const task = await Promise.resolve({ name: 'x', value: 'undefined' }).then(thing);
-    assert.deepEqual(await runStep(() => [task]), { calls: 1, errors: [] });
+    // One call is the check before the run.
+    assert.deepEqual(await runStep(() => [task]), { calls: 2, errors: [] });
   });
 
   for (const convert of [String, (value: unknown) => String(value).toUpperCase()])
     it(`is an error if the user's code has turned an unset variable into ${convert(undefined)}`, async () => {
-      const { errors } = await runStep((unset) => [thing({ name: 'x', value: convert(unset) })]);
-      assert.match(errors.join(), /absent is not set, but a task uses it as text/);
+      await assert.rejects(
+        runStep((unset) => [thing({ name: 'x', value: convert(unset) })]),
+        /absent is not set, but a task uses it as text/,
+      );
     });
 });

@@ -44,9 +44,9 @@ describe('a playbook that succeeds with an unintended result', () => {
   const plays = (...lists: TaskList[]) => warningsOf(lists.map((list) => ({ tasks: flatTasks(list) })));
   const script = action({ title: 'script', run: sh`:` });
 
-  it('warns if it stores the output of a command that did not run', async () => {
+  it('fails if it stores the output of a command that did not run', async () => {
     const guarded = command({ run: sh`echo token`, creates: root });
-    assert.match(await plays(withResult(guarded, ({ stdout }) => [write(stdout)])), /from an empty stdout/);
+    await assert.rejects(plays(withResult(guarded, ({ stdout }) => [write(stdout)])), /from an empty stdout/);
     assert.equal(
       await plays([
         withResult(guarded, ({ changed, stdout }) => [changed && write(stdout), script]),

@@ -121,6 +121,7 @@ describe('a play in batches', () => {
     const gate: Gate = {
       name: 'g',
       at: ['before'],
+      allow: ['incomplete-query'],
       async check({ query, playHosts }) {
         const question = { name: 'q', script: sh`get x`, parse: ({ stdout }: { stdout: string }) => stdout };
         seen.push([...(await query(playHosts, question))].map(([host, value]) => `${host} ${value}`));

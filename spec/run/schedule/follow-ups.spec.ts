@@ -79,6 +79,6 @@ describe('the warnings about follow-up tasks', () => {
     assert.equal(await codes(task({ on: 'h9' }), 'code'), '0,task-result');
     assert.equal(await codes(task({ on: 'h9' }), 'stdout'), '0');
     assert.equal(await codes(task({ once: true }), 'code'), '0');
-    assert.equal(await codes(command({ run: sh`:`, creates: '/made' }), 'stdout'), '0,task-result');
+    assert.equal(await codes(command({ run: sh`:`, creates: '/made' }), 'stdout'), '2');
   });
 });

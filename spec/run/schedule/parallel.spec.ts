@@ -85,7 +85,7 @@ describe('parallel', () => {
     const { site } = logged(['b'], ['a']);
     const both = { hosts: 'h1,h2' };
     const { exitCode } = await site.run([
-      ...parallel(play('a', { hosts: 'h1' }), [play('b', both), play('c', both)]),
+      ...parallel(play('a', { allow: ['failed-play'] }), [play('b', both), play('c', both)]),
       play('d', both),
     ]);
     assert.equal(exitCode, 2);

@@ -76,12 +76,14 @@ describe('the facts in a play', () => {
     'a step': { roles: [inStep('far')] },
   };
   for (const [reader, play] of Object.entries(readers))
-    it(`of another host reach ${reader}, with one warning if that host is down`, async () => {
+    it(`of another host reach ${reader}, and need allow if that host is down`, async () => {
       const { done, said } = await run(play);
       assert.deepEqual([done, said], ['n-h9|n-h9|n-h9', []]);
       const without = await run(play, ['h9']);
-      assert.equal(without.done, 'none|none|none');
-      assert.match(without.said.join('\n'), /^incomplete-query the facts of h9 can't be read[^\n]*$/);
+      assert.equal(without.done, '||');
+      assert.match(without.said.join(), /^the facts of h9 can't be read/);
+      const allowed = await run({ ...play, allow: ['incomplete-query'] }, ['h9']);
+      assert.deepEqual([allowed.done, allowed.said], ['none|none|none', []]);
     });
 
   it('do not repeat or hide the error of a function that has them', async () => {

@@ -90,7 +90,8 @@ describe('the look-ahead of a play', () => {
       await new Site().run([{ tasks }, { gates, roles: [role('one', counted, asking('a'))()] }]);
       return calls;
     };
-    assert.deepEqual([await callsAfter([]), await callsAfter(things(1))], [2, 3]);
+    // The first call is the check before the run.
+    assert.deepEqual([await callsAfter([]), await callsAfter(things(1))], [3, 4]);
   });
 
   it('is skipped for a single step', async () => {
@@ -282,7 +283,7 @@ describe('the look-ahead of a play', () => {
           }
         }
       });
-      assert.equal(tries, 2);
+      assert.equal(tries, 3);
     });
 
     it('starts several queries before it awaits them', async () => {
@@ -310,12 +311,12 @@ describe('the look-ahead of a play', () => {
       const real = new Latch();
       const { site, result } = await between(async ({ hosts, query }) => {
         calls += 1;
-        if (calls > 1) real.open();
-        await (calls === 1 ? real.opened : othersFirst());
+        if (calls > 2) real.open();
+        await (calls <= 2 ? real.opened : othersFirst());
         await query(hosts, held('x'));
         return () => things(1);
       });
-      assert.equal(calls, 2);
+      assert.equal(calls, 3);
       const asked = site
         .host('h1')
         .batches.flatMap(({ parts }) => parts.filter(({ code }) => code === 'get x'));
@@ -327,17 +328,17 @@ describe('the look-ahead of a play', () => {
       let calls = 0;
       await between((_context) => {
         calls += 1;
-        if (calls === 1) throw new Error('too early');
+        if (calls <= 2) throw new Error('too early');
         return () => things(1);
       });
-      assert.equal(calls, 2);
+      assert.equal(calls, 3);
     });
 
     it('returns a function that throws only in the trial run', async () => {
       let calls = 0;
       await between((_context) => () => {
         calls += 1;
-        if (calls === 1) throw new Error('too early');
+        if (calls <= names.length + 1) throw new Error('too early');
         return things(1);
       });
     });
@@ -359,7 +360,9 @@ describe('the look-ahead of a play', () => {
 
   it('reports an answer that can’t be parsed once', async () => {
     const site = new Site((name, { code }) => (name === 'h2' && code === 'get a' ? { code: 1 } : undefined));
-    const result = await site.run([{ roles: [role('one', asking('a'), asking('a'))()] }]);
+    const result = await site.run([
+      { allow: ['incomplete-query'], roles: [role('one', asking('a'), asking('a'))()] },
+    ]);
     assert.equal(result.exitCode, 2);
     assert.deepEqual(
       site.of('host-failed').map(({ host, error }) => [host, error.what]),
@@ -373,7 +376,7 @@ describe('the look-ahead of a play', () => {
       new Site(undefined, ['h2']),
       new Site((name) => (name === 'h2' ? 'LOSE' : undefined)),
     ]) {
-      const result = await site.run([{ roles }]);
+      const result = await site.run([{ allow: ['incomplete-query'], roles }]);
       assert.equal(result.exitCode, 4);
       assert.deepEqual(
         site.of('unreachable').map(({ host }) => host),
@@ -395,7 +398,7 @@ describe('the look-ahead of a play', () => {
     const reached = await new Site().run([{ roles }]);
     assert.deepEqual(seen, ['h9,old', 'h9,old']);
     const site = new Site(undefined, ['h9']);
-    const result = await site.run([{ roles }]);
+    const result = await site.run([{ allow: ['incomplete-query'], roles }]);
     for (const { exitCode, hosts } of [reached, result])
       assert.deepEqual([exitCode, Object.keys(hosts)], [0, names]);
     assert.equal(seen.at(-1), '');
@@ -455,7 +458,12 @@ describe('the look-ahead of a play', () => {
     const site = new Site((_, { id }) =>
       id === 'apply' ? { code: 1, stderr: password } : `saw ${password}`,
     );
-    const result = await site.run([{ roles: [role('one', telling)(), role('two', telling)()] }]);
+    const result = await site.run([
+      {
+        allow: ['script-quoting', 'secret-argument'],
+        roles: [role('one', telling)(), role('two', telling)()],
+      },
+    ]);
     assert.ok(site.of('warning').some(({ text }) => text.includes('saw ***')));
     assert.ok(site.of('task').some(({ task }) => task === 'set ***'));
     assert.doesNotMatch(JSON.stringify([site.events, result]), /hunter22/);

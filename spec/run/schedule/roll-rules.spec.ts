@@ -83,7 +83,7 @@ describe('the rules of batches', () => {
       'acd',
     ],
     [
-      { failing: 'a', unreachable: 'c', play: { maxFailed: 2, ...fatal } },
+      { failing: 'a', unreachable: 'c', play: { maxFailed: 2, ...fatal, allow: ['change-after-failure'] } },
       'before(ab) ab2 undo(ab) between(c) then c1 undo(c) between(d) then d0 after(once)',
       false,
       'ac',

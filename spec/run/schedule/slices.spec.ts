@@ -187,7 +187,8 @@ describe('a slice of a batch', () => {
         return () => [];
       })();
       await inSlice({ roles: [...roles, reader] }, runBatch, { options: { check } });
-      assert.deepEqual([seen[0], seen.at(-1)], [false, !check]);
+      // The first call is the check before the run.
+      assert.deepEqual([seen[1], seen.at(-1)], [false, !check]);
     }
   });
 });

@@ -54,7 +54,7 @@ describe('the check of steps without hosts', () => {
     [
       'a list item without a name',
       [users({ users: [{ username: 'bob' }] })],
-      /name of task group is undefined/,
+      /users.0.name is read, but not set/,
     ],
     ['a conflict between roles', conflicting, /two tasks want different states of thing x/],
   ] as const)
@@ -139,13 +139,7 @@ describe('the check of steps without hosts', () => {
       };
     };
 
-    it('warns in a check', async () => {
-      const { warnings } = await check(playOf());
-      assert.deepEqual(
-        warnings.map(({ code }) => code),
-        ['early-error'],
-      );
-    });
+    it('is rejected by a check', () => assert.rejects(check(playOf()), { why: /early-error/ }));
 
     it('needs a declaration', async () => {
       await assert.rejects(new Site().run([playOf()]), /two tasks want/);
@@ -155,11 +149,14 @@ describe('the check of steps without hosts', () => {
     });
   });
 
-  it('lets a function read a file that an earlier task writes', async () => {
+  it('lets a function read a file that an earlier task writes, if the play allows early-error', async () => {
     const [version, out] = [join(folder, 'version'), join(folder, 'out')];
     const read = () => (existsSync(version) ? readFileSync(version, 'utf8') : 'none');
     const tasks = () => [file({ path: out, content: '2' }), file({ path: out, content: read() })];
-    const playbook = playbookOf({ tasks: [file({ path: version, content: '2' })] }, { tasks });
+    const playbook = playbookOf(
+      { tasks: [file({ path: version, content: '2' })] },
+      { allow: ['early-error'], tasks },
+    );
     const local = parseInventory('web: { hosts: { here: { ansible_connection: local } } }', 'hosts.yml');
     assert.equal((await run(playbook, { inventory: local })).exitCode, 0);
     assert.equal(readFileSync(out, 'utf8'), '2');

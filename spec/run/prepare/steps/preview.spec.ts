@@ -57,7 +57,7 @@ describe('the calls of a step with a context', () => {
     for (const { roles } of both) await new Site().run([{ roles }]);
     assert.deepEqual(
       both.map(({ log }) => log.join()),
-      ['call,3,call,3', 'call,3'],
+      ['call,call,3,call,3', 'call,3'],
     );
   });
 
@@ -90,7 +90,7 @@ describe('the calls of a step with a context', () => {
       };
     });
     await new Site().run([{ hosts: 'h1', roles: [use()] }]);
-    assert.deepEqual(log, [{}, 'h1']);
+    assert.deepEqual(log, [{}, 'h1', {}, 'h1']);
   });
 
   it("find an unset variable that the step's function reads from the context", async () => {
@@ -122,8 +122,8 @@ describe('a skipped tag that only a step with a context could have', () => {
     return [exitCode !== 0, site.host('h1').done.length, codes[0]];
   }
 
-  it('stops the step that has the intended tag', async () => {
-    assert.deepEqual(await outcome({ roles: [tagged('reset')] }, 'rest'), [true, 0, 'unknown-tag']);
+  it('is rejected before the run if the step needs no host', async () => {
+    await assert.rejects(outcome({ roles: [tagged('reset')] }, 'rest'), /has the tag "rest"/);
   });
 
   it('is rejected before the run if a similar tag is known', async () => {

@@ -99,7 +99,7 @@ describe('a role with Ansible’s files', () => {
 
   it('sees no typo in a variable that is set beside the similar one', async () => {
     const web = role(() => 0)();
-    assert.match((await check(web, 'web_ports: []')).join(), /did you mean "web_port"/);
+    await assert.rejects(check(web, 'web_ports: []'), /did you mean "web_port"/);
     assert.deepEqual(await check(web, 'web_ports: [], web_port: 1'), []);
   });
 
@@ -184,14 +184,11 @@ describe('a role with Ansible’s files', () => {
     assert.deepEqual(await check(role(() => {})(), 'web_site: 2'), []);
   });
 
-  it('warns about a variable that is almost its own, and refuses one in the playbook', async () => {
+  it('refuses a variable that is almost its own, in the inventory and in the playbook', async () => {
     const web = role(() => {});
-    const [warning, ...others] = await check(
-      web({ web_user: 'x', web_other: 1 }),
-      'web_prot: 1, web_host: a',
-    );
-    assert.match(warning ?? '', /web_prot .*hosts\.yml:3.*did you mean "web_port"/);
-    assert.deepEqual(others, []);
+    const use = web({ web_user: 'x', web_other: 1 });
+    assert.deepEqual(await check(use, 'web_host: a'), []);
+    await assert.rejects(check(use, 'web_prot: 1'), /web_prot .*hosts\.yml:3.*did you mean "web_port"/);
     await assertRefused(() => check(web({ web_prot: 1 })), { what: 'unknown variable web_prot' });
   });
 

@@ -116,8 +116,8 @@ describe('the lock of a playbook @ci', () => {
   it('is taken while the shell opens, without a round trip of its own', async () => {
     const tripsWithLockOn = async (hosts: string) =>
       (await start('a', { lock: { name: 'spec', hosts } }).result).hosts['h2']?.roundTrips;
-    // One probe set and one change. A host without the lock is also asked for earlier runs.
-    assert.deepEqual([await tripsWithLockOn('h2'), await tripsWithLockOn('h1')], [2, 3]);
+    // One probe set, one change and the test of a new login. A host without the lock is also asked for earlier runs.
+    assert.deepEqual([await tripsWithLockOn('h2'), await tripsWithLockOn('h1')], [3, 4]);
   });
 
   it('lets two waiting runs take turns, even if each reaches another host first', async () => {
