@@ -17,7 +17,8 @@ interface Frame {
 }
 
 const ENGINE = [join(packageRoot, 'dist', '/'), join(packageRoot, 'lib', '/')];
-const LIBRARY = ['lib', 'dist/lib', 'dist/roles', 'dist/bundle'].map((folder) =>
+/** With `--enable-source-maps`, a stack names the sources. */
+const LIBRARY = ['lib', 'roles', 'dist/lib', 'dist/roles', 'dist/bundle'].map((folder) =>
   join(packageRoot, folder, '/'),
 );
 /** By file: many hosts may fail at one place. */

@@ -30,7 +30,7 @@ describe('ts-play drift @ci', () => {
     assert.equal(code, 2, stderr);
     assert.match(stdout, /^one\n {2}file \S+motd: absent → present\n/);
     // The second line is compared with the file after the first one.
-    assert.match(stdout, /b=1: differs\n---.*\n\+\+\+.*\n@@.*\n a=1\n\+b=1\n/);
+    assert.match(stdout, /b=1: differs\n(?: .*\n)*---.*\n\+\+\+.*\n@@.*\n a=1\n\+b=1\n/);
     assert.doesNotMatch(stdout, /every time|reload/);
     assert.match(stdout, /\n1 host, 1 with drift, \S+ s\n$/);
     assert.throws(() => readFileSync(`${place.folder}/motd`));

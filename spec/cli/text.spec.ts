@@ -31,9 +31,9 @@ const port = (name: string) => line({ path: at(name), match: '^port=', line: 'po
 export default definePlaybook({ plays: [
   { name: 'a', hosts: 'all', tasks: () => [
     ...['later', 'closed', 'named'].map(port),
-    file({ path: at('whole'), content: 'login ' + secret('canary-6').reveal() }),
+    file({ path: at('whole'), content: 'login ' + secret('canary-6').reveal(), mode: '0644' }),
   ] },
-  { name: 'b', hosts: 'all', tasks: () => [line({ path: at('later'), match: '^login', line: 'login canary-7', secret: true })] },
+  { name: 'b', hosts: 'all', tasks: () => [line({ path: at('later'), match: '^login', line: 'login canary-7', secret: true, mode: '0644' })] },
 ] });`,
     });
     for (const name of ['later', 'named', 'run.html']) chmodSync(place.path(name), 0o644);

@@ -61,7 +61,7 @@ const install = defineTask({
   apply: () => sh\`echo default >\${conf}; echo zsh >>\${shells}\`,
 });
 export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: [
-  template({ path: keys, source: 'keys.j2', vars: { key: secret('k7-example') } }),
+  template({ path: keys, source: 'keys.j2', vars: { key: secret('k7-example') }, mode: '0600' }),
   install({}), file({ path: conf, content: 'ours' }), line({ path: shells, line: 'own' }),
 ] }, { name: 'later', hosts: 'all', tasks: () => [
   file({ path: conf + '2', content: String(existsSync(conf + '.surprise') && existsSync(conf)) }),
@@ -152,7 +152,7 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: ({ var
     ]);
   });
 
-  it('is applied if an earlier release stored no hashes for these tasks', async () => {
+  it('asks for a new plan if an earlier release stored no hashes for these tasks', async () => {
     const text = readFileSync(place.path('plan.json'), 'utf8');
     const earlier: unknown = JSON.parse(text, (key, value) => {
       if (key === 'build') return 'earlier';
@@ -160,7 +160,7 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: ({ var
     });
     place.write({ 'earlier.json': JSON.stringify(earlier) });
     const { code, stdout, stderr } = await place.run('apply', 'earlier.json');
-    assert.equal(code, 0, stdout + stderr);
-    assert.equal(read('conf'), 'port 80');
+    assert.equal(code, 2, stdout + stderr);
+    assert.match(stdout + stderr, /make a new plan/);
   });
 });

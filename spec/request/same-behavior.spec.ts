@@ -66,6 +66,31 @@ export default { plays: [{ name: 'p', hosts: 'all', ${fields} }] };`,
       assert.match(warnings.map(({ text }) => text).join(), /first.*,.*second/);
     });
 
+  for (const [name, text] of Object.entries({
+    'ts-play.config.json': '{ "strict": 4 }',
+    'ts-play.config.mjs': 'export default { strict: 4 };',
+    'ts-play.config.ts': "import { defineConfig } from 'ts-play';\nexport default defineConfig({ strict: 4 });",
+  }))
+    it(`points to the changelog for the removed setting strict in a new ${name}`, async () => {
+      place.dispose();
+      place = new Workplace();
+      place.write({ hosts: 'here ansible_connection=local\n', out: 'old', [name]: text });
+      writePlay("tasks: [write('new')]");
+      const { code, stderr } = await place.run('site.mjs', '-i', 'hosts');
+      assert.deepEqual([code, read('out')], [1, 'old'], stderr);
+      assert.match(stderr, /unknown setting "strict".*CHANGELOG\.md/s);
+    });
+
+  it('points to the changelog for the removed option strict', async () => {
+    writePlay("tasks: [write('new')]");
+    const [cwd, removed] = [place.folder, { strict: 4 }];
+    const playbook = await loadPlaybook(place.path('site.mjs'));
+    const error = { kind: 'input', what: /strict/, next: /CHANGELOG\.md/ };
+    await assert.rejects(run(playbook, { cwd, inventory: 'hosts', ...removed }), error);
+    await assert.rejects(runRequest({ ...request, ...removed }, { cwd }), error);
+    assert.equal(read('out'), 'old');
+  });
+
   it('resumes a run whose stored request has the removed setting strict', async () => {
     writePlay(
       `tasks: [t.action({ title: 'ready', run: t.sh\`test -e ${place.path('ready')}\` }), write('new')]`,

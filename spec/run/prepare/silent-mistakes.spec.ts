@@ -114,11 +114,11 @@ describe('a playbook that succeeds with an unintended result', () => {
     assert.equal(await warningsOf(local, { limit: 'one,localhost' }), '');
   });
 
-  it('warns if a boundary of replace does not match', async () => {
+  it('fails if a boundary of replace does not match', async () => {
     writeFileSync(path, '[a]\nx=2\n');
     const edit = (bounds: object) => plays([replace({ path, match: 'x=1', with: 'x=2', ...bounds })]);
-    assert.match(await edit({ after: 'b' }), /"after" does not match/);
-    assert.match(await edit({ after: 'a', before: 'b' }), /"before" does not match/);
+    await assert.rejects(edit({ after: 'b' }), /"after" does not match/);
+    await assert.rejects(edit({ after: 'a', before: 'b' }), /"before" does not match/);
     assert.equal(await edit({ after: 'a' }), '');
   });
 
@@ -128,6 +128,6 @@ describe('a playbook that succeeds with an unintended result', () => {
       assert.throws(() => withMode(mode), new RegExp(`mode is the number ${mode}`));
     for (const mode of [644, 755, 640, 600, 400, 440, 444, 500, 2775, 1777])
       assert.deepEqual(withMode(mode).warnings, []);
-    assert.match(withMode(0o777).warnings?.join() ?? '', /as a string: '0777'/);
+    assert.throws(() => withMode(0o777), { next: /as a string: '0777'/ });
   });
 });

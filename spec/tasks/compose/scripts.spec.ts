@@ -149,8 +149,10 @@ describe('the scripts of compose @ci', function () {
     const tasks = [file({ path: world().at('compose.yaml'), content: '1' }), compose({ path: world().root })];
     const { exitCode, said, events } = await world().play(tasks, { connect });
     assert.doesNotMatch(read('calls'), / up /);
-    assert.match(said, /the variable NAME /);
+    assert.match(said, /reads the text after a \$ as an unset variable/);
     assert.deepEqual([exitCode, JSON.stringify(events).includes('Tr0ub4dor')], [2, false]);
+    writeFileSync(`${world().top}/warnings`, warnings[0] ?? '');
+    assert.match((await world().play(tasks, { connect })).said, /the variable NAME /);
   });
 
   it('pass a password through stdin, delete it, and start nothing after a failed pull', async () => {

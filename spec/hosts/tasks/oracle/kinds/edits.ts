@@ -63,6 +63,7 @@ export const replaceKind: Kind = {
   deliberate: {
     ...replacing,
     'an edit that is not idempotent is rejected': refusal(/a second run would change/),
+    '`replace` fails if `after` or `before` does not match': refusal(/"(after|before)" does not match/),
   },
 };
 
