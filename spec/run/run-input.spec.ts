@@ -86,7 +86,7 @@ describe('the secrets of a run', () => {
         text: { before: `a ${password}\n`, after: 'b\n', path: '/f' },
       },
     ],
-    apply: () => sh`login ${secret(password)}`,
+    apply: () => sh`echo ${secret(password)} | login`,
   });
 
   it('are in no event and no result, even if hosts and tasks print them', async () => {
