@@ -12,7 +12,7 @@ const RESULTS =
   `AnsibleConfig ExtraVars Health Inventory InventoryEdit InventoryHost Pending RecordedRun Report RoleSource RoleUse
   RunEvent RunResult Source Task`.split(/\s+/);
 /** Interfaces that an extension implements, and JSON Schema. In them, the presence of a key has a meaning. */
-const DEFINITIONS = ['ConnectionType', 'TaskType', 'SecretSource', 'VarsSchema'];
+const DEFINITIONS = ['ConnectionType', 'Resource', 'TaskType', 'SecretSource', 'VarsSchema'];
 const OVERLOADED = ['runRequest', 'savePlan', 'loadProject', 'runOnTemporal', 'startOnTemporal'];
 
 const PROGRAM = `
