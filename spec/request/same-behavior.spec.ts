@@ -69,7 +69,8 @@ export default { plays: [{ name: 'p', hosts: 'all', ${fields} }] };`,
   for (const [name, text] of Object.entries({
     'ts-play.config.json': '{ "strict": 4 }',
     'ts-play.config.mjs': 'export default { strict: 4 };',
-    'ts-play.config.ts': "import { defineConfig } from 'ts-play';\nexport default defineConfig({ strict: 4 });",
+    'ts-play.config.ts':
+      "import { defineConfig } from 'ts-play';\nexport default defineConfig({ strict: 4 });",
   }))
     it(`points to the changelog for the removed setting strict in a new ${name}`, async () => {
       place.dispose();

@@ -5,8 +5,8 @@ import { OPTIONS } from '../../model/arguments/task-arguments.ts';
 import { forKey, forModule } from '../../model/mistakes/ansible-names.ts';
 import { SHAPES } from '../../tasks/support/argument-shapes.ts';
 import { adviceFor } from '../../util/kinds.ts';
-import { settingNames } from '../settings.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
+import { settingNames } from '../settings.ts';
 import type { Complaint, Rule } from './advice.ts';
 
 /** The keys of a task's arguments, by the name of its function. */

@@ -37,8 +37,7 @@ describe('user', () => {
     const of = (expires: string | number) => assess({ expires }, `${ann}\nexpires `);
     for (const date of [20301231, '20301231']) assert.equal(of(date).changes[0]?.to, '2030-12-31');
     for (const right of [20301231, 1924905600, 1, -1, 'never']) assert.deepEqual(of(right).warnings, []);
-    for (const mistake of [2030, 22279, 20300231, 31122030])
-      assert.throws(() => of(mistake), /means 1970-/);
+    for (const mistake of [2030, 22279, 20300231, 31122030]) assert.throws(() => of(mistake), /means 1970-/);
   });
 
   it('never sets the expiry to day 0, which some programs read as never', () => {
