@@ -179,7 +179,7 @@ export default definePlaybook({ examples: ['${example}'], plays: [{ name: 'p', h
     ['help undoo', 'did you mean ts-play undo?'],
     ['-i inventory.yml undo', 'undo must be the first argument'],
     ['-v ping all', 'ping must be the first argument'],
-    ['undo --resume 1', '--resume does not select the run'],
+    ['undo --resume 1', "unknown option '--resume'"],
     ['apply plan.json --dry-run', 'no option for a dry run'],
     ['site.ts --dry-run', '--check'],
     ['undo --dry-run', '--check'],

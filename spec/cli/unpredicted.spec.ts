@@ -78,18 +78,14 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: [
     assert.throws(() => read('conf2'), /ENOENT/);
   });
 
-  const asOfEarlierRelease = (plan: string) =>
-    plan
-      .replace(/"build":"\w+"/, '"build":"other"')
-      .replaceAll(',"dependsOn":["install"]', '')
-      .replace('+policy new', '+policy *** (changed)');
-  for (const [name, convert] of [
-    ['this', String],
-    ['an earlier', asOfEarlierRelease],
+  const asOfEarlierRelease = (plan: string) => plan.replace(/"build":"\w+"/, '"build":"other"');
+  for (const [name, convert, refusal] of [
+    ['this', String, /the host is not as it was/],
+    ['an earlier', asOfEarlierRelease, /the plan does not match.*make a new plan/s],
   ] as const)
     it(`is applied if ${name} release has made it, unless the host or a template has changed`, async () => {
       place.write({ 'plan.json': convert(read('plan.json')), shells: 'hotfix\n' });
-      assert.match((await place.run('apply', 'plan.json')).stdout, /the host is not as it was/);
+      assert.match((await place.run('apply', 'plan.json')).stdout, refusal);
       const source = read('keys.j2');
       place.write({ shells: 'sh\n', 'keys.j2': source.replace('new', 'other') });
       assert.notEqual((await place.run('apply', 'plan.json')).code, 0);

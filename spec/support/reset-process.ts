@@ -3,6 +3,7 @@ import { askUnderway, readUnderway } from '../../lib/host/lease/apply-record.ts'
 import { attempts } from '../../lib/util/attempts.ts';
 import { reportLateWarnings } from '../../lib/util/late-warnings.ts';
 import { sharedValue } from '../../lib/util/shared.ts';
+import { secretArguments } from '../../lib/util/shell/secret-arguments.ts';
 import { defaultVaultOptions, useVaultPasswords } from '../../lib/vault/current.ts';
 
 /** The runner calls this after each spec file, so that the order of the files in a worker does not matter. */
@@ -10,6 +11,8 @@ export async function resetProcess(): Promise<void> {
   await waitForAbandonedLeases();
   // Warnings about scripts that no run has reported would appear in the next run.
   reportLateWarnings(() => {});
+  // A spec that calls `prepareRun` outside of a run has set this for the whole process.
+  delete secretArguments.ofRun().refuse;
   if (defaultVaultOptions() === undefined) return;
   await useVaultPasswords({});
   // Even an empty default vault takes precedence over the passwords in the environment.

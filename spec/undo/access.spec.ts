@@ -7,7 +7,8 @@ describe('undo of permissions @ci', () => {
   const world = eachWorld();
   beforeEach(() => void world().sh('mkdir -m 755 d; echo user=a >d/f; chmod 644 d/f'));
   const chmod = (name: string, mode: string) => permissions({ path: world().at(name), mode });
-  const addSecret = () => line({ path: world().at('d/f'), line: secret('password=hunter-1'), secret: true });
+  const addSecret = (mode?: string) =>
+    line({ path: world().at('d/f'), line: secret('password=hunter-1'), secret: true, mode });
   const modeOf = (name: string) => world().sh(`stat -c %a ${name}`);
 
   for (const force of [false, true])
@@ -33,7 +34,7 @@ describe('undo of permissions @ci', () => {
   else leftOut('the owner of a secret file', 'needs root');
 
   it('keeps the mode of the directory that protects a secret', async () => {
-    await world().change([chmod('d', '0700'), addSecret()]);
+    await world().change([chmod('d', '0700'), addSecret('0644')]);
     assert.deepEqual([(await world().undo()).exitCode, modeOf('d')], [2, '700']);
   });
 

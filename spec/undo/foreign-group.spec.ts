@@ -18,6 +18,7 @@ import { asNobody, eachWorld, IS_ROOT, rewriting } from './world.ts';
     }
 
     it('leaves nothing for undo after it restored a secret file', async () => {
+      world().sh('chmod 660 f');
       await revert(file({ path: world().at('f'), content: 'hunter-1', secret: true }));
       const { exitCode, said } = await world().undo({}, { connect });
       assert.deepEqual([exitCode, world().sh('cat f')], [0, 'old'], said);

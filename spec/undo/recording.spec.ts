@@ -39,7 +39,7 @@ describe('the footprint of a change @ci', () => {
       assert.equal(scopes([{ state }]), scope);
       assert.equal(scopes([{ state }], { secret: true }), scope.replace('c', 's').replace('C', 'S'));
     }
-    assert.equal(scopes([{ state: 'absent' }], { backup: true }), 'C+,b+');
+    assert.equal(scopes([{ state: 'x' }], { backup: true }), 'C+,b+');
     assert.equal(scopes([{}, { state: 'x' }, {}]), 'C+');
     assert.equal(scopes([{}], {}, file({ path: '/f', content: '', follow: false })), 'a');
   });

@@ -111,6 +111,6 @@ describe('what file decides', () => {
     assert.deepEqual(shown(has('old')), { before: 'old', after: 'new', path });
     assert.deepEqual(shown('absent'), { before: '', after: 'new', path });
     assert.equal(shown(has('\0')), undefined);
-    assert.equal(shown(has('old'), { content: new Secret('new'), mode: '0644' }), undefined);
+    assert.equal(shown(has('old'), { content: new Secret('new'), mode: '0640' }), undefined);
   });
 });
