@@ -67,14 +67,15 @@ export default { plays: [${plays}] };`,
     assert.match(output, /unsliced .* other values on a worker of the task queue "west"/);
   });
 
-  it("warns if the first worker's inventory lists fewer hosts than the client's", async () => {
+  it("changes nothing if the first worker's inventory lacks a host of the client's", async () => {
     const cloud = readFileSync(join(fleet().project, 'cloud'), 'utf8');
     fleet().write({
       cloud: `${cloud.trimEnd()} | if [ "$WORKER" = main ]; then sed 's/,"w2"//'; else cat; fi\n`,
     });
-    const { output } = await submit(`{ name: 'east', hosts: 'e1', tasks: [log('e1')] }`).ended;
+    const { code, output } = await submit(`{ name: 'east', hosts: 'e1', tasks: [log('e1')] }`).ended;
     fleet().write({ cloud });
-    assert.match(output, /warning: the run and its groups omit 1 host of your inventory/);
+    assert.deepEqual([code, fleet().lines('log')], [1, []], output);
+    assert.match(output, /lacks hosts of your inventory: w2/);
   });
 
   it('leaves all slices to the worker whose process id the run has', async () => {
