@@ -170,11 +170,11 @@ export function diff(project: Project, want: ComposeWant): readonly Change[] {
 }
 
 /** Without a declaration, such a service would get another image than its files ask for. */
-function checkImages({ services, details }: Project, { state, pull, build }: ComposeWant): void {
-  for (const { name, isPulled, pullPolicy = 'missing' } of state === 'absent' ? [] : services) {
-    if (build === undefined && details.traits[name]?.isBuildOutdated)
+function checkImages({ services }: Project, { state, pull, build }: ComposeWant): void {
+  for (const { name, isBuilt, isPulled, pullPolicy = 'missing' } of state === 'absent' ? [] : services) {
+    if (build === undefined && isBuilt)
       throw new Error(
-        `the image of service ${name} was built with other build settings than the files have now: set build to 'always', or to 'missing' to keep the image`,
+        `service ${name} has a build context, whose changes only a build detects: set build to 'always', or to 'missing' to keep an existing image`,
       );
     if (pull === undefined && isPulled && !['missing', 'if_not_present', 'never'].includes(pullPolicy))
       throw new Error(`the pull_policy of service ${name} has no effect: set pull to 'always' or 'missing'`);

@@ -38,7 +38,7 @@ export interface ComposeWant {
   readonly preStop?: Readonly<Record<string, string>> | undefined;
   /** `always` pulls in every run, for tags that move. Default `'missing'`. */
   readonly pull?: 'missing' | 'always' | undefined;
-  /** `always` builds in every run, so that a changed build context takes effect. Default `'missing'`. */
+  /** Required if a service has a build context. `always` builds in every run, so that a changed context takes effect. `missing` keeps an existing image. */
   readonly build?: 'missing' | 'always' | undefined;
   /** Registry credentials, as in `[{ registry: 'ghcr.io', user, password }]`. They are deleted from the host after the change. */
   readonly logins?: readonly RegistryLogin[] | undefined;

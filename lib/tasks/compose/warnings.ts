@@ -50,13 +50,10 @@ function rollingWarnings(project: Project, want: ComposeWant, rule: MarkRule): r
   ];
 }
 
-/** Asks for a declaration where a service may change in a way that the probe can't see. */
 function imageWarnings({ services, details }: Project, { build }: ComposeWant): readonly string[] {
-  return services.flatMap(({ name, isBuilt }) => {
-    if (details.traits[name]?.isBuildOutdated && build !== 'always')
-      return `the image of service ${name} was built with other build settings than the files have now: set build to 'always'`;
-    return isBuilt && build === undefined
-      ? `service ${name} is built only if its image is missing: set build to 'always' or 'missing'`
-      : [];
-  });
+  return services.flatMap(({ name }) =>
+    details.traits[name]?.isBuildOutdated && build !== 'always'
+      ? `the image of service ${name} was built with other build settings than the files have now: set build to 'always'`
+      : [],
+  );
 }

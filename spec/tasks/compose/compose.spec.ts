@@ -222,8 +222,11 @@ describe('compose', () => {
 
   it('asks for a declaration if images may change unnoticed', () => {
     const services = { web: { build: {} }, db: { image: 'db:1', pull_policy: 'always' } };
-    assert.throws(() => assess(services, []), /pull_policy of service db has no effect: set pull to /);
-    assert.match(String(assess(services, [], { pull: 'missing' }).warnings), /set build to /);
+    assert.throws(
+      () => assess(services, [], { build: 'missing' }),
+      /pull_policy of service db has no effect: set pull to /,
+    );
+    assert.throws(() => assess(services, [], { pull: 'missing' }), /service web .*: set build to /);
     assert.deepEqual(assess(services, [], { build: 'missing', pull: 'always' }).warnings, []);
   });
 
