@@ -1,7 +1,7 @@
 // systemd keeps the units that it has loaded, so a changed unit file has no effect until systemd is reloaded.
 
 import type { ApplyOptions } from '../../host/session-options.ts';
-import { notifies } from '../../model/handler.ts';
+import { handlerTask, notifies } from '../../model/handler.ts';
 import type { Resource, ResourceKinds } from '../../model/resources/resource.ts';
 import { strictFailure } from '../../model/results/strict.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -19,18 +19,31 @@ const FAILED = 'reload failed: ';
  * later task fails or the controller is lost. A self-contained role chooses the time of its reloads.
  */
 export function unitReload(entries: readonly Entry[], step: HostStep): ApplyOptions['atExit'] {
-  const scripts = (step.isSelfContained ? [] : entries).flatMap((entry) =>
+  const reloads = (step.isSelfContained ? [] : entries).flatMap((entry) =>
     (entry.task.resources ?? []).flatMap((resource) => {
       const found = canChangeUnit(resource) && UNIT_PATH.exec(resource.id)?.groups;
       if (!found || isReloadedLater(entry, found['unit'], step)) return [];
-      return found['scope'] === 'system' ? reloadSystem : reloadUsers(found['home']);
+      return {
+        task: entry.task,
+        script: found['scope'] === 'system' ? reloadSystem : reloadUsers(found['home']),
+      };
     }),
   );
-  if (scripts.length === 0) return undefined;
+  const [first] = reloads;
+  if (!first) return undefined;
+  const all = lines(...new Map(reloads.map(({ script }) => [script.reveal(), script])).values());
+  // The next run finds the files unchanged, so a failed reload stays on the host as a pending handler.
+  const script = lines(sh`reload() { "$@" daemon-reload; }`, all);
+  const pending = handlerTask('unit files', { name: 'daemon-reload', script });
   return {
     script: lines(
-      sh`reload() { error=$("$@" daemon-reload 2>&1) || printf '%s%s\n' ${FAILED} "$error"; }`,
-      ...new Map(scripts.map((script) => [script.reveal(), script])).values(),
+      sh`is_pending=
+reload() { error=$("$@" daemon-reload 2>&1) || { is_pending=1; printf '%s%s\n' ${FAILED} "$error"; }; }`,
+      all,
+      step.isFatal?.('daemon-reload-failed') &&
+        sh`if [ -n "$is_pending" ]; then
+${pending.mark(first.task, 'reload', step.playbook)}
+fi`,
     ),
     onNotice(text) {
       if (text.startsWith(FAILED)) step.list.reloadError = text.slice(FAILED.length);

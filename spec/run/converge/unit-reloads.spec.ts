@@ -130,10 +130,22 @@ esac`;
     assert.match(world.sh(`ls ${world.top}`), /seen/);
   });
 
-  it('fails the host if the reload fails, unless that is allowed', async () => {
+  it('fails the host if the reload fails', async () => {
     world.sh(`: >${world.top}/broken`);
     assert.match(await reloads([file(job)]), /^failed: systemd could not be reloaded .*no bus/);
-    const tasks = [file({ ...job, content: 'newer' })];
+  });
+
+  it('leaves a failed reload pending, so that the next run does not succeed without it', async () => {
+    world.sh(`: >${world.top}/broken`);
+    await reloads([file(job)]);
+    world.sh(`rm ${world.top}/broken`);
+    assert.match(await reloads([file(job)]), /^failed: the handler "daemon-reload" .* is pending/);
+  });
+
+  it('accepts a failed reload that is allowed, also in the next run', async () => {
+    world.sh(`: >${world.top}/broken`);
+    const tasks = [file(job)];
     assert.equal(await reloads(tasks, { tasks, allow: ['daemon-reload-failed'] }), '');
+    assert.equal(await reloads(tasks), '');
   });
 });
