@@ -61,8 +61,8 @@ export interface Submission {
   readonly request: RunRequest;
   /** Whether a client has checked the tasks and the connections of all hosts. */
   readonly isChecked?: boolean;
-  /** The number of hosts in the client's inventory. */
-  readonly hostCount?: number;
+  /** The packed names of the hosts in the client's inventory. */
+  readonly hostNames?: string;
   /** Default: that of the first worker. */
   readonly fingerprint?: Fingerprint;
   /** The packed digests of the tasks, as the client has evaluated them. */

@@ -87,7 +87,7 @@ export async function submit(
     version: VERSION,
     request: sent,
     isChecked,
-    ...(isChecked && { hostCount: options.inventory.hosts.size }),
+    ...(isChecked && { hostNames: pack([...options.inventory.hosts.keys()]) }),
     defaultQueue: queue ?? DEFAULT_QUEUE,
     fingerprint: await fingerprintOf(sent, prepared && (await buildsOf(prepared))),
     values: prepared && packValues(await valuesOf(prepared)),

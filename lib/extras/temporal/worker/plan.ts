@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import type { Inventory } from '../../../inventory/inventory.ts';
 import type { RunEvent } from '../../../model/results/events.ts';
 import type { RunRequest } from '../../../model/results/run-request.ts';
 import { strictError } from '../../../model/results/strict.ts';
@@ -9,11 +10,10 @@ import { type PreparedRun, prepareRun } from '../../../run/prepare/prepare.ts';
 import { Cause } from '../../../util/cause.ts';
 import { inputError } from '../../../util/errors.ts';
 import { runRedactor } from '../../../util/secrets/redact.ts';
-import { plural } from '../../../util/text/plural.ts';
 import { someOf } from '../../../util/text/some-of.ts';
 import { codeOf } from '../fingerprint.ts';
 import { BY_NAME, type Planned, type Submission, type Ticket } from '../protocol.ts';
-import { pack, seal } from '../sealed.ts';
+import { pack, seal, unpack } from '../sealed.ts';
 import { firstDifference, packValues } from '../values.ts';
 import { traitsOf } from './code/traits.ts';
 import { packHostList } from './host-list.ts';
@@ -41,7 +41,7 @@ export async function plan(
     isChecked = false,
     defaultQueue,
     slice,
-    hostCount = 0,
+    hostNames,
   }: Submission,
   workflowQueue: string,
   key: string,
@@ -49,6 +49,7 @@ export async function plan(
   refuseRecords(request);
   const { variables } = run.inputs;
   const job = await run.open(request, given);
+  if (hostNames) requireHosts(unpack(hostNames), job.options.inventory, run.worker);
   // The keys of other zones may be missing here.
   const prepared = await run.inputs.observe('prepare', () =>
     prepareRun(job.playbook, withEarlierRuns({ ...job.options, designOnly: true }, { failed }), isChecked),
@@ -85,7 +86,6 @@ export async function plan(
   for (const event of [
     runEvent(outline.hosts.length > MOST_NAMED ? { ...prepared, plays: [] } : prepared),
     ...prepared.warnings.events,
-    ...inventoryWarnings(hostCount - job.options.inventory.hosts.size, workflowQueue),
     ...(isChecked ? routeWarnings(prepared) : []),
     ...parallelismWarnings(outline, slice).map(
       (text) => ({ type: 'warning', code: 'temporal-parallelism', text }) as const,
@@ -112,10 +112,16 @@ function refuseRecords(request: RunRequest): void {
     });
 }
 
-function inventoryWarnings(missing: number, queue: string): readonly RunEvent[] {
-  if (missing <= 0) return [];
-  const text = `the run and its groups omit ${plural(missing, 'host')} of your inventory, because the inventory on the worker of queue ${queue} lists fewer hosts`;
-  return [{ type: 'warning', code: 'temporal-inventory', text }];
+/** The first worker fixes the hosts and groups of the run. */
+function requireHosts(ofClient: readonly string[], { hosts }: Inventory, worker: string): void {
+  const missing = ofClient.filter((name) => !hosts.has(name));
+  if (missing.length > 0)
+    throw inputError(
+      `the inventory of worker ${worker} lacks hosts of your inventory: ${someOf(missing, 5)}`,
+      {
+        next: 'give the inventory source the same settings and credentials on the worker, and run again',
+      },
+    );
 }
 
 function routeWarnings({ contacted, connections }: PreparedRun): readonly RunEvent[] {
