@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { link, type Task, tree } from '../../lib/index.ts';
-import { eachWorld, itWithBusyBox, withBusyBox } from './world.ts';
+import { spawnSync } from 'node:child_process';
+import { file, link, type Task, tree } from '../../lib/index.ts';
+import { busyBox, eachWorld, itWithBusyBox, rewriting, withBusyBox } from './world.ts';
 
 describe('undo with BusyBox @ci', () => {
   const world = eachWorld();
@@ -32,5 +33,25 @@ describe('undo with BusyBox @ci', () => {
   itWithBusyBox('restores a file that a task removed together with its directory', async () => {
     world().sh('mkdir -p ../source app/d; touch ../source/new; echo old >app/d/f');
     await assertRestored(tree({ source: `${world().top}/source`, path: world().at('app'), delete: true }));
+  });
+});
+
+describe('a file that is replaced with BusyBox @ci', () => {
+  const world = eachWorld();
+
+  itWithBusyBox('keeps its ACL', async function () {
+    if (spawnSync('setfacl', ['--version']).status !== 0) this.skip();
+    world().sh(
+      'mkdir ../source d; echo new >../source/g; touch f d/g; chmod 600 f d/g; setfacl -m u:1:rw f d/g',
+    );
+    const before = world().sh('getfacl f d/g');
+    await world().change(
+      [
+        file({ path: world().at('f'), content: 'new' }),
+        tree({ source: `${world().top}/source`, path: world().at('d') }),
+      ],
+      { connect: async () => rewriting(world(), busyBox(world(), ['getfacl', 'setfacl'])) },
+    );
+    assert.deepEqual([world().sh('cat f d/g'), world().sh('getfacl f d/g')], ['newnew', before]);
   });
 });

@@ -148,13 +148,19 @@ set -- $kept
 [ "$links" != 1 ] || links=$4
 ${isNamed ? chown : sh`${chown} 2>/dev/null || { : >>"$path"; links=foreign; }`}
 cp --attributes-only --preserve=mode,xattr -- "$path" "$candidate" 2>/dev/null ||
-  cp --attributes-only --preserve=mode -- "$path" "$candidate" 2>/dev/null || :
+  cp --attributes-only --preserve=mode -- "$path" "$candidate" 2>/dev/null ||
+  ${copyAcl(sh`"$path"`, sh`"$candidate"`)}
 chmod "$3" "$candidate"
 ${isNamed ? sh`[ "$3" -le 1777 ] || [ "$(stat -c %u:%g "$candidate")" = "$1:$2" ] || ${chown}` : sh`:`}
 ${mode === undefined ? sh`:` : sh`chmod ${chmodWord(mode)} "$candidate"`}
 if command -v selinuxenabled >/dev/null && selinuxenabled; then
   chcon --reference="$path" -- "$candidate" || :
 fi`;
+}
+
+/** For the `cp` of BusyBox. Without its ACL, a file would give its group all permissions of the ACL's mask. */
+export function copyAcl(from: Script, to: Script): Script {
+  return sh`{ acl=$(getfacl -nps -- ${from} 2>/dev/null) || :; [ -z "$acl" ] || printf '%s\n' "$acl" | setfacl --set-file=- -- ${to}; }`;
 }
 
 /** A kernel file keeps its value after a rejected write, and may parse its own output as another value. */

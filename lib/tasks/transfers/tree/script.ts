@@ -7,7 +7,7 @@ import { octal } from '../../files/support/attributes.ts';
 import { newPathWithParents } from '../../files/support/home-parents.ts';
 import { portions } from '../../files/support/joint-paths.ts';
 import { directoryMode, modeAfter } from '../../files/support/mode.ts';
-import { keepOld, replaceFile } from '../../files/support/replace.ts';
+import { copyAcl, keepOld, replaceFile } from '../../files/support/replace.ts';
 import { hostPath } from '../../support/paths.ts';
 import type { Comparison, Removal, Update } from './compare.ts';
 import { pack } from './pack.ts';
@@ -116,7 +116,12 @@ function staged(updates: readonly Update[]): readonly Staged[] {
 function setAll(all: readonly Staged[], want: TreeWant): Script {
   return lines(
     sh`kept=mode,xattr; if command -v selinuxenabled >/dev/null && selinuxenabled; then kept=$kept,context; fi
-inherit() { cp --attributes-only --preserve=$kept "$@" || cp --attributes-only --preserve=mode "$@" || :; } 2>/dev/null`,
+inherit() {
+  { cp --attributes-only --preserve=$kept "$@" || cp --attributes-only --preserve=mode "$@"; } 2>/dev/null && return
+  command -v getfacl >/dev/null || return 0
+  for into; do :; done
+  for old; do [ ! -f "$old" ] || [ -L "$old" ] || ${copyAcl(sh`"$old"`, sh`"$into\${old##*/}"`)}; done
+}`,
     grouped(
       all,
       (each) => [ownerOf(each, want), each.at],
