@@ -53,10 +53,12 @@ export async function openUndoing(
   const places = attempts.flatMap((attempt) => attempt.places.toReversed());
   const request = journal ? accessOf(journal, changes) : { playbook: 'undo', ...changes };
   const id = isId ? name : places[0]?.id;
+  const isRolling =
+    places.some((place) => place.isRolling) && places.some(({ host }) => host !== places[0]?.host);
   const open = (some: readonly RecordPlace[], store?: string, procedures?: Procedures) =>
     undoPlays(
       journal ? targetsOf(some) : [{ hosts: 'all' }],
-      { id, store, approve, force, login, serial: procedures ? (serial ?? 1) : serial, within },
+      { id, store, approve, force, login, serial: procedures || isRolling ? (serial ?? 1) : serial, within },
       attempts,
       procedures,
     );

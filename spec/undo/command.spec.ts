@@ -82,6 +82,26 @@ describe('ts-play undo @full', () => {
     await assert.rejects(undoRun(1, { journal: journal() }, { serial: 0 }), /serial of undo must be/);
   });
 
+  it('rolls back a play with serial on one host at a time, and stops at a failure', async () => {
+    writeFileSync(inventory(), 'all: { hosts: { a: , b: }, vars: { ansible_connection: local } }');
+    const { top } = world();
+    const notify = { name: 'restart', script: sh`[ ! -e ${top}/broken ]` };
+    const tasks = ({ name }: { readonly name: string }) => [
+      file({ path: world().at(name), content: '' }, { notify }),
+    ];
+    const request = { journal: journal(), undo: `${top}/HOST` };
+    const connect = async ({ name }: { readonly name: string }) =>
+      rewriting(world(), [
+        [request.undo, `${top}/store-${name}`],
+        ['/var/lib/ts-play/owed', `${top}/owed-${name}`],
+      ]);
+    const playbook = definePlaybook({ plays: [{ name: 'p', hosts: 'all', serial: 1, tasks }] });
+    await runRequest({ ...request, playbook: 'site', inventory: inventory() }, { playbook, connect });
+    world().sh('touch ../broken');
+    const { exitCode } = await undoRun(1, request, { connect });
+    assert.deepEqual([exitCode, world().sh('ls')], [2, 'b\nf']);
+  });
+
   it('counts a remaining change once', async () => {
     await write('new');
     world().sh('echo edited >f');

@@ -346,9 +346,9 @@ describe('the preparation of a rollback @ci', () => {
     assert.equal((await undo(true, true)).said, 'undo skips gates of site');
   });
 
-  it('warns if it restores several hosts of a rolling play at once', async () => {
+  it('does not restore several hosts of a rolling play at once', async () => {
     const a = [recordsOf(1, NEW, { isRolling: true })];
-    assert.match((await fleet({ a, b: a }).undo()).said, /--serial 1/);
+    await assert.rejects(fleet({ a, b: a }).undo(), { next: /--serial 1/ });
     assert.equal((await fleet({ a, b: a }).undo({ serial: 1 })).said + (await fleet({ a }).undo()).said, '');
   });
 
@@ -461,7 +461,7 @@ describe('the preparation of a rollback @ci', () => {
           { isRolling },
         ),
       ];
-      const { tasks, reports } = await fleet({ a, b: a }, { check: false }).undo({ within });
+      const { tasks, reports } = await fleet({ a, b: a }, { check: false }).undo({ within, serial: 2 });
       const task = tasks.get('a')?.find(({ title }) => title === 'undo t0 and 2 more');
       assert.ok(task);
       const [handler] = notified(task);

@@ -219,8 +219,9 @@ echo 3 >s/x; echo 44 >s/y; tar -cf ../one.tar -C s .; ln -f s/x s/y; echo 555 >s
     ];
     await world().run({ plays: [{ name: 'p', hosts: 'all', serial: 1, tasks }] }, options);
     world().sh('rm ../log; touch ../broken');
-    assert.match((await world().undo({ store }, { ...options, check: true })).said, /ignores serial/);
-    assert.equal((await world().undo({ store }, options)).exitCode, 2);
+    assert.match((await world().undo({ store }, options)).said, /changed its hosts in turns/);
+    assert.equal(world().sh('ls | wc -l'), '2');
+    assert.equal((await world().undo({ store, serial: 2 }, options)).exitCode, 2);
     assert.equal(world().sh('ls; cat ../log'), 'ran');
   });
 

@@ -46,6 +46,8 @@ export interface RecordPlace {
   readonly become?: string | undefined;
   /** Whether the step has a handler that is a list of tasks, which `undo` takes from the playbook. */
   readonly hasTaskHandlers?: boolean | undefined;
+  /** Whether a play of the run has `serial` or `throttle`, so that `undo` takes one host at a time. */
+  readonly isRolling?: boolean | undefined;
   /** For `localhost` in a run on Temporal: the task queue of the worker that has the records. */
   readonly queue?: string | undefined;
 }

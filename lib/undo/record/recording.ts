@@ -65,8 +65,13 @@ function runOf(step: RecordedStep): StoredRun {
     since,
     guard,
     isOwnGuard: guard === undefined ? undefined : !hasSelfContainedRole(step.playbook),
-    isRolling: plays.some(({ serial, throttle }) => (serial ?? throttle) !== undefined) || undefined,
+    isRolling: isRolling(step) || undefined,
   };
+}
+
+/** Whether a play of the run changes its hosts in turns. */
+export function isRolling({ playbook }: RecordedStep): boolean {
+  return playbook.plays.some(({ serial, throttle }) => (serial ?? throttle) !== undefined);
 }
 
 function aboutOf(entry: Entry, host: string): About {

@@ -19,7 +19,7 @@ import { Transaction } from '../confirmed/transaction.ts';
 import type { HostLogin, RecordedStep, RecordSource, TaskChange } from '../engine.ts';
 import { type Entry, entryOf, isUndo, randomId } from './entry.ts';
 import { type Footprint, footprintOf, secretPathsOf, UNKNOWN } from './footprint.ts';
-import { continuationOf, recordingOf } from './recording.ts';
+import { continuationOf, isRolling, recordingOf } from './recording.ts';
 
 /** The users and hosts, as `USER@HOST`, for which the run has recorded a file. */
 const withChangedFiles = perRun(() => new Set<string>());
@@ -53,6 +53,7 @@ export class StepRecords {
       id: this.#step.author.run,
       host: name,
       ...((isPlayLogin || user !== loginUser) && { become: user }),
+      ...(isRolling(this.#step) && { isRolling: true }),
       ...([task, ...this.#step.tasks].some((each) => knownHandlers(each).some(handlerTasks)) && {
         hasTaskHandlers: true,
       }),

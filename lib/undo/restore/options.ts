@@ -27,7 +27,7 @@ export interface UndoOptions {
    * must stay. What has changed since the run still stays.
    */
   readonly force?: boolean | undefined;
-  /** Roll back this many hosts at a time, and stop after a batch in which a host fails. Default: all hosts at once. */
+  /** Roll back this many hosts at a time, and stop after a batch in which a host fails. Default: all hosts at once, or 1 if the run's journal shows a play with `serial` or `throttle`. */
   readonly serial?: number | undefined;
   /** The login that must work afterwards, if the rollback changes the SSH user, port or address. */
   readonly login?: Login | undefined;

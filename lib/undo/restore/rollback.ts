@@ -160,8 +160,11 @@ export class Rollback {
         `the last run changed no file; to roll back the run at ${earlier.since} too: ts-play undo ${earlier.id}${inventoryOption()}`,
       );
     if (serial === undefined && hosts.length > 1 && runs.some(({ isRolling }) => isRolling))
-      warn(
-        'undo ignores serial in the playbook, and restores the files of all hosts at once: add --serial 1 for one host at a time',
+      throw failedError(
+        'the run has changed its hosts in turns, and undo would restore all of them at once',
+        {
+          next: `add --serial 1 for one host at a time, or --serial ${hosts.length} for all at once`,
+        },
       );
     this.#runs = runs;
   }

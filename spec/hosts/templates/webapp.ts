@@ -101,7 +101,7 @@ export function describeWebapp(workstation: Workstation): void {
     });
 
     it('returns to the first release with undo @ci', async () => {
-      await followSection('Undo a deployment', [0, 0], /can't roll back "(build|migrate) |ignores serial/);
+      await followSection('Undo a deployment', [0, 0], /can't roll back "(build|migrate) /);
       const script = 'curl -s --retry 5 --retry-connrefused localhost:3000; ls /srv/shop/releases | wc -l';
       assert.deepEqual(await onWebHosts(script), Array(2).fill('We sell coffee, tea\n1'));
       assert.equal(await on(BALANCER, REQUEST), 'We sell coffee, tea');

@@ -106,7 +106,7 @@ echo "SELECT pg_sleep(60) FROM pg_roles WHERE rolname = 'slow'; INSERT INTO prod
 
     it("returns to the first release with undo, although the operator's project has changed", async () => {
       await workstation.ok(`sed -i 's/We offer/We sell/' app/src/server.js; rm ${MIGRATION}`);
-      const played = await tsPlay('undo --yes', /can't roll back "(build|migrate) |ignores serial/);
+      const played = await tsPlay('undo --yes', /can't roll back "(build|migrate) /);
       const answers = await onHosts('curl -s --retry 5 --retry-connrefused localhost:3000');
       assert.deepEqual(answers, Array(2).fill('We sell coffee, tea'));
       await compare('undone', played);
