@@ -26,6 +26,19 @@ export function warnLater(text: string, code: LateCode, runs: 'next' | 'every' =
   (isInRun() ? late.ofRun().warnings : late[runs]).set(text, code);
 }
 
+/** The warnings about the scripts that a function builds. They are returned on every call, instead of being reported once. */
+export function quotingWarningsOf(build: () => unknown): readonly string[] {
+  const ofRun = late.ofRun();
+  const [others, own] = [ofRun.warnings, new Map<string, LateCode>()];
+  ofRun.warnings = own;
+  try {
+    build();
+  } finally {
+    ofRun.warnings = others;
+  }
+  return [...own].flatMap(([text, code]) => (code === 'script-quoting' ? text : []));
+}
+
 /** Reports each warning once in a run. */
 export function reportLateWarnings(warn: (text: string, code: LateCode) => void): void {
   const { warnings, reported } = late.ofRun();

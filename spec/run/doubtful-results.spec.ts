@@ -1,6 +1,22 @@
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { action, packageUpgrade, parseInventory, replace, run, service, sh } from '../../lib/index.ts';
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
+import {
+  action,
+  defineFact,
+  defineTask,
+  directory,
+  file,
+  line,
+  packageUpgrade,
+  parseInventory,
+  permissions,
+  replace,
+  run,
+  service,
+  sh,
+  tree,
+} from '../../lib/index.ts';
 import { localPlays } from './local-play.ts';
 
 describe('a run that would succeed with a wrong result', () => {
@@ -46,6 +62,63 @@ describe('a run that would succeed with a wrong result', () => {
     ] as const;
     await run({ plays }, { inventory: parseInventory('all:', 'hosts.yml') });
     assert.equal(readFileSync(path('log'), 'utf8'), 'first\na\nb\n');
+  });
+
+  it('stops before a custom type executes a value as code, on every host', async () => {
+    const custom = defineTask({
+      name: 'custom',
+      title: () => 'custom',
+      fact: () =>
+        defineFact({
+          name: 'log',
+          script: sh`[ -e ${path('log')} ] || echo no`,
+          parse: ({ stdout }) => stdout,
+        }),
+      diff: (state) => (state === '' ? [] : [{ what: 'log', to: 'written' }]),
+      apply: ({ text }: { readonly text: string }) => sh`text=${text}; eval "echo $text" >>${path('log')}`,
+    });
+    const tasks = [custom({ text: 'a; echo b' })];
+    const inventory = parseInventory(
+      'all: {hosts: {a: , b: }, vars: {ansible_connection: local}}',
+      'hosts.yml',
+    );
+    const { exitCode, errors, logged } = await play({ tasks }, { inventory });
+    assert.deepEqual([exitCode, logged], [2, []]);
+    assert.match(errors[0]?.what ?? '', /its special characters become code/);
+    assert.deepEqual((await play({ tasks, allow: ['script-quoting'] })).logged, ['a', 'b']);
+  });
+
+  it('creates no path that an earlier recursive task would change in the next run', async () => {
+    const closed = directory({ path: path('d'), mode: 'go=', recurse: true });
+    for (const created of [
+      file({ path: path('d/f'), content: 'x' }),
+      line({ path: path('d/f'), line: 'x', create: true }),
+      directory({ path: path('d/f') }),
+    ]) {
+      const { exitCode, errors } = await play({
+        tasks: [closed, file({ path: path('other'), content: created.title }), created],
+      });
+      assert.deepEqual([exitCode, existsSync(path('d/f'))], [2, false]);
+      assert.match(errors[0]?.what ?? '', /would get its mode from the earlier task .* only in the next run/);
+    }
+  });
+
+  it('creates a path that already suits the recursive task, or that a later task corrects', async () => {
+    const recursive = (name: string, mode: string) =>
+      directory({ path: path(name), owner: userInfo().username, mode, recurse: true });
+    const { errors, warnings } = await play({
+      tasks: [
+        recursive('open', 'u=rwX,go=rX'),
+        file({ path: path('open/f'), content: 'x' }),
+        directory({ path: path('open/d') }),
+        tree({ source: import.meta.dirname, path: path('open/tree'), exclude: ['*/'] }),
+        recursive('closed', 'go='),
+        file({ path: path('closed/own'), content: 'x', mode: '0600', update: false }),
+        file({ path: path('closed/later'), content: 'x' }),
+        permissions({ path: path('closed/later'), mode: '0600' }),
+      ],
+    });
+    assert.deepEqual([errors, warnings, statSync(path('closed/later')).mode & 0o777], [[], [], 0o600]);
   });
 
   it('rejects the user of a system service', () => {

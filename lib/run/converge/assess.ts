@@ -8,6 +8,7 @@ import { hasTrait } from '../../model/type-traits.ts';
 import { resourcesBeside } from '../predict/resource-book.ts';
 import { refuseWithoutUser, unanswered } from './failures.ts';
 import { checkGuard } from './guards.ts';
+import { checkChange } from './refusals.ts';
 import type { HostStep } from './step.ts';
 import type { Entry } from './task-list.ts';
 
@@ -15,6 +16,7 @@ import type { Entry } from './task-list.ts';
 export async function assess(entry: Entry, step: HostStep): Promise<Assessment> {
   const assessment = await reassess(entry, step);
   checkRules(assessment, step);
+  checkChange(entry, assessment, step);
   checkGuard(entry, step);
   for (const text of assessment.warnings ?? []) {
     const code = assessment.rules?.get(text) ?? 'task';

@@ -7,6 +7,7 @@ import type { TaskOrigin } from '../../model/task-origin.ts';
 import type { StepRecords } from '../../undo/record/step-records.ts';
 import type { BasisOf } from '../predict/basis.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
+import type { LateAttribute } from '../predict/task-history.ts';
 import type { HostSources } from '../sources/host-sources.ts';
 import type { AroundStep, Outcome } from './outcome.ts';
 import type { Progress } from './progress.ts';
@@ -41,6 +42,12 @@ export interface ConvergeOptions {
   readonly isSelfContained?: boolean;
   /** Called after each task that is `ok` or `changed`. */
   onSuccess?(task: Task, changes: readonly Change[]): void;
+  /** What a path that the changes create would get from a finished task only in the next run. */
+  lateAttribute?(
+    task: Task,
+    changes: readonly Change[],
+    later: () => readonly Task[],
+  ): LateAttribute | undefined;
   /** False for a task that the tags exclude, or that is omitted. */
   readonly selected: (task: Task) => boolean;
   /** Why a task is omitted, if it is not because of tags. */

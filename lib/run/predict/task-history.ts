@@ -18,6 +18,9 @@ interface Earlier {
   readonly line: string | undefined;
 }
 
+/** The `mode`, `owner` or `group` of a new path, and the title of the earlier task that sets it. */
+export type LateAttribute = Readonly<Record<'path' | 'key' | 'title', string>>;
+
 /** The finished tasks of one host. It detects changes that leave work for the next run, because they affect an earlier task. */
 export class TaskHistory {
   readonly #earlier = new Map<string, Earlier[]>();
@@ -31,16 +34,10 @@ export class TaskHistory {
    */
   add(task: Task, changes: readonly Change[], play: number): string | undefined {
     this.#count += 1;
-    // These tasks usually set or end a temporary state.
-    if (task.always || task.follows || task.options.on || task.blocks?.some(({ part }) => part !== 'tasks'))
-      return undefined;
+    if (isTemporary(task)) return undefined;
     const desiredStates = desiredStatesOf(task);
-    const created = createdPaths(desiredStates, changes);
     const [problem] = (changes.length > 0 ? desiredStates : []).flatMap(
-      (desired) =>
-        this.#reverted(desired, changes, play) ??
-        (created.has(desired.id) ? this.#lateFile(desired) : undefined) ??
-        [],
+      (desired) => this.#reverted(desired, changes, play) ?? [],
     );
     const own = { title: task.title, play, index: this.#count, line: requiredLine(task) };
     for (const desired of desiredStates)
@@ -74,21 +71,53 @@ export class TaskHistory {
     );
   }
 
-  #lateFile({ id, name, state }: DesiredState): string | undefined {
-    const recursive = parentsOf(id)
-      .flatMap((path) => this.#of(`file ${path}`))
-      .filter(({ desired }) => desired.state['recurse']);
-    for (const { title, desired } of [...this.#of(name), ...recursive]) {
-      // A new file usually belongs to root, and is not writable for others.
-      const lacking = ['mode', 'owner', 'group'].find(
-        (key) =>
-          key in desired.state && !(key in state) && !/^(?:root|[go]+-w)$/.test(String(desired.state[key])),
-      );
-      if (lacking)
-        return `creates a path that gets its ${lacking} from the earlier task "${title}" only in the next run: swap the tasks, or set ${lacking} in both`;
+  /**
+   * An attribute that a path of the task would lack after its creation, although an earlier task requires it.
+   * @param user who runs the task
+   * @param later the following tasks of its step
+   */
+  lateAttribute(
+    task: Task,
+    changes: readonly Change[],
+    user: string | undefined,
+    later: () => readonly Task[],
+  ): LateAttribute | undefined {
+    if (isTemporary(task)) return undefined;
+    const desiredStates = desiredStatesOf(task);
+    const created = createdPaths(desiredStates, changes);
+    for (const own of desiredStates.filter(({ id }) => created.has(id))) {
+      const parents = parentsOf(own.id).map((path) => `file ${path}`);
+      const covers = ({ name, state }: DesiredState) =>
+        name === own.name || (state['recurse'] === true && parents.includes(name));
+      const earlier = [...this.#of(own.name).slice(-1), ...parents.flatMap((name) => this.#of(name))];
+      for (const { title, desired } of earlier.filter((each) => covers(each.desired))) {
+        const key = ['mode', 'owner', 'group'].find(
+          (key) =>
+            key in desired.state &&
+            (own.state[key] ?? argumentsOf(task)[key]) === undefined &&
+            !acceptsDefault(desired, key, own, user) &&
+            !later().some((next) => desiredStatesOf(next).some((each) => key in each.state && covers(each))),
+        );
+        if (key) return { path: own.id, key, title };
+      }
     }
     return undefined;
   }
+}
+
+/** These tasks usually set or end a temporary state. */
+function isTemporary({ always, follows, options, blocks }: Task): boolean {
+  return Boolean(always || follows || options.on || blocks?.some(({ part }) => part !== 'tasks'));
+}
+
+/** Whether a desired state holds for a path that this user creates without naming the attribute. */
+function acceptsDefault(desired: DesiredState, key: string, created: DesiredState, user = 'root'): boolean {
+  const { state } = desired;
+  const isInherited = key === 'group' && /g[^,]*[+=][^,]*s|^0?[26]\d{3}$/.test(String(state['mode']));
+  if (key !== 'mode') return isInherited || state[key] === user;
+  const entry = created.state['type'] ?? 'file';
+  const mode = entry === 'directory' ? '0755' : created.isSecret ? '0600' : '0644';
+  return desired.tolerates?.(key, { type: entry, mode }) ?? true;
 }
 
 /** A task with several paths names each new path in its change, relative to its first path. */

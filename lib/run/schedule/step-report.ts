@@ -3,7 +3,7 @@ import { isHandlerTask } from '../../model/handler.ts';
 import { desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { strictly } from '../../model/results/strict.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
-import type { Change, Task } from '../../model/task.ts';
+import type { Task } from '../../model/task.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import type { ConvergeOptions, Halt } from '../converge/options.ts';
 import { NOT_CONFIRMED } from '../converge/outcome.ts';
@@ -13,7 +13,7 @@ import type { TaskObserver } from './step-hook.ts';
 import type { StepOnHost, StepSelection } from './step-selection.ts';
 import { taskEvents } from './task-events.ts';
 
-interface StepReport extends Pick<ConvergeOptions, 'warn' | 'progressOf' | 'onSuccess'> {
+interface StepReport extends Pick<ConvergeOptions, 'warn' | 'progressOf' | 'onSuccess' | 'lateAttribute'> {
   onInsert(tasks: readonly Task[]): void;
   /** Whether a task has failed. */
   hasFailed: boolean;
@@ -43,7 +43,7 @@ export function stepReport(
         ...shown,
         tasks: more.flatMap((task) => (isOnceBarrier(task) ? [] : task.title)),
       }),
-    ...(!plannedStep.isSelfContained && { onSuccess: historyOf(step, warn) }),
+    ...(!plannedStep.isSelfContained && historyOf(step, warn)),
     progressOf(task) {
       const events = taskEvents(
         task,
@@ -71,20 +71,24 @@ export function stepReport(
   return report;
 }
 
-/** Returns a function that adds a finished task to the host's history, and shows the resulting warning. */
+/** Compares each task with the host's history, and adds it when it has finished. */
 function historyOf(
-  { host, laid, batch: { running, planned } }: StepOnHost,
+  { host, laid, shells, batch: { running, planned } }: StepOnHost,
   warn: CodedWarn,
-): (task: Task, changes: readonly Change[]) => void {
+): Pick<StepReport, 'onSuccess' | 'lateAttribute'> {
   const history = getOrInsert(running.histories, host.name, () => new TaskHistory());
   const play = running.playbook.plays.indexOf(planned.play);
-  return (task, changes) => {
-    // A play's `undo` tasks and `ts-play undo` revert other tasks on purpose.
-    if (play < 0 || running.options.playbookName === 'undo') return;
-    if ((task.follows || laid.plannedStep.hasContext) && !task.options.on)
-      for (const { name, state } of desiredStatesOf(task))
-        if (state['exists'] !== false) history.dynamic.add(name);
-    const warning = history.add(task, changes, play);
-    if (warning !== undefined) warn(warning, 'task-order');
+  // A play's `undo` tasks and `ts-play undo` revert other tasks on purpose.
+  if (play < 0 || running.options.playbookName === 'undo') return {};
+  return {
+    lateAttribute: (task, changes, later) =>
+      history.lateAttribute(task, changes, shells.targetOf(host.name, task).user, later),
+    onSuccess(task, changes) {
+      if ((task.follows || laid.plannedStep.hasContext) && !task.options.on)
+        for (const { name, state } of desiredStatesOf(task))
+          if (state['exists'] !== false) history.dynamic.add(name);
+      const warning = history.add(task, changes, play);
+      if (warning !== undefined) warn(warning, 'task-order');
+    },
   };
 }

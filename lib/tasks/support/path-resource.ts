@@ -18,7 +18,6 @@ export function pathResource(
   desired: DesiredPath,
   { owner, group, mode }: Attributes = {},
 ): Resource<'file'> {
-  const isDirectory = desired.type === 'directory';
   const named = (account: string | undefined) => (account === '0' ? 'root' : account);
   return {
     kind: 'file',
@@ -30,6 +29,7 @@ export function pathResource(
     tolerates: (property, other) =>
       property === 'mode' &&
       [0, 0o777].every((start) => {
+        const isDirectory = (other.type ?? desired.type) === 'directory';
         const both = modeAfter(other.mode ?? '', modeAfter(mode ?? '', start, isDirectory), isDirectory);
         return modeAfter(mode ?? '', both, isDirectory) === both;
       }),

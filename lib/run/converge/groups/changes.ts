@@ -2,10 +2,12 @@
 
 import { ChangeSequence, type Member } from '../../../host/change-sequence.ts';
 import type { Applied, ApplyOptions } from '../../../host/session-options.ts';
+import { desiredStatesOf } from '../../../model/resources/desired-state.ts';
 import type { Apply } from '../../../model/task.ts';
 import type { TaskChange } from '../../../undo/engine.ts';
 import { lines, sh } from '../../../util/sh.ts';
 import { checkRules } from '../assess.ts';
+import { checkChange } from '../refusals.ts';
 import type { HostStep } from '../step.ts';
 import type { Entry } from '../task-list.ts';
 import { watchChange } from '../temporary-states.ts';
@@ -132,9 +134,12 @@ function planMember(entry: Entry, step: HostStep): Planned | undefined {
   const { index, task } = entry;
   const answer = answers.known(entry);
   if (typeof answer !== 'object' || answer.code !== 0) return undefined;
+  // The paths that later tasks create are compared with a recursive task once it has finished.
+  if (desiredStatesOf(task).some(({ state }) => state['recurse'])) return undefined;
   try {
     const assessment = task.assess(answer, []);
     checkRules(assessment, step);
+    checkChange(entry, assessment, step);
     const member = { entry, index, probe: task.probe.script, found: answer.stdout };
     if (assessment.changes.length === 0) return member;
     const apply = assessment.apply();
