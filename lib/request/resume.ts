@@ -5,6 +5,7 @@ import { readRun } from '../journal/read.ts';
 import { readResults } from '../journal/shared-results.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
+import { strictError } from '../model/results/strict.ts';
 import type { OmitOptions } from '../run/options.ts';
 import { withEarlierRuns } from '../run/prepare/earlier-runs.ts';
 import { inputError } from '../util/errors.ts';
@@ -28,12 +29,29 @@ export async function finishedBy(
       next: 'ts-play runs lists the runs',
     });
   }
+  // A resumed run records a finished role only when it has skipped that role successfully.
+  const resumed = start.request?.resume;
+  if (resumed !== undefined && !events.some(isChange)) return finishedBy(String(resumed), playbook, journal);
+  if (events.some(hasRefusedSkip))
+    throw inputError(`can't resume run ${run}: tasks that it should have skipped have changed`, {
+      next: 'run the playbook again instead',
+    });
   const progress = new Progress();
   for (const { event } of events) progress.take(event);
   return withEarlierRuns<OmitOptions>(
     { finished: (...of) => progress.finished(...of), made: (...of) => progress.made(...of) },
     { resumed: progress, results: new Map(readResults(recorded.file)) },
   );
+}
+
+type Line = RecordedRun['events'][number];
+
+function isChange({ event }: Line): boolean {
+  return event.type === 'applying' || (event.type === 'task' && event.status === 'changed');
+}
+
+function hasRefusedSkip({ event }: Line): boolean {
+  return 'error' in event && event.error?.why === strictError('', 'resume-skips-change').why;
 }
 
 /** @throws PlayError `input` if the run can't be resumed */

@@ -96,4 +96,29 @@ describe('the identity of a change @full', () => {
     assert.match(await ends(2, 'resume'), /has changed since: "log"$/m);
     assert.equal(read('log'), 'a\n');
   });
+
+  it('repeats no action when a refused resume is resumed', async () => {
+    place.write({ broken: '' });
+    await ends(2, 'site.ts', '-i', 'hosts.yml');
+    rmSync(place.path('broken'));
+    set({ server: 'production' });
+    for (const _ of [1, 2]) assert.match(await ends(2, 'resume'), /has changed since/);
+    set({});
+    await ends(0, 'resume');
+    assert.equal(read('log'), 'a\n');
+  });
+
+  it('does not resume a run that has changed one host and refused to skip tasks on another', async () => {
+    const list = (word: string) => {
+      const vars = { ansible_connection: 'local', folder: place.folder, server: 'staging', word: 'a' };
+      place.write({ 'hosts.yml': JSON.stringify({ all: { hosts: { one: vars, two: { ...vars, word } } } }) });
+    };
+    list('a');
+    place.write({ broken: '' });
+    await ends(2, 'site.ts', '-i', 'hosts.yml');
+    list('b');
+    await ends(2, 'resume');
+    assert.match(await ends(1, 'resume'), /should have skipped have changed/);
+    assert.equal(read('log'), 'a\na\n');
+  });
 });
