@@ -149,7 +149,7 @@ describe('undo @full', () => {
   });
 
   it('leaves the files of a handler together if one has no copy, and takes back the others', async () => {
-    world().sh('echo old | tee f key other >/dev/null');
+    world().sh('echo old | tee f key other >/dev/null; chmod 600 key');
     const notify = logging();
     await world().change([
       file({ path: world().at('f'), content: 'new\n' }, { notify }),
