@@ -25,8 +25,8 @@ export interface HttpRequest {
   readonly method?: string | undefined;
   /**
    * The request headers. After a redirect to another server, a GET or HEAD request sends only the `Accept…`, `Range`
-   * and `User-Agent` headers. Requests with other methods send that server all headers except `Authorization` and
-   * `Cookie`.
+   * and `User-Agent` headers. With another method and `followRedirects`, a credential must be in `Authorization` or
+   * `Cookie`, which that server does not get.
    */
   readonly headers?: Readonly<Record<string, string | Secret>> | undefined;
   /** The raw request body. */
@@ -104,12 +104,23 @@ export function validateRequest(request: HttpRequest): void {
   if (!/^https?:\/\/\S+$/.test(reveal(url))) throw new Error(`${name}: this is not an http(s) URL`);
   validateName('method in capitals', method, /^[A-Z]+$/);
   validateLogin(name, request);
+  const [leaked] = Object.entries(request.headers ?? {}).find(isForwardedCredential) ?? [];
+  if (leaked !== undefined && request.followRedirects && !isReadOnly(request))
+    throw new Error(
+      `${name} would send its header ${leaked} to any server that it is redirected to: use the final URL, and remove followRedirects`,
+    );
   const bodies = [body, json, form].filter((each) => each !== undefined).length;
   if (bodies > 1) throw new Error(`${name} takes only one of body, json and form`);
   if (bodies > 0 && request.method === undefined)
     throw new Error(`${name} has a body: give the method, as in method: 'POST'`);
   for (const path of [request.ca, request.clientCert, request.clientKey])
     if (path !== undefined) hostPath(path);
+}
+
+/** After a redirect to another server, curl omits only `Authorization` and `Cookie`. */
+function isForwardedCredential([name, value]: readonly [string, string | Secret]): boolean {
+  if (/^(?:authorization|cookie)$/i.test(name)) return false;
+  return value instanceof Secret || /api-?key|token|secret|password/i.test(name);
 }
 
 /** Prints the body, and a line with the status and curl's exit code; for each attempt and each redirect that curl does not follow itself. */

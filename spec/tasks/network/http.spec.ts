@@ -167,6 +167,9 @@ describe('http and waitForPort @ci', () => {
     assert.throws(() => http({ url: 'http://u:p@a' }), /use user and password/);
     assert.throws(() => ask('/', { json: {} }), /give the method/);
     assert.throws(() => ask('/', { headers: { a: 'b\nc' } }), /one line/);
+    const redirected = { method: 'POST', followRedirects: true };
+    assert.throws(() => ask('/', { ...redirected, headers: { 'X-Api-Key': 'k' } }), /would send its header/);
+    ask('/', { ...redirected, headers: { Authorization: secret('t-123456'), 'Content-Type': 'text/plain' } });
     assert.throws(() => ask('/', { method: 'POST', within: 5 }), /is sent once/);
     assert.throws(() => httpFact({ url: 'http://a', method: 'POST' }), /must change nothing/);
     assert.throws(() => waitForPort({ port: 0 }), /1 to 65535/);
