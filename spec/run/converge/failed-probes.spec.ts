@@ -45,7 +45,7 @@ describe('the rule failed-probe', () => {
     });
 
   for (const [name, task] of Object.entries({
-    'a declared pipeline in a task type': () => custom(sh`cat /zz-missing | head -n 1`, { exitCodes: [0] }),
+    'a declared pipeline in a task type': () => custom(sh`cat /zz-missing | head -n 1`, { exitCodes: [1] }),
     'a code that a task type reads': () => custom(sh`exit 3`, { parse }),
   }))
     it(`accepts ${name}`, async () => assert.equal(await outcome(task()), '0 ran'));
