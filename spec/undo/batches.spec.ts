@@ -18,7 +18,7 @@ describe('undo with serial @full', () => {
       if (name === down) throw new PlayError({ kind: 'unreachable', what: 'no route' });
       return rewriting(world(), [
         [store(), `${world().top}/store-${name}`],
-        ['/var/lib/ts-play/owed', `${world().top}/owed-${name}`],
+        ['/var/lib/ts-play/owed', `${world().top}/markers-${name}`],
       ]);
     },
   });
@@ -71,7 +71,8 @@ describe('undo with serial @full', () => {
       assert.match(said, /hosts not changed: c/);
     }
     world().sh('rm b.broken');
-    assert.deepEqual([(await undo({ serial: 2 })).exitCode, files()], [0, '000']);
+    const { exitCode, said } = await undo({ serial: 2 });
+    assert.deepEqual([exitCode, files()], [0, '000'], said);
   });
 
   for (const oneAtATime of [undefined, 'app'])
