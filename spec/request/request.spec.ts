@@ -35,7 +35,10 @@ export default { name: word, plays: [{ name: 'p', hosts: 'all', tasks: ({ vars }
   file({ path: '${place.folder}/' + vars.name, content: word + ' ' + vars.token, secret: true })] }] };`,
     });
   });
-  afterEach(() => place.dispose());
+  afterEach(() => {
+    delete process.env['TS_PLAY_HASH_KEY'];
+    place.dispose();
+  });
 
   it('has the settings of its project, and the files as they are now', async () => {
     await runRequest(request);
@@ -66,6 +69,8 @@ export default { name: word, plays: [{ name: 'p', hosts: 'all', tasks: ({ vars }
   });
 
   it('is planned by a program and applied by the command line, unless the playbook changes', async () => {
+    // The command line has its own state directory, and so another default key.
+    process.env['TS_PLAY_HASH_KEY'] = '0123456789abcdef'.repeat(4);
     const plan = place.path('plan.json');
     await loadPlaybook(request.playbook);
     await savePlan(request, plan);

@@ -89,8 +89,11 @@ export class OrphanedHandlers {
    * run, because a later step may still have the handler.
    */
   report(emit: Listener, run: Coverage): void {
+    // Hosts on one machine see the markers of each other.
+    const all = this.#pending.values().flatMap((markers) => markers.values());
+    const handled = new Set(all.filter(({ hasHandler }) => hasHandler).map(({ path }) => path));
     for (const [host, markers] of this.#pending)
-      for (const marker of markers.values().filter(({ hasHandler }) => !hasHandler)) {
+      for (const marker of markers.values().filter(({ path }) => !handled.has(path))) {
         const roles = this.#roles.get(host);
         const isOwn = marker.notifiers.includes(playbookNote(run.playbook));
         const isLost = isOwn && run.hasSeenAll && roles !== undefined;
