@@ -36,7 +36,8 @@ function faultOf(
     code !== 0 &&
     !isListed &&
     (declared.length > 0 || cannotRun(code) || (hasPrinted && code > 1 && !isUnclear));
-  const list = `unlessExitCodes: [${[...declared, code].join(', ')}]`;
+  // Without a list, 1 runs the command too.
+  const list = `unlessExitCodes: [${[...(declared.length > 0 ? declared : [1]), code].join(', ')}]`;
   const silence = 'add 2>/dev/null to the command that prints it';
   if (isFailure)
     return [

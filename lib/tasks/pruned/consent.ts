@@ -23,9 +23,11 @@ export function checkConsent(
     if (effect === 'error') throw failedError(`pruned "${name}" would remove ${what}`, { next });
     if (effect === 'warning') warn(`pruned "${name}" removes ${what}; ${next}`, 'unconfirmed-removal');
   };
+  const others = resources.filter((each) => !most.includes(each));
+  const also = others.length > 0 ? `; and also ${labelsOf(others)}` : '';
   if (most.length > limit)
     report(
-      `more than maxRemoved: ${limit} allows: ${labelsOf(most)}`,
+      `more than maxRemoved: ${limit} allows: ${labelsOf(most)}${also}`,
       `give the block maxRemoved: ${most.length}`,
       consent(end, maxRemoved === undefined),
     );

@@ -7,7 +7,7 @@ import { isBundled } from '../user-caller.ts';
 import { secretArguments } from './secret-arguments.ts';
 
 const VISIBLE_SECRET =
-  'a secret is an argument of a program, so every user on the host can see it with ps: pass it through stdin or env. If the program accepts only an argument, put the secret in env and write "$NAME"';
+  'a secret is an argument of a program, so every user on the host can see it with ps: pass it through stdin or env, if the program can read it from there';
 
 const lines = new WeakMap<Traced, string | undefined>();
 

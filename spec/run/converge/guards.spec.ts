@@ -82,7 +82,7 @@ describe('the guard of a command @ci', () => {
 
   it('names both repairs if both are needed', async () => {
     const said = await outcome(guarded(sh`cd /; zz-missing`));
-    assert.match(said, /unlessExitCodes: \[127].*2>\/dev\/null/);
+    assert.match(said, /unlessExitCodes: \[1, 127].*2>\/dev\/null/);
   });
 
   it('does not matter if creates requires the command', async () => {
