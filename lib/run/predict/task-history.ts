@@ -49,6 +49,11 @@ export class TaskHistory {
     return this.#earlier.get(name) ?? [];
   }
 
+  #sinceRemoval(name: string): readonly Earlier[] {
+    const all = this.#of(name);
+    return all.slice(all.findLastIndex(({ desired }) => desired.state['exists'] === false) + 1);
+  }
+
   #reverted(desired: DesiredState, changes: readonly Change[], play: number): string | undefined {
     const text = changes.find((change) => change.text)?.text;
     const other = this.#of(desired.name).find((each) => {
@@ -89,7 +94,10 @@ export class TaskHistory {
       const parents = parentsOf(own.id).map((path) => `file ${path}`);
       const covers = ({ name, state }: DesiredState) =>
         name === own.name || (state['recurse'] === true && parents.includes(name));
-      const earlier = [...this.#of(own.name).slice(-1), ...parents.flatMap((name) => this.#of(name))];
+      const earlier = [
+        ...this.#of(own.name).slice(-1),
+        ...parents.flatMap((name) => this.#sinceRemoval(name)),
+      ];
       for (const { title, desired } of earlier.filter((each) => covers(each.desired))) {
         const key = ['mode', 'owner', 'group'].find(
           (key) =>
