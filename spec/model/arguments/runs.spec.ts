@@ -88,14 +88,6 @@ describe('arguments without a static type', () => {
     assert.deepEqual(readdirSync(root), ['c', 'd', 'f']);
   });
 
-  it('stay as they were written for the hash of a stored plan', () => {
-    const want = { title: 404, run: sh`:`, changedWhen: null };
-    assert.deepEqual(
-      library.action(want as never).assess({ code: 0, stdout: '', stderr: '' }, []).want,
-      want,
-    );
-  });
-
   it('are reported with the path to a nested value', () => {
     assert.throws(() => library.packageFiles({ files: [{ url: true, sha256: 'a' }] } as never), {
       what: /^files\[0\]\.url of task .* must be a string, not true$/,

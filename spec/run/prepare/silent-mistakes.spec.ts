@@ -84,28 +84,26 @@ describe('a playbook that succeeds with an unintended result', () => {
     );
   });
 
-  it('warns once if a file is created after the task that sets its mode', async () => {
-    const tasks = [directory({ path: root, mode: 'go=', recurse: true }), write('a')];
-    assert.match(await plays(tasks), /gets its mode from the earlier task/);
-    assert.equal(await plays(tasks), '');
+  it('fails if a file is created after the task that sets its mode', async () => {
     const other = `${root}/other`;
-    assert.match(
-      await plays([
+    for (const tasks of [
+      [directory({ path: root, mode: 'go=', recurse: true }), write('a')],
+      [
         line({ path: other, line: 'a', state: 'absent', mode: '0600' }),
         line({ path: other, line: 'b', create: true }),
-      ]),
-      /gets its mode/,
-    );
+      ],
+    ])
+      await assert.rejects(plays(tasks), /would get its mode from the earlier task/);
   });
 
-  it('warns only about the paths that a tree creates', async () => {
+  it('fails only for the paths that a tree creates', async () => {
     const source = `${root}/source`;
     mkdirSync(source);
     writeFileSync(`${source}/a`, '');
     const into = (path: string, recurse: boolean) =>
       plays([directory({ path, mode: '0750', recurse }), tree({ source, path })]);
     assert.equal(await into(`${root}/plain`, false), '');
-    assert.match(await into(`${root}/recursive`, true), /gets its mode from the earlier task/);
+    await assert.rejects(into(`${root}/recursive`, true), /would get its mode from the earlier task/);
   });
 
   it('warns if a play on localhost runs outside the limit', async () => {

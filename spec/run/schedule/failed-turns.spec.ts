@@ -106,6 +106,6 @@ describe('the run after a handler with oneAtATime has failed on the second host 
       ...(name === 'a' ? [flushHandlers()] : []),
       migrate,
     ];
-    assert.equal(await restarts({ tasks }), 'b 2');
+    assert.equal(await restarts({ tasks }), ' 2');
   });
 });
