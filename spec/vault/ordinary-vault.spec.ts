@@ -58,6 +58,14 @@ describe('a vault with words and credentials @ci', () => {
     };
   }
 
+  it('runs a program with an encrypted argument that is no credential', async () => {
+    write('group_vars/staging.yml', await encryptVault('domain: shop.example.org\n', vault));
+    await deploy({
+      tasks: ({ vars }) => [action({ title: 'link', run: sh`ln -s ${String(vars['domain'])} ${path()}` })],
+    });
+    assert.equal(world().sh('readlink f'), 'shop.example.org');
+  });
+
   it('stays encrypted in a serialized host and in its copies', async () => {
     let json = '';
     let password: unknown;

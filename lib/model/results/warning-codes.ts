@@ -118,7 +118,7 @@ const RULES = {
   'daemon-reload-failed': {
     cause: 'systemd could not be reloaded after a unit file changed.',
     declaration:
-      "run systemctl daemon-reload on the host; if systemd may keep the old unit, give the play or role allow: ['daemon-reload-failed']",
+      "repair systemd, and run the reload that ts-play pending-handlers lists; if systemd may keep the old unit, give the play or role allow: ['daemon-reload-failed']",
   },
   'ignored-sudoers': {
     cause: 'sudo would ignore a file in `/etc/sudoers.d` because of its name.',
@@ -292,12 +292,10 @@ export const WARNING_CODES = {
   'secret-as-text': { cause: 'Code converts a secret to a string, which gives `***`.' },
   'stale-types': { cause: 'The generated types of the variables are outdated.' },
   task: { cause: 'A task type reports something about the state of the host.' },
-  'task-order': { cause: 'A task reverts or contradicts an earlier task.' },
+  'task-order': { cause: 'A task reverts an earlier task.' },
   'task-result': { cause: 'The function of `withResult` uses the result in a doubtful way.' },
   'temporal-detached': { cause: 'The client has stopped following a run that continues on Temporal.' },
-  'temporal-inventory': {
-    cause: 'The inventory of a worker has fewer hosts than the inventory of the client.',
-  },
+  'temporal-inventory': { cause: 'The inventory of a worker lacks hosts with which the run has started.' },
   'temporal-parallelism': { cause: 'A play cannot be divided among workers.' },
   'temporal-takeover': { cause: 'A worker continues the hosts of a worker that has stopped.' },
   'temporal-waiting': { cause: 'The run waits for a worker or for the Temporal server.' },
@@ -307,10 +305,10 @@ export const WARNING_CODES = {
   'unknown-start-task': { cause: 'No task matches `--start-at-task`.' },
   'unknown-tag': { cause: 'No task has a tag that `--tags` or `--skip-tags` names.' },
   'unreachable-not-fatal': { cause: 'A play continues although a host is unreachable.' },
+  'unread-variable': { cause: 'Nothing reads a `-e` variable.' },
   'unseen-follow-up': { cause: '`--tags` has left out a `withResult` with unknown follow-up tasks.' },
   'waiting-for-lock': { cause: 'The run waits for a lock that another run holds.' },
   'wrong-expectation': { cause: 'The function `expects` of a task type has accepted a wrong state.' },
-  'unread-variable': { cause: 'Nothing reads a `-e` variable.' },
 } satisfies Readonly<Record<string, Warning | Rule>>;
 
 /** The code of any warning. */

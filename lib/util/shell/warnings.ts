@@ -35,7 +35,7 @@ export function checkSecretArgument(
     .map(secretOrigin)
     .some(({ isCredential, isUncertain }) => isCredential && !isUncertain);
   if (!isCertain) {
-    warnLater(text, 'script-quoting');
+    warnLater(text, 'arguments');
     return;
   }
   secretArguments.hasAny = true;

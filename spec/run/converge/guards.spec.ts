@@ -50,7 +50,7 @@ describe('the guard of a command @ci', () => {
     [failing(2), 2],
   ] as const)
     it(`fails at ${guard}, unless its code is listed`, async () => {
-      const message = new RegExp(`^- the guard .* exit code ${code}.*unlessExitCodes: \\[${code}]$`, 's');
+      const message = new RegExp(`^- the guard .* exit code ${code}.*unlessExitCodes: \\[1, ${code}]$`, 's');
       for (const check of [false, true]) assert.match(await outcome(guarded(guard), check), message);
       assert.match(await outcome(guarded(guard, { unlessExitCodes: [code] })), /^ran /);
     });

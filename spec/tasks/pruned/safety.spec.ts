@@ -105,7 +105,10 @@ describe('a pruned block @ci', () => {
     it('fails beyond it before any change, despite allow @quick', async () => {
       for (const options of [{ check: true }, {}]) {
         const { exitCode, events } = await run(limited('ax'), options, { allow: ['unconfirmed-removal'] });
-        assert.match(JSON.stringify(events), /more than maxRemoved: 1 allows.*add --confirm-removal list/);
+        assert.match(
+          JSON.stringify(events),
+          /more than maxRemoved: 1 allows.*and also.*add --confirm-removal list/,
+        );
         assert.deepEqual([exitCode, ls()], [2, 'a b c']);
       }
       assert.equal((await run(limited('ab', 0))).exitCode, 2);
