@@ -65,10 +65,6 @@ export function undoCommand({ args, exit }: CommandContext): Command {
           ? undefined
           : server !== false && { address: server, namespace, queue };
       const login = (user ?? port ?? address) === undefined ? undefined : { user, port, address };
-      if (flags.resume !== undefined)
-        writeErr(
-          'warning: --resume does not select the run to roll back; to select a run: ts-play undo RUN\n',
-        );
       let isUnasked = false;
       const approve = async (proposals: readonly UndoProposal[]) => {
         writeErr(`${proposals.flatMap(linesOf).map(withoutSecrets).map(printable).join('\n')}\n`);
