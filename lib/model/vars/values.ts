@@ -69,8 +69,9 @@ export function checkValues(
       continue;
     }
     const isSet = written !== undefined;
-    recordCredentials(name, isSet ? written : property.default);
-    const value = plain(isSet ? written : property.default, property, name);
+    const source = isSet ? written : property.default;
+    if (isSet || typeof source === 'string' || typeof source === 'object') recordCredentials(name, source);
+    const value = plain(source, property, name);
     if (value === undefined) continue;
     const error = isSet || needsDefaults(value, property) ? firstError(value, property) : undefined;
     // The default `{}` gets the defaults of its keys, but may lack required ones.

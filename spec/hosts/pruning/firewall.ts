@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { undoPlaybook } from '../../../lib/adhoc/index.ts';
 import { type FirewallWant, firewall, pruned } from '../../../lib/index.ts';
-import { host, perform, play, succeeds } from './box.ts';
+import { host, perform, play, reset, succeeds } from './box.ts';
 
 const PEER = '198.51.100.2';
 
@@ -39,6 +39,7 @@ export function describeFirewallRules(): void {
         assert.equal((await succeeds(play(...given))).said, '');
 
       before(async () => {
+        await reset();
         await host(`apt-get install -qy ${backend} >/dev/null`);
         await succeeds(play([firewall({ backend, port: 22, enabled: true })]));
       });

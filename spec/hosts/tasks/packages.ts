@@ -64,7 +64,8 @@ const members = Object.entries({
   data,
 ]);
 writeFileSync(`${folder}/zzb_1_all.deb`, Buffer.concat([Buffer.from('!<arch>\n'), ...members]));
-const fromFile = packageFiles({ files: [localFile(`${folder}/zzb_1_all.deb`)] });
+const { path: deb, sha256 } = localFile(`${folder}/zzb_1_all.deb`);
+const fromFile = packageFiles({ files: [{ path: deb, sha256 }] });
 
 const conflict = sh`${TOOLS}; deb zza 1; dpkg -i r/*; deb zzb 1 'Conflicts: zza'; offer`;
 
