@@ -72,6 +72,7 @@ function brokenRule(
   if (code !== 0 && exitCodes && !exitCodes.includes(code)) return 'failed-fact';
   if (reader === 'built-in' || !isCustom(script)) return undefined;
   if (code !== 0 && !exitCodes && !isRead && reader === 'query') return 'failed-fact';
+  if (code === 0 && hasFailedPipe(reply)) return 'failed-probe';
   // The shell discards the exit codes within substitutions, and those of all commands but the last.
   const hasOnlyErrors = !stdout && stderr.replace(FAILED_PART, '').trim() !== '';
   const hasFailedPart = hasFailedPipe(reply) || (hasOnlyErrors && /[^|]\|[^|]|\$\(/.test(String(script)));

@@ -41,9 +41,9 @@ export function checkingPipes(script: Script, isProbe = false): Script {
   return Script.withInsertions(script, pipeChecks(code, { includes, isProbe }));
 }
 
-/** Whether a script has failed at a part of a pipeline. Its output is then incomplete. */
-export function hasFailedPipe({ code, stderr }: Reply): boolean {
-  return code !== 0 && stderr.search(FAILED_PART) >= 0;
+/** Whether a part of a pipeline has failed, and the script has not handled that. Its output is then incomplete. */
+export function hasFailedPipe({ stderr }: Reply): boolean {
+  return stderr.search(FAILED_PART) >= 0;
 }
 
 /** Tests a condition, which never holds for the output of a failed pipeline. */

@@ -44,6 +44,21 @@ echo 'a | b' "c | d" e\|f | cat # g | h
 echo "$(echo "$(echo a | cat)" | cat)" $((1 | 2)) | cat
 echo done fi } | cat
 ((echo a; echo b) | sort -r) | cat
+echo "n=$(echo a | grep b | wc -l) $(yes | head -n 1) $(echo a | grep b)"
+echo "$({ bad || true; } | cat) $(bad | cat || true)"
+x=$(bad | cat) || true; echo after
+echo a | grep b && echo and; echo after
+has() { bad | grep -q x; }; if has; then echo then; fi; has || echo or
+f() { bad | cat && :; }; g() { f; }; g || true; if A=1 g; then :; fi; { f || true; } | cat
+f() { bad | cat; }; try() { "$@" || true; }; try f; echo after
+f() { echo "$?" | cat; }; bad || f || true
+bad || (echo "$?"; echo a | cat) && echo and
+sh -c 'echo "$0" '\''a  b'\'' | tr a c' name; sh -ec "echo 'a' | cat"
+sh -c 'echo a | grep b' && echo and; echo after
+f() { sh -c '(exit 3) | cat'; }; f 2>/dev/null || true; echo after
+exec sh -c 'echo "$0"; exit 4' "$(echo a | cat)"; echo after
+if sh -c '{ echo down; exit 3; } | grep -q down'; then echo then; fi
+sh -c '(exit 3) | cat' || true; x=gzip; sh -c "echo $x | cat"; echo sh -c 'a | b'
 echo a | { (sleep 0) >/dev/null 2>&1 & }
 echo a | sh -c 'echo $$ >pid' & job=$!; wait; kill -0 $$; [ "$job" = "$(cat pid)" ]`
   .split('\n')
@@ -53,6 +68,8 @@ echo a | sh -c 'echo $$ >pid' & job=$!; wait; kill -0 $$; [ "$job" = "$(cat pid)
     "cat <<'END' |\n) a | b\nEND\n  tr a c",
     'x=$(cat <<END | tr a b\na\nEND\n); echo "$x"',
     'echo a | cat - /dev/fd/3 3<<END >out\nb\nEND\nsort out | head -n 1 | wc -l',
+    'echo "`sh -c \'echo a | cat\'`"',
+    "cat <<END\n\\$(bad | cat)\nEND\ncat <<'END'\n$(bad | cat)\nEND",
     'echo a \\\n  | # comment\n\n  cat',
   );
 
@@ -72,6 +89,35 @@ if true; then for x in a; do case a in a) bad | cat ;; esac; done; fi
 true && bad | cat
 (bad | cat) | cat
 bad | cat & wait $!`.split('\n');
+
+/** Scripts in which the shell discards the exit code of the failed pipeline, or `set -e` ignores it. */
+const LOST = `echo "rows=$(bad | wc -l)" >f
+export V=$(bad | cat)
+f() { local v=$(bad | cat); echo ignored; }; f
+for f in a $(bad | cat); do echo ignored; done
+case $(bad | cat) in *) echo ignored ;; esac
+x=$(bad | cat) y=$(true) || true
+x=$(bad | cat) true || true
+if [ "$(bad | wc -l)" = 0 ]; then echo ignored; fi
+f() { bad | cat; }; echo "$(f)" || true
+(: "$(bad | cat)"; echo ignored)
+echo a | while read -r x; do : "$(bad | cat)"; echo ignored; done
+bad | cat >new && echo ignored
+x=$(bad | cat) && echo ignored
+f() { bad | cat; echo ignored; }; f && echo ignored
+f() { bad | cat; }; f || true; f && echo ignored; echo "$?"
+(bad | cat; echo ignored) && echo ignored
+set +e; bad | cat && echo ignored
+bad | cat & wait
+sh -c '(exit 3) | cat'
+sh -ec '(exit 3) | cat' && echo ignored
+: "$(sh -c '(exit 3) | cat')"
+f() { sh -c '(exit 3) | cat'; }; f && echo ignored
+exec true "$(bad | cat)"
+env A=1 sh -c "(exit 3) | cat; echo ignored"
+sh -c '(exit 3) | tr '\\''a'\\'' b && echo ignored; echo ignored'`
+  .split('\n')
+  .concat('cat >f <<END\nn=$(bad | wc -l)\nEND', 'cat >f <<END || true\n`bad | wc -l`\nEND');
 
 inEveryShell('the checks of pipelines', (box) => {
   beforeEach(() => symlinkSync('/usr/bin/timeout', box().path('.sandbox/tools/timeout')));
@@ -94,6 +140,21 @@ inEveryShell('the checks of pipelines', (box) => {
       );
     });
 
+  for (const code of LOST)
+    it(`end the script at ${JSON.stringify(code)}`, async () => {
+      for (const rest of ['', '\necho next']) {
+        const reply = await run(withPipeChecks(`trap 'echo tidy' EXIT; ${code}${rest}`));
+        assert.notEqual(reply.code, 0);
+        assert.match(reply.stdout, /^\n?tidy$/);
+        assert.match(reply.stderr, /^ts-play: part 1 of a pipeline \(\w+\) failed with exit code 3;/);
+      }
+    });
+
+  it('leave the failure to a script that reads its code', async () => {
+    for (const code of ['set +e; bad | cat', 'set +e; (set -e; bad | cat)', 'bad | cat & wait $! ||'])
+      assert.equal((await run(withPipeChecks(`${code}\necho "code $?"`))).stdout, 'code 3');
+  });
+
   it('name the part, and fail at an error of grep', async () => {
     const { code, stderr } = await run(withPipeChecks('true | grep -s x missing | wc -l'));
     assert.equal(code, 2);
@@ -109,6 +170,12 @@ inEveryShell('the checks of pipelines', (box) => {
     const code = `f() { n=0; until [ -e stop ] || [ $((n += 1)) = 100 ]; do sleep 0.1; done; : >late; }
 echo a | { f >/dev/null 2>&1 & }; [ ! -e late ]; : >stop`;
     assert.equal((await run(withPipeChecks(code))).code, 0);
+  });
+
+  it('keep the values in a script for sh -c', async () => {
+    const script = checkingPipes(sh`sh -c 'printf %s ${"it's $a"} | tr s S | grep -F ${"'S $"}'`);
+    assert.match(String(script), /ts_play_pipe/);
+    assert.equal((await box().run(script)).stdout, "it'S $a");
   });
 
   it('keep secrets hidden', async () => {

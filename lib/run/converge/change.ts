@@ -11,7 +11,7 @@ import { foresee } from '../predict/foresee.ts';
 import { assess, checkRules, reassess } from './assess.ts';
 import { checkReversible, checkUntil, cutShort, exitFailure, failed, interruptedApply } from './failures.ts';
 import { sendChange } from './groups/changes.ts';
-import { checkGuard, guardErrors, guardNote } from './guards.ts';
+import { checkGuard, failingGuardCode, guardErrors, guardNote } from './guards.ts';
 import { describeChange, NOT_CONFIRMED, OK, type Outcome, skipped } from './outcome.ts';
 import { notifyHandlers } from './pending-handlers.ts';
 import type { HostStep } from './step.ts';
@@ -66,8 +66,18 @@ export async function applyChange(entry: Entry, step: HostStep, finish?: Finish)
 export async function verify(entry: Entry, step: HostStep): Promise<void> {
   const { changes } = await reassess(entry, step);
   if (changes.length === 0) return checkGuard(entry, step);
-  const why = [...changes.map(describeChange), ...guardErrors(entry, step), ...printedBy(entry)].join('\n');
-  throw failed('the change ran without error, but the host still differs', { why });
+  const code = failingGuardCode(entry, step);
+  const open =
+    code === undefined
+      ? changes.map(describeChange)
+      : [`the command has run, and its guard still fails, with exit code ${code}`];
+  throw failed('the change ran without error, but the host still differs', {
+    why: [...open, ...guardErrors(entry, step), ...printedBy(entry)].join('\n'),
+    next:
+      code === undefined
+        ? undefined
+        : 'run the guard on the host without 2>/dev/null; correct it, or the command if its result is missing',
+  });
 }
 
 /** The output of a user's script, which may report an error and still end with 0. */

@@ -48,6 +48,12 @@ function faultOf(
   return [`printed an error, and ended with exit code ${code}`, `if the error is expected, ${silence}`];
 }
 
+/** The exit code of the task's guard, if it does not hold. */
+export function failingGuardCode(entry: Entry, { answers }: HostStep): number | undefined {
+  const reply = answers.known(entry);
+  return typeof reply === 'object' && reply.code !== 0 && declaredCodes(reply) ? reply.code : undefined;
+}
+
 /** The last lines that the task's guard has written to standard error. */
 export function guardErrors(entry: Entry, { answers }: HostStep): readonly string[] {
   const reply = answers.known(entry);

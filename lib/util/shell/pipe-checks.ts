@@ -2,7 +2,7 @@
 //
 // `a | b` becomes `{ { ( ( a ); REPORT ) | ( ( b ); REPORT ); } | ts_play_pipe a b; }`. Each part still runs in a subshell of the
 // same shell, with the same streams and options. It reports its exit code to `ts_play_pipe`, which gives that of the pipeline.
-import { hasPipe, type Pipeline, type PipelinePart, pipelinesOf } from './pipelines.ts';
+import { hasPipe, type Pipeline, type PipelinePart, pipelinesOf, type Use } from './pipelines.ts';
 import { programName } from './programs.ts';
 
 /** A text to insert into a script, before an index. */
@@ -19,6 +19,9 @@ const SEARCHES = 'grep|egrep|fgrep|zgrep|pgrep|diff';
 /** Programs that may end before their input does, and that leave no process to read the rest. */
 const FILTERS = /^(?:head|[ef]?grep|sed|[gm]?awk)$/;
 
+/** The exit code with which `sh -c` passes a lost failure on. Another user could not send the signal. */
+const LOST = 199;
+
 /**
  * The first two functions pass `$?` and `set -e` on to a part. A trap can't report its code, because BusyBox undoes all
  * redirections before it.
@@ -27,33 +30,51 @@ const FILTERS = /^(?:head|[ef]?grep|sed|[gm]?awk)$/;
  * code, because Python, curl and others catch SIGPIPE. The reader then reports 0 for the writer, before it closes the pipe. The
  * first report counts, so a writer that has already failed stays a failure.
  *
- * `ts_play_pipe IS_TESTED NAME…` ends with the code of the last part that has failed. The name `-` is a part that may fail.
+ * `ts_play_pipe USE NAME…` ends with the code of the last part that has failed. The name `-` is a part that may fail. If the code
+ * is `lost`, a signal ends the script and each subshell that has called `ts_play_watch`. Other processes ignore SIGURG.
  */
 const FUNCTIONS = `ts_play_save() { ts_play_code=$1 ts_play_options=$-; set +e; }
 ts_play_restore() { case $ts_play_options in *e*) set -e ;; esac; return "$ts_play_code"; }
+ts_play_watch() {
+  ts_play_shells="$(exec /bin/sh -c 'echo "$PPID"') $ts_play_shells"
+  trap 'exit "$((ts_play_end ? ts_play_end : $? ? $? : 1))"' URG; return "$1"
+}
+ts_play_launched() { [ "$1:$2" != ${LOST}:lost ] || [ -z "$ts_play_shells" ] || kill -s URG $ts_play_shells; return "$1"; }
 ts_play_report() {
   exec >&"$2" 2>/dev/null
   case $3:$4:$1 in 1:*) ;; *:1:* | *:141) [ "$(timeout 1 head -c 1 | wc -c)" != 1 ] || echo "$(($3 - 1)) 0" ;; esac
   echo "$3 $1"
 }
 ts_play_pipe() (
-  while IFS=' ' read -r at code; do eval ": \\\${ts_play_$at=$code}"; done
-  is_tested=$1 at=0 result=0; shift
+  while IFS=' ' read -r at code; do eval ': \${ts_play_'"$at=$code}"; done
+  IFS=' ' use=$1 at=0 result=0 shells=; shift
   for name; do
-    at=$((at + 1)); eval "code=\\\${ts_play_$at-137}"
+    at=$((at + 1)); eval 'code=\${ts_play_'"$at-137}"
     case $code:$name in 0:*) continue ;; 1:*) case $name in ${SEARCHES}) [ "$at:$result" = "$#:0" ] || continue ;; esac ;; esac
     if [ "$at" != "$#" ]; then
       case $code:$name in 141:* | *:-) continue ;; esac
-      [ "$is_tested" = 1 ] || echo "ts-play: part $at of a pipeline ($name) failed with exit code $code; if that is expected, write it as { $name ... || true; }" >&2
+      [ "$use" != lost ] || shells=$ts_play_shells
+      [ "$use" = tested ] || echo "ts-play: part $at of a pipeline ($name) failed with exit code $code; if that is expected, write it as { $name ... || true; }" >&2
     fi
     result=$code
   done
+  [ -z "$shells" ] || kill -s URG $shells 2>/dev/null || :
   exit "$result"
 )
 `;
 
+/** Begins a subshell that ends at a lost failure. */
+const WATCH = 'ts_play_watch $? && :; ';
+
 /** Features of bash that read the codes of a pipeline, or pass functions to another shell. */
 const NEEDS_PLAIN_PIPES = /PIPESTATUS|\b(?:declare|typeset|export) -f/;
+
+/** A script that may handle a failure on a later line. */
+const READS_CODES = /\$\?|\bset \+(?:\w*e|o errexit)/;
+
+/** Matches `sh -c` behind wrappers that pass its script unchanged, which `sudo -i` does not. The group is the script. */
+const LAUNCHER =
+  /^(?:(?:sudo(?: -[nEH]| -u \S+)*|runuser -u \S+ --|timeout \w+|env|nice|exec|\w+=\S*) )*(?:[\w/]*\/)?(?:[bd]a)?sh(?: -[eux]+)* -[eluxc]*c ((?:'[^']*'|"[^"$`\\]*"|\\.|[\w@%+=:,./-])+)(?: |$)/;
 
 /** For a script that can't be rewritten. */
 const WITH_PIPEFAIL = `(set -o pipefail) 2>/dev/null || {
@@ -66,45 +87,115 @@ const WITH_PIPEFAIL = `(set -o pipefail) 2>/dev/null || {
 export interface PipeScope {
   /** Whether the pipeline with a `|` at this index is checked. Default: all are. */
   readonly includes?: (index: number) => boolean;
-  /** In a script that only reads, `2>/dev/null` declares that a part may fail. */
+  /** In a script that only reads, `2>/dev/null` declares that a part may fail. It runs to its end: the message fails it. */
   readonly isProbe?: boolean;
+  /** For the script of `sh -c`: the uses of that command. */
+  readonly outer?: readonly Use[];
 }
 
 /** What to insert into a script so that its pipelines are checked, in order. */
-export function pipeChecks(
-  code: string,
-  { includes = () => true, isProbe }: PipeScope = {},
-): readonly Insertion[] {
+export function pipeChecks(code: string, scope: PipeScope = {}): readonly Insertion[] {
   if (!PIPE.test(code)) return [];
+  const { includes = () => true, isProbe } = scope;
   const pipelines = pipelinesOf(code);
   const [out, report] = [9, 8, 7, 6, 5, 4, 3].filter(
     (each) => !new RegExp(`(?<![\\w.-])${each}[<>]|[<>]&${each}|fd/${each}`).test(code),
   );
   if (!pipelines || report === undefined || NEEDS_PLAIN_PIPES.test(code))
     return hasPipe(code) ? [[0, WITH_PIPEFAIL]] : [];
+  for (const { uses } of pipelines) if (!uses.has('lost')) for (const use of scope.outer ?? []) uses.add(use);
   // `$!` stays the last part of a job, unless the script only needs its exit code.
   const awaitsJobs = /\bwait\b/.test(code) && !/\bkill\b/.test(code);
   const checked = pipelines.filter(
     (each) =>
       each.parts.slice(0, -1).some(({ end }) => includes(code.indexOf('|', end))) &&
-      !isSearchCondition(each, code) &&
+      !((each.uses.has('tested') || each.uses.has('&&')) && isSearch(each, code)) &&
       (awaitsJobs || !each.uses.has('&')),
   );
-  const insertions = checked.flatMap(({ parts, uses }) => {
+  const insertions = checked.flatMap((pipeline) => {
+    const { parts } = pipeline;
     const names = parts.map((part) =>
       isProbe && /2> ?\/dev\/null/.test(code.slice(part.start, part.end)) ? '-' : nameOf(part),
     );
+    const judge = `} ${report}>&1 | ts_play_pipe ${useOf(pipeline, code)} ${names.join(' ')}`;
     return parts.flatMap((part, at): readonly Insertion[] => {
       const begin = '( ts_play_save $?; ( ts_play_restore && :; ';
       const close = `${out}>&- ${report}>&-; ts_play_report $? ${report} ${at + 1} ${Number(FILTERS.test(nameOf(part)))} )`;
-      const judge = `} ${report}>&1 | ts_play_pipe ${Number(uses.has('tested'))} ${names.join(' ')}`;
       return [
         [part.start, at === 0 ? `{ { ${begin}` : begin],
         [part.end, at < parts.length - 1 ? ` ) ${close}` : ` ) >&${out} ${close}; ${judge}; } ${out}>&1 `],
       ];
     });
   });
-  return insertions.length === 0 ? [] : [[0, FUNCTIONS], ...insertions.sort(([one], [other]) => one - other)];
+  const functions = pipelines.flatMap(({ parts }) => parts.flatMap(({ defines }) => defines ?? []));
+  const passesUse = /sh -/.test(code) || checked.some(({ uses }) => uses.has('function'));
+  for (const pipeline of pipelines)
+    for (const part of pipeline.parts) {
+      const encloses = ({ parts: [first] }: Pipeline) =>
+        first !== undefined && first.start > part.start && first.end < part.end;
+      if (!isProbe && checked.some(encloses)) {
+        if (code[part.start] === '(') insertions.unshift([part.start + 1, WATCH]);
+        else if (checked.includes(pipeline)) insertions.push([part.start, WATCH]);
+        // After `exec`, no shell would be left to receive the signal.
+        else if (part.rawWords[0] === 'exec' && part.rawWords.length > 1)
+          insertions.push([part.start, '{ ( '], [part.end, ' ); exit; }']);
+      }
+      const [name = ''] = passesUse && functions.length > 0 ? part.rawWords : [];
+      if (functions.includes(name) || /^"?\$(?:[@\w]+|\{\w+\})"?$/.test(name))
+        insertions.push([part.start, `ts_play_use=${useOf(pipeline, code)} `]);
+      const outer = [...pipeline.uses].filter((use) => /tested|lost|&&|function/.test(use));
+      const launched = launchedChecks(code, part, { ...scope, outer });
+      if (launched.length > 0 && isLost(outer)) {
+        insertions.push([part.start, '{ ']);
+        insertions.unshift([part.end, ` || ts_play_launched $? ${useOf(pipeline, code)}; }`]);
+      }
+      insertions.unshift(...launched);
+    }
+  insertions.sort(([one], [other]) => one - other);
+  if (insertions.length === 0) return [];
+  const variables = `ts_play_use= ts_play_shells= ts_play_end=${isLost(scope.outer) ? LOST : 0}`;
+  return [[0, `${FUNCTIONS}${variables}${isProbe ? '' : '; ts_play_watch 0'}\n`], ...insertions];
+}
+
+function isLost(uses: readonly Use[] = []): boolean {
+  return uses.length > 0 && !uses.includes('tested');
+}
+
+/** Who handles the failure of a pipeline, as a word for `ts_play_pipe`. In a function, that depends on the call. */
+function useOf(pipeline: Pipeline, code: string): string {
+  const { uses } = pipeline;
+  if (uses.has('tested')) return 'tested';
+  // `wait` returns the code of a job only if it names the job.
+  if (uses.has('background') && !/\bwait *(?:[;)]|$)/m.test(code)) return 'returned';
+  const isKept = isSearch(pipeline, code);
+  if (uses.has('lost') && !isKept) return 'lost';
+  const own = !isKept && (uses.has('&&') || !READS_CODES.test(code)) ? 'lost' : '';
+  if (!uses.has('function')) return `"${own}"`;
+  return isKept ? `"\${ts_play_use#lost}"` : `"\${ts_play_use:-${own}}"`;
+}
+
+/** The checks for the script of `sh -c`, if it is a word without expansions. */
+function launchedChecks(code: string, part: PipelinePart, scope: PipeScope): readonly Insertion[] {
+  const text = code.slice(part.start, part.end);
+  if (!/sh -/.test(text) || !PIPE.test(text)) return [];
+  const [, word] = LAUNCHER.exec(part.rawWords.join(' ')) ?? [];
+  if (word === undefined) return [];
+  const start = part.start + text.indexOf(word);
+  const letters = [...word.matchAll(/'([^']*)'|"([^"]*)"|\\(.)|(.)/gs)].flatMap((match) => {
+    const [all, single, double, escaped] = match;
+    const at = start + match.index;
+    const quoted = single ?? double;
+    if (quoted === undefined) return [{ letter: escaped ?? all, at, end: at + all.length, quote: '' }];
+    const quote = all.charAt(0);
+    return quoted.split('').map((letter, i) => ({ letter, at: at + i + 1, end: at + i + 2, quote }));
+  });
+  const includes = (at: number) => scope.includes?.(letters[at]?.at ?? 0) ?? true;
+  const script = letters.map(({ letter }) => letter).join('');
+  if (!includes(script.search(PIPE))) return [];
+  return pipeChecks(script, { ...scope, includes }).map(([index, added]) => {
+    const { at, quote } = letters[index] ?? { at: letters.at(-1)?.end ?? 0, quote: letters.at(-1)?.quote };
+    return [at, `${quote}'${added.replaceAll("'", `'"'"'`)}'${quote}`];
+  });
 }
 
 /** A script with checks for all its pipelines. */
@@ -113,9 +204,9 @@ export function withPipeChecks(code: string): string {
 }
 
 /** In `if a | grep -q b`, a match is the answer, even if `a` reports the state with its exit code too. */
-function isSearchCondition({ parts, uses }: Pipeline, code: string): boolean {
+function isSearch({ parts }: Pipeline, code: string): boolean {
   const last = parts.at(-1);
-  if (!last || !(uses.has('tested') || uses.has('&&')) || !/^[ef]?grep$/.test(nameOf(last))) return false;
+  if (!last || !/^[ef]?grep$/.test(nameOf(last))) return false;
   return /\s(?:-[a-zA-Z]*q|--quiet|--silent|> ?\/dev\/null)/.test(code.slice(last.start, last.end));
 }
 

@@ -9,13 +9,22 @@ export interface PipelinePart {
   readonly end: number;
   /** Its words, without wrappers such as `sudo`. Empty for a compound command. */
   readonly words: readonly string[];
+  /** Its words as they are written, without assignments and redirections. */
+  readonly rawWords: readonly string[];
+  /** The name of the function, if it is a definition. */
+  readonly defines: string | undefined;
 }
 
-/** Two or more commands with `|` between them. */
+/**
+ * What encloses or follows a pipeline. `tested` stands for `if`, `while`, `until`, `!` and `||`, and `lost` for a substitution
+ * whose exit code the shell discards.
+ */
+export type Use = 'tested' | 'lost' | '&&' | '&' | 'background' | 'function';
+
+/** One command, or several with `|` between them. */
 export interface Pipeline {
   readonly parts: readonly PipelinePart[];
-  /** What encloses or follows it: `tested` stands for `if`, `while`, `until`, `!` and `||`. */
-  readonly uses: Set<'tested' | '&&' | '&'>;
+  readonly uses: Set<Use>;
 }
 
 interface Token {
@@ -75,13 +84,15 @@ class Parser {
   readonly #substitutions: (readonly [start: number, end: number])[];
   /** The index behind the last token that was taken. */
   #end = 0;
+  /** The start of the substitution that gives the current command its exit code. */
+  #decisive: number | undefined;
 
   /** @param offset the index of this code in the whole script */
   constructor(code: string, offset: number, found: Pipeline[]) {
     this.#code = code;
     this.#offset = offset;
     this.#found = found;
-    this.#tokens = [...masked(code).matchAll(TOKEN)]
+    this.#tokens = [...`${masked(code)}\n`.matchAll(TOKEN)]
       .map(({ 0: text, index }) => ({ text, start: index, end: index + text.length }))
       .reverse();
     this.#substitutions = substitutionsOf(code).toReversed();
@@ -103,7 +114,9 @@ class Parser {
     this.#end = token.end;
     while ((this.#substitutions.at(-1)?.[0] ?? Infinity) < token.end) {
       const [start = 0, end] = this.#substitutions.pop() ?? [];
+      const from = this.#found.length;
       new Parser(this.#code.slice(start, end), this.#offset + start, this.#found).script();
+      if (start !== this.#decisive) this.#mark(from, 'lost');
     }
   }
 
@@ -117,15 +130,17 @@ class Parser {
     while (this.#accept('\n'));
   }
 
-  /** Marks the pipelines from this index on. */
-  #mark(from: number, use: 'tested' | '&&'): void {
-    for (const { uses } of this.#found.slice(from)) uses.add(use);
+  /** Marks the pipelines from this index on. Nothing can test a code that is lost. */
+  #mark(from: number, use: Use): void {
+    for (const { uses } of this.#found.slice(from)) if (use !== 'tested' || !uses.has('lost')) uses.add(use);
   }
 
   #list(): void {
     this.#skipLines();
     while (!END_OF_LIST.test(this.#next)) {
+      const from = this.#found.length;
       this.#andOr();
+      if (this.#next === '&') this.#mark(from, 'background');
       if (!this.#accept(';', '&', '\n')) return;
       this.#skipLines();
     }
@@ -156,7 +171,7 @@ class Parser {
       this.#skipLines();
       parts.push(this.#part());
     }
-    if (parts.length > 1) this.#found.push({ parts, uses: new Set(this.#next === '&' ? ['&'] : []) });
+    this.#found.push({ parts, uses: new Set(this.#next === '&' ? ['&'] : []) });
     if (isNegated) this.#mark(from, 'tested');
   }
 
@@ -164,24 +179,42 @@ class Parser {
     const start = this.#tokens.at(-1)?.start ?? 0;
     const isCompound = this.#compound();
     if (!isCompound && OPERATOR.test(this.#next)) throw new SyntaxError(this.#next);
+    if (!isCompound) this.#decisive = this.#lastAssigned();
     while (isCompound ? REDIRECTION.test(this.#next) : !OPERATOR.test(this.#next)) {
       if (REDIRECTION.test(this.#next)) this.#take();
       this.#take();
     }
-    // The definition of a function.
-    if (!isCompound && this.#accept('(')) {
+    const defines = !isCompound && this.#next === '(' ? this.#code.slice(start, this.#end) : undefined;
+    if (defines !== undefined) {
+      const from = this.#found.length;
+      this.#take();
       this.#take(')');
       this.#skipLines();
       this.#part();
+      this.#mark(from, 'function');
     }
     const text = this.#code.slice(start, this.#end);
     return {
       start: this.#offset + start,
       end: this.#offset + this.#end,
+      defines,
+      get rawWords(): readonly string[] {
+        return isCompound || defines ? [] : (commandsOf(text)[0]?.rawWords ?? []);
+      },
       get words(): readonly string[] {
         return isCompound ? [] : innermostCommand(commandsOf(text)[0]?.words ?? []);
       },
     };
+  }
+
+  /** The start of the last substitution in the next command, if that only assigns variables. */
+  #lastAssigned(): number | undefined {
+    const ahead = this.#tokens.slice(this.#tokens.findLastIndex(({ text }) => OPERATOR.test(text)) + 1);
+    const words = ahead.filter(
+      ({ text }, at) => !REDIRECTION.test(text) && !REDIRECTION.test(ahead[at + 1]?.text ?? ''),
+    );
+    if (!words.every(({ text }) => /^\w+=/.test(text))) return undefined;
+    return this.#substitutions.find(([start]) => start < (words[0]?.end ?? 0))?.[0];
   }
 
   /** Takes a compound command, if one is next. */

@@ -90,12 +90,12 @@ export function stepsOf(code: string): readonly Step[] {
 export function substitutionsOf(code: string): readonly (readonly [start: number, end: number])[] {
   const reader = new Reader(code);
   const outermost = (): Opened | undefined =>
-    reader.stack.find(({ kind }, depth) => depth > 0 && /^(?:code|backticks|a here-document)$/.test(kind));
+    reader.stack.find(({ kind }, depth) => depth > 0 && (kind === 'code' || kind === 'backticks'));
   const found: [number, number][] = [];
   for (let at = 0; at < code.length;) {
     const open = outermost();
     at = reader.read(at);
-    if (open && open.kind !== 'a here-document' && open !== outermost()) found.push([open.from, at - 1]);
+    if (open && open !== outermost()) found.push([open.from, at - 1]);
   }
   return found;
 }

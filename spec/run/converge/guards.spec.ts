@@ -126,6 +126,12 @@ describe('the guard of a command @ci', () => {
     assert.doesNotMatch(await outcome(command({ ...want, env, secret: true }, { title: 't' })), /zz-/);
   });
 
+  it('says that it still fails after the command, and how to see why', async () => {
+    const said = await outcome(guarded(sh`zz-missing -l 2>/dev/null | grep -q shop`));
+    assert.match(said, /^ran .*its guard still fails, with exit code 1.*without 2>\/dev\/null/s);
+    assert.doesNotMatch(said, /guard holds/);
+  });
+
   it('shows its standard error if it stays false, unless it is secret', async () => {
     const unless = failing(1);
     assert.match(await outcome(command({ run: sh`:`, unless })), /still differs.*zz-cause/s);

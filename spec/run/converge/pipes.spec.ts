@@ -35,6 +35,12 @@ describe('a failure inside a pipe @ci', () => {
     action: () => action({ title: 't', run: broken }),
     'command with a context': () =>
       command({ run: broken, creates: path(), stdin: 'x', cwd: '/tmp' }, { env: { A: 'b' } }),
+    'argument of a command': () => action({ title: 't', run: sh`echo "rows=$(${broken})"` }),
+    'before &&': () => action({ title: 't', run: sh`${broken} && :; echo finished`, stdin: 'x' }),
+    'script for sh -c': () => action({ title: 't', run: sh`sh -c 'cat /zz-missing | wc -l'` }),
+    'argument in validate': () => file({ path: path(), content: 'x', validate: () => sh`: "$(${broken})"` }),
+    'argument in a check': () => check({ that: 't', probe: sh`echo "$(${broken})"`, holds: () => true }),
+    'argument in a fact': () => custom(sh`echo "$(${broken})"`, sh`:`),
     handler: () => file({ path: path(), content: 'x' }, { notify: { name: 'h', script: broken } }),
     validate: () => file({ path: path(), content: 'x', validate: () => broken }),
     'validate of an upload': () => {
