@@ -26,6 +26,8 @@ const TRAITS = {
   unpacks: ['archive'],
   /** Without changes, its script records what the probe has found out. The script is empty if there is nothing to record. */
   recordsState: ['download'],
+  /** Its probe may download a URL, to compare it with an existing file. */
+  downloadsInProbe: ['download'],
   /** It is the last task of a `pruned` block, which the removals follow. */
   endsPrunedBlock: ['pruned'],
   /** It has no arguments or scripts that a reviewer of a plan needs. */

@@ -186,6 +186,39 @@ describe('ts-play inventory @ci', () => {
     assert.match(stdout, /"rabbit_admin_password": "\*\*\*"/);
   });
 
+  it('prints *** instead of plain credentials', async () => {
+    place.write({
+      'plain.yml': `all:
+  hosts: { one: }
+  vars:
+    db_password: s3cr3t-1
+    api_token: "s3cr3t-2{{ inventory_hostname }}"
+    smtp_pass: "{{ db_password }}"
+    users: [{ name: ann, password: s3cr3t-3 }]
+    url: "pg://app:s3cr3t-4@{{ inventory_hostname }}/app"
+    dsn: "password={{ db_password }}"
+`,
+      'extra.yml': 'db: { pass: s3cr3t-5 }\ndb_password: s3cr3t-6\n',
+    });
+    const show = async (...args: string[]) =>
+      (await place.run('inventory', '-i', 'plain.yml', '-e', '@extra.yml', ...args)).stdout;
+    const explain = ['db_password', 'dsn'].map((name) => ['--explain', name, 'one']);
+    for (const args of [['--list'], ['--graph', '--vars'], ...explain]) {
+      const stdout = await show(...args);
+      assert.match(stdout, /\*\*\*/);
+      assert.doesNotMatch(stdout, /s3cr3t/);
+    }
+    assert.deepEqual(JSON.parse(await show('--host', 'one')), {
+      api_token: '***',
+      db: { pass: '***' },
+      db_password: '***',
+      dsn: 'password={{ db_password }}',
+      smtp_pass: '{{ db_password }}',
+      url: 'pg://app:***@{{ inventory_hostname }}/app',
+      users: [{ name: 'ann', password: '***' }],
+    });
+  }).timeout(60_000);
+
   it('refuses unknown names, and suggests similar ones', async () => {
     await refused(['--host', 'wbe1'], /no host "wbe1"[\s\S]*"web1"/);
     await refused(['--graph', 'edeg'], /no group "edeg"[\s\S]*"edge"/);

@@ -4,7 +4,20 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { download, file, permissions, type Task, template, tree } from '../../lib/index.ts';
+import {
+  cron,
+  download,
+  file,
+  iniSetting,
+  line,
+  permissions,
+  replace,
+  secret,
+  type Task,
+  template,
+  textBlock,
+  tree,
+} from '../../lib/index.ts';
 import { eachWorld, rewriting } from '../undo/world.ts';
 
 const pem = (label: string): string =>
@@ -14,6 +27,18 @@ const KEYS = {
   OpenSSH: pem('OPENSSH PRIVATE KEY'),
   'a bundle with CRLF': (pem('CERTIFICATE') + pem('RSA PRIVATE KEY')).replaceAll('\n', '\r\n'),
   JSON: JSON.stringify({ private_key: KEY }),
+};
+const [rsa, ec] = [
+  generateKeyPairSync('rsa', { modulusLength: 1024 }),
+  generateKeyPairSync('ec', { namedCurve: 'P-256' }),
+];
+const DER = {
+  pkcs1: rsa.privateKey.export({ type: 'pkcs1', format: 'der' }),
+  pkcs8: ec.privateKey.export({ type: 'pkcs8', format: 'der' }),
+  sec1: ec.privateKey.export({ type: 'sec1', format: 'der' }),
+  ed25519: generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'der' }),
+  'public pkcs1': rsa.publicKey.export({ type: 'pkcs1', format: 'der' }),
+  'public spki': ec.publicKey.export({ type: 'spki', format: 'der' }),
 };
 const OTHERS = {
   certificate: pem('CERTIFICATE') + pem('PUBLIC KEY'),
@@ -93,6 +118,62 @@ describe('a private key without a mode @ci', () => {
         assert.ok(!existsSync(path()));
       });
   }
+
+  for (const way of [
+    'file with source',
+    'tree',
+    'download of a path',
+    'download of a URL',
+    'download on the host',
+  ])
+    it(`gets 0600 in the format DER through ${way}, and a public key gets 0644`, async () => {
+      for (const [name, bytes] of Object.entries(DER)) {
+        writeFileSync(source(), bytes);
+        world().sh('rm -f host/f');
+        const { said } = await play([WAYS[way]?.() ?? assert.fail()]);
+        assert.deepEqual([name, said, mode()], [name, '', name.startsWith('public') ? '644' : '600']);
+      }
+    });
+
+  const EDITS: Record<string, (mode?: '0644') => Task> = {
+    textBlock: (given) => textBlock({ path: path(), content: KEY, create: true, mode: given }),
+    line: (given) => line({ path: path(), line: KEYS.JSON, create: true, mode: given }),
+    iniSetting: (given) =>
+      iniSetting({ path: path(), section: 's', key: 'k', value: KEYS.JSON, create: true, mode: given }),
+    replace: (given) => replace({ path: path(), match: '^# old$', with: KEY, mode: given }),
+    'line with a secret': (given) =>
+      line({ path: path(), line: secret('p=Zq81xkPw'), create: true, mode: given }),
+  };
+
+  for (const [way, task] of Object.entries(EDITS)) {
+    if (way !== 'replace')
+      it(`gets 0600 in a file that ${way} creates`, async () => {
+        const { said, events } = await play([task()]);
+        assert.deepEqual([said, mode()], ['', '600']);
+        assert.ok(!JSON.stringify(events).includes(KEY.slice(50, 70)));
+      });
+
+    it(`is not added to a world-readable file by ${way}`, async () => {
+      const old = '# old\n';
+      writeFileSync(path(), old, { mode: 0o644 });
+      for (const check of [true, false]) {
+        const { said } = await play([task()], check);
+        assert.match(said, /all users can read \S+, which contains a secret: set mode/);
+      }
+      assert.equal(readFileSync(path(), 'utf8'), old);
+      assert.deepEqual([(await play([task('0644')])).said, mode()], ['', '644']);
+    });
+  }
+
+  it('is not added to a world-readable file by cron', async () => {
+    for (const value of [KEYS.JSON, secret('Zq81xkPw')]) {
+      world().sh('echo A=b >host/f; chmod 644 host/f');
+      const task = cron({ name: 'KEY', value, file: path() });
+      assert.match((await play([task])).said, /all users can read .* add permissions/);
+      assert.equal(world().sh('cat host/f'), 'A=b');
+      assert.equal((await play([permissions({ path: path(), mode: '0600' }), task])).said, '');
+    }
+  });
 
   it('does not replace a world-readable download when its URL changes', async () => {
     writeFileSync(source(), 'old');

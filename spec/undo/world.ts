@@ -154,7 +154,13 @@ export function rewriting({ top }: World, given: Replacements): Connection {
   ];
   const local = connectLocal();
   const rewrite = (chunk: Uint8Array) =>
-    Buffer.from(replacements.reduce((text, [from, to]) => text.replaceAll(from, () => to), String(chunk)));
+    Buffer.from(
+      replacements.reduce(
+        (text, [from, to]) => text.replaceAll(from, () => to),
+        Buffer.from(chunk).toString('latin1'),
+      ),
+      'latin1',
+    );
   return {
     run: (command, options) =>
       local.run(command, {

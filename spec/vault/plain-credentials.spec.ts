@@ -6,6 +6,7 @@ import {
   file,
   line,
   loadInventory,
+  mount,
   type Play,
   parseExtraVars,
   sh,
@@ -147,11 +148,68 @@ describe('a plain variable with a credential @ci', () => {
     assert.deepEqual([mode(), output.includes('hunter2')], ['600', false]);
   });
 
+  for (const [url, password] of [
+    [`postgres://app:${PASSWORD}@db/app`, PASSWORD],
+    [`redis://:${PASSWORD}@{{ inventory_hostname }}`, PASSWORD],
+    ['amqp://a@mq1,amqp://app:Zq8/1x@kPw0@mq2', 'kPw0'],
+    ['postgres://app:sunshine@db', 'sunshine'],
+    ['postgres://postgres:postgres@db', ':postgres@'],
+  ] as const)
+    it(`is the password in ${url}, whatever the name`, async () => {
+      const tasks: Play['tasks'] = ({ vars }) => [
+        render('{{ app.urls[0] }}'),
+        file({ path: world().at('g'), content: Object(vars).app.urls[0] }),
+        line({ path: world().at('h'), line: `u=${Object(vars).app.urls[0]}`, create: true }),
+        file({ path: world().at('i'), content: 'postgres app db' }),
+        action({ title: 'show', run: sh`cat ${path()} >&2; exit 1` }),
+      ];
+      const { output } = await deploy({ tasks }, { vars: `app: { urls: ["${url}"] }` });
+      assert.equal(world().sh('stat -c %a f g h i'), '600\n600\n600\n644');
+      assert.ok(!output.includes(password));
+    });
+
+  it('is the decoded password of a URL, too', async () => {
+    const tasks = [action({ title: 'show', run: sh`printf 'Zq8%sx:kP' '#1' >&2; exit 1` })];
+    const { output } = await deploy({ tasks }, { extra: 'url=pg://app:Zq8%231x%3AkP@db' });
+    assert.ok(!output.includes('Zq8#1x:kP'));
+  });
+
+  it('is not a port, a tag or a placeholder in a URL', async () => {
+    const urls = [
+      'http://npm:4873/@shop/a',
+      'http://[::1]:80/@a',
+      'docker://alpine:3.19@sha256:ab',
+      'ssh://git@h:22/a@b',
+      'pg://a:$DB_PW@h',
+      'pg://a:%s@h',
+      'pg://a:<password>@h',
+    ];
+    await deploy({ tasks: [render('{{ urls | join(" ") }}')] }, { vars: `urls: ${JSON.stringify(urls)}` });
+    assert.equal(mode(), '644');
+  });
+
   it('is not written to a world-readable file without a mode', async () => {
     world().sh('echo old >f; chmod 644 f');
     const { said } = await deploy({ tasks: [render('{{ token }}')] }, { extra: `token=${PASSWORD}` });
     assert.match(said, /all users can read .* the variable token: set mode/);
     assert.equal(world().sh('cat f'), 'old');
+  });
+
+  it('is not added to a world-readable fstab', async () => {
+    world().sh('touch f; chmod 644 f');
+    const tasks: Play['tasks'] = ({ vars }) => [
+      mount({
+        path: world().at('share'),
+        source: '//nas/a',
+        type: 'cifs',
+        options: `password=${vars['smb_password']}`,
+        state: 'present',
+        fstab: path(),
+      }),
+    ];
+    const { said } = await deploy({ tasks }, { extra: `smb_password=${PASSWORD}` });
+    assert.match(said, /all users can read .* credentials=FILE/);
+    assert.equal(world().sh('cat f'), '');
   });
 
   it('does not hide a word that is also a name in the project', async () => {

@@ -1,4 +1,9 @@
 import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
+import {
+  recordCredentials,
+  withCredentialSecrets,
+  withMaskedCredentials,
+} from '../../inventory/vars/credentials.ts';
 import { extraVarPlace, withExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { writtenVar } from '../../inventory/vars/templates.ts';
 import { withSecrets } from '../../model/vars/values.ts';
@@ -60,8 +65,10 @@ export class HostVars {
 
   /** The value of a variable, with its templates evaluated. @throws PlayError `input` if that is not possible */
   evaluated(host: InventoryHost, name: string): unknown {
-    const vars = this.#playbook.seen?.(host.name) ?? this.#complete.hosts.get(host.name)?.vars;
-    return this.hidden(name, vars?.[name]);
+    const vars = this.#playbook.seen?.(host.name) ?? this.#complete.hosts.get(host.name)?.vars ?? {};
+    // The result may contain the credential of any other variable.
+    for (const other of Object.keys(vars)) recordCredentials(other, writtenVar(vars, other).value);
+    return this.hidden(name, withCredentialSecrets(name, vars[name]));
   }
 
   /** All variables of a host, with the values that count. As in Ansible, the defaults of `ansible.cfg` are left out. */
@@ -86,7 +93,7 @@ export class HostVars {
     )
       return '***';
     const schema = this.#schemas.get(name);
-    return schema === undefined ? value : withSecrets(value, schema);
+    return withMaskedCredentials(name, schema === undefined ? value : withSecrets(value, schema));
   }
 
   #ofCommandLine(host: InventoryHost, name: string): readonly SetValue[] {

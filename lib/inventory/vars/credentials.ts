@@ -3,8 +3,9 @@ import { isTemplate } from '../../template/template.ts';
 import { isMap, LazyMap, mapFrom, pairsOf } from '../../template/values.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { LIMITS } from '../../util/limits.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 import { isInRun, perRun } from '../../util/run-scope.ts';
-import { isCredential } from '../../util/secrets/credential-names.ts';
+import { isCredential, mapUrlPasswords } from '../../util/secrets/credential-names.ts';
 import { decryptedSecret } from '../../util/secrets/decrypted-secret.ts';
 import { isPlainWord, type Origin } from '../../util/secrets/origin.ts';
 import {
@@ -38,7 +39,28 @@ export function recordCredentials(name: string, value: unknown): void {
       recordPlainValue(text, origin);
       if (typeof item === 'string') plainValues().untyped.add(text);
     }
+    if (!isPublicVar(keys)) mapUrlPasswords(text, (password) => recordUrlPassword(keys, password));
     return item;
+  });
+}
+
+function recordUrlPassword(keys: readonly string[], password: string): string {
+  const origin = plainOrigin(keys);
+  // A password that can't be told from other text is recognized only in a URL.
+  if (!isCredential(['password'], password) || isOpenWord(password))
+    recordPlainValue(`:${password}@`, origin);
+  else
+    for (const each of new Set([password, orUndefined(() => decodeURIComponent(password)) ?? password]))
+      recordPlainValue(each, origin);
+  return password;
+}
+
+/** A variable with `***` for its credentials. A template that only names another variable stays. */
+export function withMaskedCredentials(name: string, value: unknown): unknown {
+  return mapped(value, [name], (item, keys) => {
+    if (isPublicVar(keys) || /^\{\{ *[\w.]+ *\}\}$/.test(String(item))) return item;
+    if (isCredential(keys, String(item))) return '***';
+    return typeof item === 'string' ? mapUrlPasswords(item, () => '***') : item;
   });
 }
 
@@ -54,9 +76,11 @@ export function withCredentialSecrets(name: string, value: unknown): unknown {
 }
 
 function originOf(keys: readonly string[], value: string): Origin | undefined {
-  return isCredential(keys, value) && !isPublicVar(keys)
-    ? { name: keys.join('.'), isCredential: true, isPlain: true }
-    : undefined;
+  return isCredential(keys, value) && !isPublicVar(keys) ? plainOrigin(keys) : undefined;
+}
+
+function plainOrigin(keys: readonly string[]): Origin {
+  return { name: keys.join('.'), isCredential: true, isPlain: true };
 }
 
 /** A password such as `postgres` may also be a name in the project. A search could not tell the two apart. */

@@ -72,12 +72,7 @@ export function assessAnswer(
 ): Assessment {
   const { task } = entry;
   if (typeof answer !== 'object')
-    throw unanswered(
-      answer,
-      'the state',
-      step.shell(task.options.on).probeSeconds,
-      task.probe.script.toString(),
-    );
+    throw unanswered(answer, 'the state', step.shell(task.options.on).probeSeconds, task);
   refuseWithoutUser(answer, task, step.prediction.awaited(task) !== undefined);
   const reply = step.markers.visible(task, answer);
   if (task.continuation && hasTrait(task, 'isCondition')) entry.reply = reply;

@@ -97,9 +97,12 @@ export function withPending(error: PlayError, handlers: readonly string[], task:
 }
 
 /** The error for a probe that did not end. @param seconds the time limit of the probe set */
-export function unanswered(cut: Cut | undefined, subject: string, seconds: number, why?: string): PlayError {
+export function unanswered(cut: Cut | undefined, subject: string, seconds: number, task?: Task): PlayError {
   const how = cut === 'died' ? 'killed the shell on the host' : `timed out after ${seconds} s`;
-  return failed(`reading ${subject} ${how}`, { why });
+  const next =
+    'if the URL is slow or does not answer, set sha256, or set update: false to keep the existing file';
+  const isDownload = cut === 'timeout' && task && hasTrait(task, 'downloadsInProbe');
+  return failed(`reading ${subject} ${how}`, isDownload ? { next } : { why: task?.probe.script.toString() });
 }
 
 /**

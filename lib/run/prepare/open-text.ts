@@ -2,6 +2,7 @@ import type { Inventory } from '../../inventory/inventory.ts';
 import { loadedOrigin } from '../../inventory/vars/decrypted-strings.ts';
 import { writtenVar } from '../../inventory/vars/templates.ts';
 import { playbookFiles } from '../../model/mistakes/odd-texts.ts';
+import { mapUrlPasswords } from '../../util/secrets/credential-names.ts';
 import { SECRET_NAME } from '../../util/secrets/origin.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { sourceOf } from './mistakes/odd-texts.ts';
@@ -10,7 +11,7 @@ import { sourceOf } from './mistakes/odd-texts.ts';
 export function openText(playbook: object, { hosts, groups }: Inventory): string {
   const valuesIn = (value: unknown, key: string): readonly string[] => {
     if (SECRET_NAME.test(key)) return [];
-    if (typeof value === 'string') return loadedOrigin(value) ? [] : [value];
+    if (typeof value === 'string') return loadedOrigin(value) ? [] : [mapUrlPasswords(value, () => '')];
     return value instanceof Secret
       ? []
       : Object.entries(value ?? {}).flatMap(([at, part]) => valuesIn(part, at));

@@ -9,12 +9,13 @@ import { Secret } from '../../util/secrets/secret.ts';
 import { lines, Script, sh } from '../../util/sh.ts';
 import { bytesOf, textOf } from '../../util/text/bytes.ts';
 import type { WithUndefined } from '../../util/with-undefined.ts';
-import { editType, type FileEdit } from '../edits/edited-file.ts';
+import { editType, type FileEdit, isSecretText } from '../edits/edited-file.ts';
 import { type HostText, shownTexts } from '../edits/host-text.ts';
 import { lostLines } from '../edits/lost-lines.ts';
 import { accountsOf } from '../files/support/attributes.ts';
 import { sha256Of } from '../files/support/checksum.ts';
 import { textContent, writeContent } from '../files/support/content.ts';
+import { refuseExposure } from '../files/support/secret-mode.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
@@ -142,7 +143,13 @@ const editedFile = editType<CronWant>(common, (want) => ({
 const cronFileType: BuiltInType<CronWant, HostText> = {
   ...editedFile,
   // The warning of an edit asks for `mode`, which this type does not have.
-  warnings: () => [],
+  warnings({ entry, text }, want) {
+    const { edit, hasSecret } = editOf(want);
+    const [path, line] = [pathOf(want), lineOf(want)];
+    const repair = `add permissions({ path: '${path}', mode: '0600' }) before it, or use a file of its own`;
+    if (line !== undefined && edit(text) !== text) refuseExposure(path, entry, line, repair, hasSecret);
+    return [];
+  },
   undo: () => ({}),
   // Its script does more than write the file.
   deferral: undefined,
@@ -221,7 +228,7 @@ function editOf(want: CronWant): TableEdit {
   const line = lineOf(want);
   const isAbsent = state === 'absent';
   const job = { name, isAbsent, line: isAbsent ? removedLine(want) : line };
-  const hasSecret = (value ?? run) instanceof Secret || (run instanceof Script && run.secrets.length > 0);
+  const hasSecret = isSecretText(value ?? run) || (run instanceof Script && run.secrets.length > 0);
   const what = value === undefined ? 'job' : 'variable';
   const change =
     line === undefined ? { what, from: 'present', to: 'absent' } : { what, to: hasSecret ? '***' : line };

@@ -5,6 +5,8 @@ import type { BuiltInType, Change, Pending } from '../../model/task.ts';
 import { currentStack } from '../../util/caller.ts';
 import type { Origin } from '../../util/secrets/origin.ts';
 import { findOrigin, hasPlainValues } from '../../util/secrets/plain-values.ts';
+import { hasPrivateKey } from '../../util/secrets/private-key.ts';
+import { Secret } from '../../util/secrets/secret.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { callerFile } from '../../util/stack.ts';
 import { bytesOf } from '../../util/text/bytes.ts';
@@ -71,6 +73,11 @@ export function ifMissing(
 ): FileEdit['ifMissing'] {
   if (state === 'absent') return 'nothing';
   return create ? 'create' : 'ask for create';
+}
+
+/** {@link FileEdit.hasSecret} for one argument. */
+export function isSecretText(value: unknown): boolean {
+  return value instanceof Secret || (typeof value === 'string' && hasPrivateKey(value));
 }
 
 export interface EditType<Want> extends BuiltInType<Want, HostText> {

@@ -2,7 +2,7 @@ import { defineTask } from '../../model/define-task.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
-import { type EditedFile, editType, type FileEdit, ifMissing } from './edited-file.ts';
+import { type EditedFile, editType, type FileEdit, ifMissing, isSecretText } from './edited-file.ts';
 import { withSetting } from './ini-text.ts';
 
 /**
@@ -85,7 +85,7 @@ function valuesOf({ value = [], state, exclusive = true }: IniSettingWant): read
 function fileEdit(want: IniSettingWant): FileEdit {
   const { path, section = '', key, separator = ' = ', state, create = true } = want;
   const values = valuesOf(want);
-  const hasSecret = want.secret === true || [want.value].flat().some((each) => each instanceof Secret);
+  const hasSecret = want.secret === true || [want.value].flat().some(isSecretText);
   const to = values.length === 0 || state === 'absent' ? 'absent' : values.join(', ');
   const only = want.exclusive === false ? (state === 'absent' ? 'remove' : 'add') : undefined;
   const parts = (only ? values : []).map((each) => [

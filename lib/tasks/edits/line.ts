@@ -1,12 +1,12 @@
 import { defineTask } from '../../model/define-task.ts';
 import type { Removable } from '../../model/resources/removable.ts';
-import { reveal, Secret } from '../../util/secrets/secret.ts';
+import { reveal, type Secret } from '../../util/secrets/secret.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { hostPath } from '../support/paths.ts';
 import { CANDIDATE, removablePath } from '../support/removable.ts';
 import { type Edit, expanded, linesOf, pattern, placeOf, withLine, withoutLine } from './edit.ts';
-import { type EditedFile, editType, type FileEdit, ifMissing } from './edited-file.ts';
+import { type EditedFile, editType, type FileEdit, ifMissing, isSecretText } from './edited-file.ts';
 import type { HostText } from './host-text.ts';
 
 /** The task works like Ansible's `lineinfile`. Patterns are JavaScript regular expressions. */
@@ -43,7 +43,7 @@ export const lineType = editType<LineWant>(
     name: 'line',
     argumentShape: SHAPES.LineWant,
     title: ({ path, line, match, state, secret }) =>
-      `line ${state === 'absent' ? 'absent from' : 'in'} ${path}: ${secret || line instanceof Secret ? '***' : (line ?? String(match))}`,
+      `line ${state === 'absent' ? 'absent from' : 'in'} ${path}: ${secret || isSecretText(line) ? '***' : (line ?? String(match))}`,
     validate,
     builtInRemoval,
   },
@@ -71,11 +71,11 @@ function builtInRemoval(want: LineWant, name: string): readonly Removable<HostTe
 
 function fileEdit(want: LineWant): FileEdit {
   const { path, line: wanted, match, state } = want;
-  const open = wanted instanceof Secret || want.secret ? undefined : (wanted ?? '');
+  const open = isSecretText(wanted) || want.secret ? undefined : reveal(wanted ?? '');
   const shown = open ?? fingerprint(wanted);
   return {
     file: want,
-    hasSecret: wanted instanceof Secret,
+    hasSecret: isSecretText(wanted),
     part: String(match ?? shown),
     desired: state === 'absent' ? 'absent' : shown,
     change: {

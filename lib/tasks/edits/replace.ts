@@ -1,11 +1,11 @@
 import { defineTask } from '../../model/define-task.ts';
 import { unmarked } from '../../model/results/warning.ts';
-import { reveal, Secret } from '../../util/secrets/secret.ts';
+import { reveal, type Secret } from '../../util/secrets/secret.ts';
 import { withPythonForms } from '../../util/text/python-regex.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { withGroups } from './edit.ts';
-import { type EditedFile, editType, type FileEdit } from './edited-file.ts';
+import { type EditedFile, editType, type FileEdit, isSecretText } from './edited-file.ts';
 import type { HostText } from './host-text.ts';
 
 /**
@@ -93,7 +93,7 @@ function fileEdit(want: ReplaceWant): FileEdit {
   const patterns = [want.match, want.after, want.before].join(' ').trim();
   return {
     file: want,
-    hasSecret: want.with instanceof Secret,
+    hasSecret: isSecretText(want.with),
     part: `matches of ${want.secret ? fingerprint(patterns) : patterns}`,
     desired: fingerprint(want.with),
     change: { what: 'content' },

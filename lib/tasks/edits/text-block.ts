@@ -1,11 +1,11 @@
 import { defineTask } from '../../model/define-task.ts';
 import type { Removable } from '../../model/resources/removable.ts';
-import { reveal, Secret } from '../../util/secrets/secret.ts';
+import { reveal, type Secret } from '../../util/secrets/secret.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { CANDIDATE, removablePath } from '../support/removable.ts';
 import { insertionPoint, linesOf, placeOf, spliced } from './edit.ts';
-import { type EditedFile, editType, type FileEdit, ifMissing } from './edited-file.ts';
+import { type EditedFile, editType, type FileEdit, ifMissing, isSecretText } from './edited-file.ts';
 import type { HostText } from './host-text.ts';
 
 /**
@@ -63,7 +63,7 @@ function validate(want: TextBlockWant): void {
 }
 
 function builtInRemoval(want: TextBlockWant, name: string): readonly Removable<HostText>[] {
-  const { path, marker, content, secret = content instanceof Secret || undefined } = want;
+  const { path, marker, content, secret = isSecretText(content) || undefined } = want;
   const own: Removable<HostText> = {
     type: 'textBlock',
     names: [name],
@@ -88,7 +88,7 @@ function fileEdit(want: TextBlockWant): FileEdit {
   const place = { ...placeOf(want.insertAfter, want.insertBefore), firstMatch: want.firstMatch };
   return {
     file: want,
-    hasSecret: want.content instanceof Secret,
+    hasSecret: isSecretText(want.content),
     part: begin,
     desired: body.length === 0 ? 'absent' : fingerprint(body.join('\n')),
     change: body.length === 0 ? { what: 'block', from: 'present', to: 'absent' } : { what: 'block' },

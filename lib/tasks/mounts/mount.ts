@@ -5,7 +5,9 @@ import { predicted } from '../../model/resources/predicted.ts';
 import type { Change, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { type HostText, parseText, shownTexts, textProbe, writeText } from '../edits/host-text.ts';
+import { addedLines } from '../edits/lost-lines.ts';
 import { newPathWithParents } from '../files/support/home-parents.ts';
+import { refuseExposure } from '../files/support/secret-mode.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { editedResource, leftText, textAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -235,9 +237,12 @@ function edited(text: string, want: MountWant): string {
   return withEntry(text, keyOf(want), want.state === 'absent' ? undefined : entryOf(want));
 }
 
-function lineChanges({ text }: MountState, want: MountWant): readonly Change[] {
+function lineChanges({ entry, text }: MountState, want: MountWant): readonly Change[] {
   const next = edited(text, want);
   if (next === text) return [];
+  const added = addedLines(text, next).filter((line) => masked(line) !== line);
+  const repair = 'write the password to a private file, and name it in an option such as credentials=FILE';
+  refuseExposure(want.fstab ?? FSTAB, entry, added.join('\n'), repair);
   const [from, to] = [text, next].map(
     (each) => masked(entriesOf(each, keyOf(want)).map(formatEntry).join('; ')) || 'absent',
   );

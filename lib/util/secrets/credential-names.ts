@@ -20,6 +20,18 @@ const HARMLESS =
 /** One word with at least eight adjacent letters and digits, among which are both. */
 const GENERATED = /^(?=\S{12,}$).*?(?=[A-Za-z]*\d)(?=\d*[A-Za-z])[A-Za-z\d]{8}/;
 
+/** A URL up to its password, and the password. A port before a path with `@`, and an image's tag before its digest, do not match. */
+const LOGIN = /(:\/\/[^\s:/@[]*:)(?!\d{1,5}[/?#,;"'])([^\s@]+(?:@[^\s@/?#,;"']*)*)(?=@(?!sha256:))/g;
+/** Text that another program or a template replaces: `$PW`, `${PW}`, `{{pw}}`, `%s`, `%(pw)s`, `<password>`, `***`. */
+const PLACEHOLDER = /^(?:\$(?:[A-Z_][A-Z\d_]*|[a-z_]+)$|[$%#]?\{.*\}|[$%]\(.*\)|%s$|<.*>$|\*+$)/;
+
+/** The text with another text for the password of each URL. */
+export function mapUrlPasswords(text: string, convert: (password: string) => string): string {
+  return text.replaceAll(LOGIN, (all, start: string, password: string) =>
+    PLACEHOLDER.test(password) ? all : start + convert(password),
+  );
+}
+
 /** @param keys the variable's name, then the keys of nested maps */
 export function isCredential(keys: readonly string[], value: string): boolean {
   if (hasPrivateKey(value)) return true;

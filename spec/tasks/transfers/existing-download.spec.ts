@@ -4,6 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { download, type RunOptions, sh } from '../../../lib/index.ts';
+import { assessAnswer } from '../../../lib/run/converge/assess.ts';
 import { eachWorld, rewriting } from '../../undo/world.ts';
 
 describe('download to a file that existed before ts-play @ci', () => {
@@ -11,6 +12,7 @@ describe('download to a file that existed before ts-play @ci', () => {
   let requests = 0;
   const server = createServer(({ url = '' }, response) => {
     requests += 1;
+    if (url === '/silent') return void response.destroy();
     response.writeHead(url === '/gone' ? 404 : 200).end(url.slice(1));
   });
   const records = () => `${world().top}/transfers.1`;
@@ -58,6 +60,20 @@ describe('download to a file that existed before ts-play @ci', () => {
       assert.equal((await play('v2', options)).status, 'would change');
       assert.deepEqual([content(), existsSync(records())], ['v1', false]);
     });
+
+  it('says what to set if the comparison exceeds the time limit of a probe', () => {
+    const task = download({ source: { url: 'http://127.0.0.1/v1' }, to: world().at('tool') });
+    const step = { shell: () => ({ probeSeconds: 60 }) };
+    assert.throws(() => assessAnswer('timeout', Object({ task }), Object(step)), {
+      what: 'reading the state timed out after 60 s',
+      why: undefined,
+      next: /set sha256.* update: false/,
+    });
+  });
+
+  it('says what to set if the server closes the connection', async () => {
+    assert.match((await play('silent')).said, /can't download.*set sha256 or update: false/s);
+  });
 
   it('fails if the URL does not answer, and says how to keep the file', async () => {
     const { exitCode, said } = await play('gone');

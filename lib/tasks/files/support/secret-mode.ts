@@ -1,6 +1,7 @@
 // The mode of a file that contains a secret. docs/guide/secrets.md states the rule.
 import type { Origin } from '../../../util/secrets/origin.ts';
-import { KEY_FILE_LIMIT, KEY_PATTERN } from '../../../util/secrets/private-key.ts';
+import { findOrigin } from '../../../util/secrets/plain-values.ts';
+import { DER_PATTERN, DER_START, KEY_FILE_LIMIT, KEY_PATTERN } from '../../../util/secrets/private-key.ts';
 import { runRedactor } from '../../../util/secrets/redact.ts';
 import { type Script, sh } from '../../../util/sh.ts';
 import { type Attributes, octal } from './attributes.ts';
@@ -14,7 +15,11 @@ export const DECRYPTED: Origin = {
   isCredential: true,
   description: 'the text of an encrypted source',
 };
-const FRAGMENT: Origin = { name: '', isCredential: true, description: 'a credential or a long part of one' };
+const FRAGMENT: Origin = {
+  name: '',
+  isCredential: true,
+  description: 'a credential or a long part of one',
+};
 
 /** The origin of a text with a credential that code has revealed, escaped or cut. */
 export function fragmentOrigin(text: string): Origin | undefined {
@@ -23,8 +28,9 @@ export function fragmentOrigin(text: string): Origin | undefined {
 
 /** A shell condition: whether a file, given as a quoted word, contains a private key. */
 export function privateKeyTest(file: Script): Script {
-  return sh`{ size=$(wc -c <${file}) && [ "$size" -le ${KEY_FILE_LIMIT} ] &&
-  tr -d '\r\n\t\\' <${file} | grep -E -e ${KEY_PATTERN} >/dev/null && [ "$(tr -d '\000' <${file} | wc -c)" = "$size" ]; }`;
+  return sh`{ size=$(wc -c <${file}) && [ "$size" -le ${KEY_FILE_LIMIT} ] && {
+  od -An -tx1 -N${DER_START} <${file} 2>/dev/null | tr -d ' ' | grep -E -e ${DER_PATTERN} >/dev/null || {
+  tr -d '\r\n\t\\' <${file} | grep -E -e ${KEY_PATTERN} >/dev/null && [ "$(tr -d '\000' <${file} | wc -c)" = "$size" ]; }; }; }`;
 }
 
 /**
@@ -60,6 +66,22 @@ export function modeWarnings(
 /** The message for a world-readable file. Removing the access could stop a service that depends on it. */
 export function exposure(path: string, origin: Origin): string {
   return `all users can read ${path}, which ${advice(origin)}`;
+}
+
+/**
+ * For task types without `mode`: throws if a line with a credential is added to a world-readable file.
+ * @param repair what to do instead
+ */
+export function refuseExposure(
+  path: string,
+  entry: Entry,
+  added: string,
+  repair: string,
+  hasSecret = false,
+): void {
+  if (!exists(entry) || isPrivate(entry)) return;
+  if (hasSecret || isCertain(findOrigin(added) ?? fragmentOrigin(added)))
+    throw new Error(`all users can read ${path}, and the new line contains a credential: ${repair}`);
 }
 
 function advice({ name, description, isMarked, isPlain }: Origin): string {
