@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunStart } from '../model/results/recorded-run.ts';
 import type { RunOptions } from '../run/options.ts';
-import { hashOf, keyedHash } from '../run/predict/basis.ts';
+import { hashOf, keyedHash, writtenValues } from '../run/predict/basis.ts';
 import { packageRoot, refuseBundled } from '../util/package.ts';
 
 /** Identifies the code of this ts-play. The number of its version does not: a clone keeps it over many commits. */
@@ -29,7 +29,8 @@ export function variablesHash({ inventory, extraVars, hashKey }: RunOptions): Ru
         .flatMap((name) => host.definitions(name).map(({ value }) => [name, value])),
     ]),
   );
-  return { key: keyedHash(key, ''), hash: keyedHash(key, hashOf([hosts, { ...extraVars?.vars }])) };
+  const extra = writtenValues(extraVars?.vars ?? {});
+  return { key: keyedHash(key, ''), hash: keyedHash(key, hashOf([hosts, extra])) };
 }
 
 /** Whether the variables are known to differ from the variables of a plan. */

@@ -3,7 +3,7 @@ import { createRequire, SourceMap, type SourceMapPayload } from 'node:module';
 import { basename, dirname, extname, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { createJiti as CreateJiti } from 'jiti';
-import { currentStack } from './caller.ts';
+import { currentStack, traced } from './caller.ts';
 import { keepingErrorFields } from './error-fields.ts';
 import { originalLine, recordCaller } from './files/build-folders.ts';
 import { groupAdjacent } from './group-adjacent.ts';
@@ -56,6 +56,15 @@ export function ownLine(error: Pick<Error, 'stack'>): Pick<Frame, 'file' | 'line
 /** The file of the code that has called the library, also in a package; undefined if ts-play's own code has. */
 export function callerFile(error: Pick<Error, 'stack'>): string | undefined {
   return synchronousFrames(error).find((frame) => !isLibrary(frame))?.file;
+}
+
+/** The line that is reading a property, unless it is in a copy of ts-play. @param called the function that the getter calls */
+export function readingLine(called: (...args: never[]) => unknown): Pick<Frame, 'file' | 'line'> | undefined {
+  // Getters and proxies pass a read on.
+  const stack = stackLines(traced({}, called, 8)).replace(/^(?:\s+at (?:\w+\.)?get\b.*\n)+/, '');
+  const [frame] = synchronousFrames({ stack });
+  if (!frame || isLibrary(frame) || frame.file.includes('/node_modules/ts-play/')) return undefined;
+  return { file: frame.file, line: frame.line };
 }
 
 /** Identifies the code that is calling the library, with the helper functions in between. It is the same in every checkout. */

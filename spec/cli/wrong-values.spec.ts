@@ -63,6 +63,18 @@ const REFUSED: Readonly<Record<string, readonly [Project, rule: string, message:
       /vars\.port/,
       '{{ port | int }}',
     ],
+    'Jinja with a filter and an unset variable': [
+      { content: "'{{ port | default(80) }}'" },
+      'jinja-in-text',
+      /vars\.port/,
+      '{{ port | default(80) }}',
+    ],
+    'a template as the source of a file': [
+      { jinja: '{{ port }}', task: "t.file({ path: out, source: 'out.j2' })" },
+      'jinja-in-text',
+      /out\.j2.*template\(\)/,
+      '{{ port }}',
+    ],
     'a placeholder in quotes': [{ content: "'${vars.port}'" }, 'source-text', /backticks/, '${vars.port}'],
     'a version in the code': [
       { head: 'const release = 1.10;', content: '`${release}`' },
@@ -109,6 +121,34 @@ const REFUSED: Readonly<Record<string, readonly [Project, rule: string, message:
       'variable-value',
       /is the text "false"/,
       'on',
+    ],
+    'the text false through a reference': [
+      { yaml: 'reset: "{{ wipe }}"', extra: 'wipe=false', content: SWITCH },
+      'variable-value',
+      /reset .*is the text "false"/,
+      'on',
+    ],
+    'the text no through two references in a map': [
+      {
+        yaml: 'app: { reset: "{{ clean }}" }\nclean: "{{ wipe }}"',
+        extra: 'wipe=no',
+        content: "vars.app.reset ? 'on' : 'off'",
+      },
+      'variable-value',
+      /app\.reset .*is the text "no"/,
+      'on',
+    ],
+    'the text false under a computed key': [
+      { ini: 'db_reset=false', content: "vars[`${'db'}_reset`] ? 'on' : 'off'" },
+      'variable-value',
+      /db_reset .*is the text "false"/,
+      'on',
+    ],
+    'a version through a reference in a map': [
+      { yaml: 'app: { tag: "{{ release }}" }', ini: 'release=1.10', content: '`${vars.app.tag}`' },
+      'variable-value',
+      /"1\.10"/,
+      '1.1',
     ],
     'a text that does not fit a boolean': [
       { yaml: 'reset: false', extra: 'reset=flase', content: SWITCH },
@@ -168,6 +208,10 @@ const REFUSED: Readonly<Record<string, readonly [Project, rule: string, message:
 const WRONG: Readonly<Record<string, readonly [Project, message: RegExp]>> = {
   'the text false in a condition of a template': [{ extra: 'reset=false', jinja: IF }, /reset \| bool/],
   'the text off in a ternary': [{ ini: 'reset=off', jinja: '{{ reset | ternary(1, 2) }}' }, /reset \| bool/],
+  'the text no through a reference in a condition of a template': [
+    { yaml: 'app: { reset: "{{ wipe }}" }', extra: 'wipe=no', jinja: '{{ 1 if app.reset else 0 }}' },
+    /app\.reset \| bool/,
+  ],
   'an encoded mask': [{ head: PASSWORD, content: 'btoa(`app:${password}`)' }, /would encode \*\*\*/],
   'an ambiguous mode': [{ task: "t.file({ path: out, content: 'x', mode: 0o770 })" }, /'0770'/],
   'a misspelled key': [{ task: "t.file({ path: out, content: 'x', folow: true })" }, /did you mean "follow"/],
@@ -213,6 +257,27 @@ const WRITTEN: Readonly<Record<string, readonly [Project, out: string]>> = {
   'the text false in a template that prints or converts it': [
     { ini: 'reset=false', jinja: '{{ reset }} {{ 1 if reset | bool else 0 }}' },
     'false 0',
+  ],
+  'the text false that code prints, copies or passes on': [
+    {
+      yaml: 'env: { DEBUG: "{{ reset }}" }',
+      ini: 'reset=false',
+      head: 'const show = (all, key) => `${all[key]}`;\nconst copy = (all) => structuredClone({\na: 1,\n...all,\n});',
+      content: "[show(vars, 'reset'), `${copy(vars).reset}`, JSON.stringify(vars.env)].join()",
+    },
+    'false,false,{"DEBUG":"false"}',
+  ],
+  'a version beside a computed key': [{ yaml: 'release: 1.10\nab: x', content: "vars['a' + 'b']" }, 'x'],
+  'a template that is copied as a template': [
+    {
+      jinja: '{{ port }}',
+      task: "t.file({ path: out + '.copy.j2', source: 'out.j2' }), t.file({ path: out, content: 'x' })",
+    },
+    'x',
+  ],
+  'the templates of Mustache and Go with unknown names': [
+    { content: '\'{{name}} {{#a}}{{b.c}}{{/a}} {{ now | date "2006" }} {{ env "A" | default "b" }}\'' },
+    '{{name}} {{#a}}{{b.c}}{{/a}} {{ now | date "2006" }} {{ env "A" | default "b" }}',
   ],
   'a quoted no in a condition': [{ yaml: 'root: "no"', jinja: '{% if root %}{{ root }}{% endif %}' }, 'no'],
   'unused variables': [
@@ -309,6 +374,33 @@ export default t.definePlaybook({ plays: [
       const { state, output } = await play(project);
       assert.deepEqual(state, [0, true, out], output);
     });
+
+  it('plans although an unused variable of -e refers to an unset variable', async () => {
+    await play({ content: "'x'", files: { 'extra.yml': 'unused: "{{ unset }}"\n' } });
+    const { code, stderr } = await place.run(
+      'plan',
+      'site.mjs',
+      '-i',
+      'hosts',
+      '-e',
+      '@extra.yml',
+      '-o',
+      'p.json',
+    );
+    assert.equal(code, 0, stderr);
+  });
+
+  it('rejects Jinja in the vars of an Ansible role', async () => {
+    mkdirSync(place.path('roles/r/tasks'), { recursive: true });
+    const { state, output } = await play({
+      head: "import { ansibleRole } from 'ts-play/ansible';",
+      play: "roles: [ansibleRole('r', { vars: { url: 'http://{{ site }}' } })],",
+      files: { 'roles/r/tasks/main.yml': '- debug: { var: url }\n' },
+      content: "'x'",
+    });
+    assert.deepEqual(state, [1, false, undefined], output);
+    assert.match(output, /vars\.url of the role r.*jinja-in-text/s);
+  });
 
   it('fails the host before a task that follows a result', async () => {
     const read = "t.action({ title: 'read', run: t.sh`echo {}` })";

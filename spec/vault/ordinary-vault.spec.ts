@@ -224,6 +224,8 @@ describe('a vault with words and credentials @ci', () => {
     write('group_vars/all.yml', `state: !vault ${JSON.stringify(await encryptVault('on', vault))}`);
     const tasks: Play['tasks'] = ({ vars }) => render(vars['state'] === 'on' ? 'a' : 'b');
     await assert.rejects(deploy({ tasks }), /the variable state is a Secret/);
+    await assert.rejects(deploy({ tasks }), { why: 'this breaks the rule compared-secret' });
+    await deploy({ tasks, allow: ['compared-secret'] });
   });
 
   it('masks unread values in output, but not in the result that code gets', async () => {

@@ -2,6 +2,7 @@
 
 import { budgeted } from '../../template/budget.ts';
 import { withPlace } from '../../template/errors.ts';
+import { inheritUntyped } from '../../template/false-text.ts';
 import type { Scope } from '../../template/scope.ts';
 import { evaluateTemplate, templateIn } from '../../template/template.ts';
 import {
@@ -113,8 +114,9 @@ export function read(vars: Vars, name: string, raw: unknown, where: Place): Eval
 export function readInTemplate(vars: Vars, name: string): unknown {
   const { get, value } = settled(Object.getOwnPropertyDescriptor(vars, name)) ?? {};
   const source = get && getters.get(get);
-  if (source) return readPart(vars, name, source.raw, source.where);
-  return get ? get.call(vars) : value;
+  const result = source ? readPart(vars, name, source.raw, source.where) : get ? get.call(vars) : value;
+  inheritUntyped(open.at(-1)?.name, name);
+  return result;
 }
 
 /** One variable: its value, or the getter that evaluates it. */

@@ -2,6 +2,7 @@ import { isTemplate } from '../../template/template.ts';
 import { watchLike } from '../../util/absent-reads.ts';
 import type { Place } from '../../util/errors.ts';
 import type { Inventory, InventoryHost, Value, Vars } from '../inventory.ts';
+import { falseTextsIn, noteRead } from './code-reads.ts';
 import { getters, hosts, isTemplateRefusal, read, type Slot, templatesIn } from './evaluation.ts';
 import { numberWarning } from './special-numbers.ts';
 import type { HostScope } from './template-scope.ts';
@@ -39,7 +40,7 @@ export function guardVars(vars: Record<string, Value>, templates: ReadonlyMap<st
   for (const [name, where] of templates) {
     const raw = Object.getOwnPropertyDescriptor(vars, name)?.value as Value;
     const get = function (this: Vars): Value {
-      return read(this, name, raw, where).value;
+      return noteRead(name, read(this, name, raw, where).value);
     };
     getters.set(get, { raw, where });
     Object.defineProperty(vars, name, { enumerable: true, configurable: true, get });
@@ -106,6 +107,19 @@ export function mappedVars(
   const mapped: Vars = watchLike(vars, Object.defineProperties({}, slots));
   templated.add(mapped);
   return mapped;
+}
+
+/** The variables, with reads that are noted also for texts that mean false and for these names. Templates always note theirs. */
+export function withNotedReads(vars: Vars, doubtful: ReadonlySet<string | undefined>): Vars {
+  const slots = Object.keys(vars).flatMap((name) => {
+    const { get, value } = Object.getOwnPropertyDescriptor(vars, name) ?? {};
+    if (get || !(doubtful.has(name) || falseTextsIn(name, value).length > 0)) return [];
+    return [[name, { get: () => noteRead(name, value), enumerable: true, configurable: true }] as const];
+  });
+  if (slots.length === 0) return vars;
+  const noted: Vars = Object.defineProperties({}, Object.fromEntries(slots));
+  templated.add(noted);
+  return overlay(vars, noted);
 }
 
 /** Whether any variable contains a template. */

@@ -9,7 +9,7 @@ import { Script } from '../../util/sh.ts';
 export const NO_TEXT = /\[object [A-Z]\w*\]|\[native code\]|\bNaN\b|Invalid Date/g;
 /** An expression of Jinja, with its first name. Go's templates separate arguments with spaces, and GitHub's expressions begin with `$`. */
 export const JINJA =
-  /(?<!\$)\{\{-?\s*([A-Za-z_]\w*)(?:\s*|(?:[.[]|\s*[|+*/~%-]|\s+(?:if|or|and)\s)[^{}]*)\}\}/g;
+  /(?<!\$)\{\{-?\s*([A-Za-z_]\w*)(?:\s*|(?:[.[(]|\s*[|+*/~%-]|\s+(?:if|or|and)\s)[^{}]*)\}\}/g;
 const ODD = new RegExp(`${NO_TEXT.source}|undefined|(?<!/dev/)\\bnull\\b|\\{\\{|\\*{3}`);
 
 /** Texts of a task that may be mistakes. The stack of `origin` has the call that made the task. */

@@ -1,6 +1,7 @@
 import { createHash, createHmac } from 'node:crypto';
 import { inspect } from 'node:util';
-import type { InventoryHost } from '../../inventory/inventory.ts';
+import type { InventoryHost, Vars } from '../../inventory/inventory.ts';
+import { writtenVar } from '../../inventory/vars/templates.ts';
 import { identifyChange, needsKey } from '../../model/change-identity.ts';
 import type { Basis } from '../../model/results/events.ts';
 import type { Apply, Assessment, Task } from '../../model/task.ts';
@@ -75,6 +76,11 @@ const COMPLETE = {
 
 export function hashOf(value: unknown): string {
   return createHash('sha256').update(inspect(value, COMPLETE)).digest('hex').slice(0, 16);
+}
+
+/** The variables for a hash. No template is evaluated, because an unused one may be invalid. */
+export function writtenValues(vars: Vars): Vars {
+  return Object.fromEntries(Object.keys(vars).map((name) => [name, writtenVar(vars, name).value]));
 }
 
 export function keyedHash(key: string, text: string): string {

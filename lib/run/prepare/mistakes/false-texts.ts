@@ -1,9 +1,16 @@
-// JavaScript counts every text as true, also the text `false`, and no getter can see that a value is tested. So the source decides.
-import type { Doubt, InventoryHost } from '../../../inventory/inventory.ts';
+// JavaScript counts every text as true, also the text `false`, and no getter can see that a value is tested. So the source of a read must show that it uses a text.
+import type { InventoryHost } from '../../../inventory/inventory.ts';
+import { type CodeRead, type FalseText, falseTextsIn } from '../../../inventory/vars/code-reads.ts';
 import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import { writtenVar } from '../../../inventory/vars/templates.ts';
-import { FALSE_WORD, falseTexts } from '../../../template/false-text.ts';
 import { filePlace } from '../../../util/errors.ts';
+import { sourceOf } from './odd-texts.ts';
+import { syntaxOf } from './variable-names.ts';
+
+type Use = readonly [before: string, after: string];
+
+const OWNER = String.raw`(?:\b\w+\??\.)*`;
+const COMPUTED = String.raw`(?:\?\.)?\[[^\]]+\]`;
 
 /** Code before and after a value that uses it as a text, or only gives it another name. */
 const TEXT_USES: readonly (readonly [before: RegExp, after: RegExp])[] = [
@@ -19,50 +26,103 @@ const TRUTH_USES: typeof TEXT_USES = [
   [/(?:!|\b(?:Boolean|if) ?\(|&&|\|\||\bwhen ?:[^;]*=>)$/, /^(?:[),;}\]]|$)/],
 ];
 
-/**
- * The variables whose text means false, and which the code may test for truth.
- * @param declared the variables that a schema converts or declares as texts
- * @param code without comments and the content of strings
- */
-export function falseTextDoubts(
-  hosts: readonly InventoryHost[],
-  extra: ExtraVars,
-  declared: ReadonlySet<string>,
-  code: () => string,
-): readonly Doubt[] {
-  const { untyped } = falseTexts();
-  const found = new Map<string, { readonly word: string; readonly host: InventoryHost }>();
-  for (const host of hosts)
-    for (const name of Object.keys(host.vars)) {
-      const { value: word } = writtenVar(host.vars, name);
-      if (typeof word !== 'string' || !FALSE_WORD.test(word) || declared.has(name)) continue;
-      if (/^\w+$/.test(name) && (untyped?.has(name) || /^f/i.test(word))) found.set(name, { word, host });
-    }
-  return [...found].flatMap(([name, { word, host }]) => {
-    if (!mayTestTruth(code(), name)) return [];
-    const repair = Object.hasOwn(extra.vars, name)
-      ? `give it a boolean default in the inventory, or write -e '{"${name}": false}'`
-      : 'write False in an INI file, or false without quotes in YAML';
-    const text = `${name} (${filePlace(host.place(name))}) is the text "${word}", which counts as true in a condition: ${repair}; to use the text, write String(vars.${name})`;
-    return { text, code: 'variable-value' as const };
-  });
-}
+/** A name in a destructuring pattern or as a key, or the name of a function. */
+const BINDINGS: typeof TEXT_USES = [
+  [/[{,]$/, /^(?:[,}:]|=(?!=))/],
+  [/$/, /^\(/],
+];
 
-function mayTestTruth(code: string, name: string): boolean {
-  const read = String.raw`(?:\b\w+\??\.)*\w*[vV]ars\??\.${name}\b`;
-  const renaming = String.raw`(\w+) ?[:=] ?(?:String\()?${read}|[{,] ?${name} ?: ?(\w+) ?[,}=]`;
-  const aliases = [...code.matchAll(new RegExp(renaming, 'g'))].map(([, one, other]) => one ?? other);
-  const named = String.raw`(?:\b\w+\??\.)*\b(?:${[name, ...aliases].join('|')})\b`;
-  const isUsed = (uses: typeof TEXT_USES, [before, after]: readonly [string, string]) =>
-    uses.some((use) => use[0].test(before) && use[1].test(after));
-  return (
-    usesOf(code, read).some((use) => !isUsed(TEXT_USES, use)) ||
-    usesOf(code, named).some((use) => isUsed(TRUTH_USES, use))
+/** The false texts of the hosts that the code names and may test. It finds them also in code that only the run calls. */
+export function namedFalseTexts(hosts: readonly InventoryHost[], code: () => string): readonly FalseText[] {
+  const texts = hosts.flatMap(({ vars }) =>
+    Object.keys(vars).flatMap((name) => {
+      const { value } = writtenVar(vars, name);
+      return typeof value === 'string' ? falseTextsIn(name, value) : [];
+    }),
+  );
+  return [...new Map(texts.map((text) => [text.path.join(), text])).values()].filter(({ path }) =>
+    mayTestTruth(code(), code(), String.raw`\w*[vV]ars`, path.join()),
   );
 }
 
+/** The line of a read, without comments and the content of strings. */
+function lineOf({ file, line }: CodeRead): string {
+  return syntaxOf(sourceOf(file)).split('\n')[line - 1] ?? '';
+}
+
+/** Whether a read only copies the variables. A spread that begins an object has the line of the code before it. */
+export function isCopy(read: CodeRead): boolean {
+  const line = lineOf(read);
+  if (/\w(?:\?\.)?\[|\b(?:entries|values)\(/.test(line)) return false;
+  if (/\.\.\.[\w.]+ *(?:[,}]|$)|\b(?:structuredClone|assign)\(/.test(line)) return true;
+  const following = syntaxOf(sourceOf(read.file))
+    .split('\n')
+    .slice(read.line - 1)
+    .join('\n');
+  return /^[^;]{0,300}?\{\s*\.\.\./.test(following);
+}
+
+/** The false texts of a read that its source does not show to be used as texts. @param code all that is known of the program */
+export function testedFalseTexts(read: CodeRead, code: () => string): readonly FalseText[] {
+  return read.texts.filter(({ path }) => {
+    const [key = '', parent] = path.toReversed();
+    const name = RegExp.escape(key);
+    const own = syntaxOf(sourceOf(read.file)).replaceAll(/\s+/g, ' ');
+    if (parent !== undefined) {
+      const owner = RegExp.escape(parent);
+      const isTested = usesOf(code(), OWNER + owner + COMPUTED).some((use) => isUse(TRUTH_USES, use));
+      return isTested || mayTestTruth(own, code(), owner, key);
+    }
+    if (mayTestTruth(own, code(), String.raw`\w+`, key)) return true;
+    const line = lineOf(read);
+    if (new RegExp(String.raw`\.${name}\b`).test(line)) return false;
+    if (new RegExp(String.raw`\b${name}\b`).test(line))
+      return usesOf(own, String.raw`(?<![\w.])${name}\b`).some(
+        (use) => !isUse([...TEXT_USES, ...BINDINGS], use),
+      );
+    const computed = usesOf(line, String.raw`${OWNER}\b\w+${COMPUTED}`);
+    if (computed.length > 0) return !computed.every((use) => isUse(TEXT_USES, use));
+    return !isCopy(read) && !/\b(?:stringify|keys)\(/.test(line);
+  });
+}
+
+export function describeFalseText(
+  { path, word }: FalseText,
+  hosts: readonly InventoryHost[],
+  extra: ExtraVars,
+): string {
+  const [name = ''] = path;
+  const owners = hosts.filter(({ vars }) => Object.hasOwn(vars, name));
+  const host = owners.find(({ vars }) => writtenVar(vars, name).value === word) ?? owners[0];
+  const repair =
+    host && writtenVar(host.vars, name).template
+      ? 'end its template with | bool, or write false without quotes'
+      : Object.hasOwn(extra.vars, name) && path.length === 1
+        ? `give it a boolean default in the inventory, or write -e '{"${name}": false}'`
+        : 'write False in an INI file, or false without quotes in YAML';
+  const place = host ? ` (${filePlace(host.place(name))})` : '';
+  return `${path.join('.')}${place} is the text "${word}", which counts as true in a condition: ${repair}; to use the text, write String(vars.${path.join('.')})`;
+}
+
+/** Whether `own` uses `owner.key` as anything but a text, or `code` tests that key or an alias of it. */
+function mayTestTruth(own: string, code: string, owner: string, key: string): boolean {
+  const name = RegExp.escape(key);
+  const read = String.raw`${OWNER}${owner}\??\.${name}\b`;
+  const renaming = String.raw`(\w+) ?[:=] ?(?:String\()?${read}|[{,] ?${name} ?: ?(\w+) ?[,}=]`;
+  const aliases = [...code.matchAll(new RegExp(renaming, 'g'))].map(([, one, other]) => one ?? other);
+  const named = String.raw`${OWNER}\b(?:${[name, ...aliases].join('|')})\b`;
+  return (
+    usesOf(own, read).some((use) => !isUse(TEXT_USES, use)) ||
+    (!/^\d/.test(key) && usesOf(code, named).some((use) => isUse(TRUTH_USES, use)))
+  );
+}
+
+function isUse(uses: typeof TEXT_USES, [before, after]: Use): boolean {
+  return uses.some((use) => use[0].test(before) && use[1].test(after));
+}
+
 /** The code before and after each match, without a cast, a default and parentheses around the value. */
-function usesOf(code: string, pattern: string): readonly (readonly [before: string, after: string])[] {
+function usesOf(code: string, pattern: string): readonly Use[] {
   const value = String.raw`${pattern}(?:!(?!=))?(?: as \w+)?(?: ?\?\? ?(?:'[^']*'|"[^"]*"|[\w.]+))?`;
   return [
     ...code.matchAll(new RegExp(String.raw`(?<![\w)]|\b(?:if|switch) )\(${value}\)|${value}`, 'g')),

@@ -6,7 +6,7 @@ import { readableVars, withoutTemplates } from '../../../inventory/vars/template
 import type { CheckedVars } from '../../../model/host-view.ts';
 import { nestedStrings } from '../../../model/mistakes/nested-values.ts';
 import { JINJA, NO_TEXT, ownFiles, printedWords } from '../../../model/mistakes/odd-texts.ts';
-import { MISTAKE } from '../../../model/mistakes/unknown-keys.ts';
+import { isPlainObject, MISTAKE } from '../../../model/mistakes/unknown-keys.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import type { Task } from '../../../model/task.ts';
 import { hasTrait } from '../../../model/type-traits.ts';
@@ -20,6 +20,10 @@ import { type Literal, scan } from '../../../util/text/literals.ts';
 
 const MAGIC =
   /^(?:inventory_hostname(?:_short)?|ansible_\w+|hostvars|group_names|groups|item|playbook_dir|role_path)$/;
+/** Syntax that the templates of Go, Mustache and GitHub do not have. */
+const ONLY_JINJA =
+  /\|\s*(?:\w+\(|(?:bool|int|string|mandatory|to_\w+|b64(?:en|de)code)\b)|\sif\s.+\selse\s|\s~\s|\b(?:lookup|query)\(/;
+const TEMPLATE_FILE = /\.(?:j2|jinja2?)$/;
 /** Code that may get texts from elsewhere. */
 export const READS = /\b(?:readFile|execFile|exec|spawn)(?:Sync)?\(|\bfetch\(|\.json['"]/;
 
@@ -154,11 +158,30 @@ export function jinjaInValues(
     );
 }
 
-/** The variables and facts that a text names in Jinja's braces. */
+/** Describes each task that copies a Jinja template to a file that is no template. */
+export function copiedTemplates(tasks: readonly Task[]): readonly string[] {
+  return tasks.flatMap((task) => {
+    // The getter of a task that waits for a secret would read the secret.
+    const hasArguments = hasTrait(task, 'writesFile') && !Object.getOwnPropertyDescriptor(task, 'given')?.get;
+    const [want] = hasArguments ? [task.given?.()].flat() : [];
+    const { source, path } = isPlainObject(want) ? want : {};
+    if (typeof source !== 'string' || !TEMPLATE_FILE.test(source)) return [];
+    if (/\.(?:j2|jinja2?|tm?pl|template)$/.test(String(path)) || !/\{[{%]/.test(sourceOf(source))) return [];
+    return `the Jinja of ${filePlace({ file: source })} stays as it is in ${path}: use template() instead of file()`;
+  });
+}
+
+/** The variables and facts that a text names in Jinja's braces. An unset one counts if the syntax can only be Jinja's. */
 function knownNames(text: string, host: InventoryHost, vars: CheckedVars): readonly string[] {
   return [...text.matchAll(JINJA)]
-    .map(([, name = '']) => name)
-    .filter((name) => MAGIC.test(name) || Object.hasOwn(vars, name) || Object.hasOwn(host.vars, name));
+    .filter(
+      ([whole, name = '']) =>
+        ONLY_JINJA.test(whole) ||
+        MAGIC.test(name) ||
+        Object.hasOwn(vars, name) ||
+        Object.hasOwn(host.vars, name),
+    )
+    .map(([, name = '']) => name);
 }
 
 /** A value of the inventory that has braces is meant so: it is `!unsafe`, or escaped. */
@@ -167,7 +190,9 @@ function isInCode(name: string, code: string): boolean {
 }
 
 function jinjaAdvice(name: string, type: string): string {
-  const ours = new Map(Object.entries({ inventory_hostname: 'host.name', item: 'item' }));
+  const ours = new Map(
+    Object.entries({ inventory_hostname: 'host.name', item: 'item', lookup: '…', query: '…' }),
+  );
   const value = ours.get(name) ?? (name.startsWith('ansible_') ? 'facts.…' : `vars.${name}`);
   return `{{ ${name} }} stays as it is in task ${type}: write \${${value}} in backticks, or use template() for a file`;
 }

@@ -22,7 +22,7 @@ import { UnsetValue } from '../../../util/unset-value.ts';
 import { hasSideEffects, type PlannedStep, type Reading } from '../steps/planned-step.ts';
 import { comparedSecrets } from './compared-secrets.ts';
 import { findMaskedSecret, sentValues } from './masked-secrets.ts';
-import { evaluateTexts, undefinedTexts } from './odd-texts.ts';
+import { copiedTemplates, evaluateTexts, undefinedTexts } from './odd-texts.ts';
 import { findOddVar, findUnsetVars } from './unset-vars.ts';
 import { type OnUnset, watchContext, watchHost } from './watch.ts';
 
@@ -98,6 +98,7 @@ export async function taskMistakes(
       'unknown-key',
       own.flatMap(({ warnings = [] }) => warnings).filter((text) => argumentCode(text) === 'unknown-key'),
     );
+    raise('jinja-in-text', copiedTemplates(own));
     raise('secret-argument', secretArgumentsIn(own));
     if (plannedStep.includes(host)) raise('compared-secret', compared);
     for (const { say, options } of plannedStep.use?.foreign ? [] : own)

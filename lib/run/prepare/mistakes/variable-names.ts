@@ -21,6 +21,11 @@ const READ = /\b(?:vars|inventoryVars)\.(\w+)/g;
 const DYNAMIC = /[vV]ars\[(?!['"]\w+['"]\])|\b(?:entries|keys|values|stringify)\((?:\w+\.)?vars\b[,)]/;
 const MAX_DIRECTORIES = 500;
 
+/** The code without comments and the content of strings, and with `.name` for `['name']`. */
+export function syntaxOf(code: string): string {
+  return scan(code.replaceAll(/\[['"](\w+)['"]\]/g, '.$1')).code;
+}
+
 /** Tells which variables the code, the templates and the other variables of a run name. Files are read on first use. */
 export class VariableUsage {
   readonly #inventory: Inventory;
@@ -39,9 +44,8 @@ export class VariableUsage {
     return this.#code;
   }
 
-  /** The code without comments and the content of strings, and with `.name` for `['name']`. */
   get syntax(): string {
-    this.#syntax ??= scan(this.code.replaceAll(/\[['"](\w+)['"]\]/g, '.$1')).code.replaceAll(/\s+/g, ' ');
+    this.#syntax ??= syntaxOf(this.code).replaceAll(/\s+/g, ' ');
     return this.#syntax;
   }
 

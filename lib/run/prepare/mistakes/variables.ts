@@ -1,14 +1,19 @@
+import { dirname, resolve } from 'node:path';
+import type { Doubt } from '../../../inventory/inventory.ts';
+import { type CodeRead, codeReads } from '../../../inventory/vars/code-reads.ts';
 import { noExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import { externalPlayOf } from '../../../model/external.ts';
 import { playbookFiles } from '../../../model/mistakes/odd-texts.ts';
 import type { ParametricPlaybook, Play, Playbook } from '../../../model/play.ts';
-import { unlessAllowed } from '../../../model/results/strict.ts';
+import { strictError, unlessAllowed } from '../../../model/results/strict.ts';
 import type { CodedWarn } from '../../../model/results/warning.ts';
+import { ruleMode } from '../../../model/vars/read-rules.ts';
+import { isLibrary } from '../../../util/stack.ts';
 import type { PlannedRun } from '../plan.ts';
 import { playFiles } from '../vars/play-files.ts';
 import { namesInFiles } from '../vars/role-files.ts';
 import { acceptedNames } from '../vars/vars.ts';
-import { falseTextDoubts } from './false-texts.ts';
+import { describeFalseText, isCopy, namedFalseTexts, testedFalseTexts } from './false-texts.ts';
 import { sourceOf } from './odd-texts.ts';
 import { allowedAnywhere } from './playbook-options.ts';
 import { checkExtraNames, VariableUsage } from './variable-names.ts';
@@ -31,7 +36,6 @@ export function checkVariables(
   const declared = new Set([...schemas.flatMap(acceptedNames), ...inFiles]);
   const files = playbookFiles.get(requested);
   const { inventory, extraVars = noExtraVars } = run.options;
-  const usage = new VariableUsage(inventory, () => codeOf(plays, files));
   const report = unlessAllowed(warn, allowedAnywhere(run.playbook));
   const typed = run.plays.filter(({ play }) => !externalPlayOf(play));
   const scopes = typed.flatMap(({ hosts, play, views }) => [
@@ -45,16 +49,37 @@ export function checkVariables(
       ),
   ]);
   const hosts = [...new Set(typed.flatMap((play) => play.hosts))];
-  const doubts = [
-    ...(inventory.doubts ?? []).filter(({ variable }) => variable !== undefined),
-    ...valueDoubts([...new Set(scopes)], {
-      isReadByCode: (name) => usage.isReadByCode(name),
-      isTyped: (name) => declared.has(name),
-    }),
-    ...falseTextDoubts(hosts, extraVars, new Set(schemas.flatMap(acceptedNames)), () => usage.syntax),
-  ];
-  for (const { text, code, variable } of doubts)
-    if (variable === undefined || usage.isUsed(variable) || usage.isDynamic) report(text, code);
+  const accepted = new Set(schemas.flatMap(acceptedNames));
+  const usageOf = (reads: readonly CodeRead[]) =>
+    new VariableUsage(inventory, () => codeOf(plays, files, reads));
+  const doubtsOf = (reads: readonly CodeRead[], usage: VariableUsage): readonly Doubt[] => {
+    const isRead = (name: string) => reads.some((read) => read.name === name && !isCopy(read));
+    const values = [
+      ...(inventory.doubts ?? []),
+      ...valueDoubts([...new Set(scopes)], {
+        isReadByCode: (name) => isRead(name) || usage.isReadByCode(name),
+        isTyped: (name) => declared.has(name),
+      }),
+    ].filter(({ variable }) => variable !== undefined && (isRead(variable) || usage.isUsed(variable)));
+    const code = () => usage.syntax;
+    const texts = [...namedFalseTexts(hosts, code), ...reads.flatMap((read) => testedFalseTexts(read, code))]
+      .filter(({ path: [name = ''] }) => !accepted.has(name))
+      .map((text) => ({ text: describeFalseText(text, hosts, extraVars), code: 'variable-value' as const }));
+    return [...values, ...texts];
+  };
+  const reads = [...codeReads().all.values()];
+  const usage = usageOf(reads);
+  for (const { text, code } of doubtsOf(reads, usage)) report(text, code);
+  const verdicts = new Map<CodeRead, Doubt | undefined>(reads.map((read) => [read, undefined]));
+  if (!ruleMode().isList)
+    codeReads().check = (read) => {
+      if (!verdicts.has(read)) {
+        verdicts.set(read, undefined);
+        verdicts.set(read, doubtsOf([read], usageOf([read]))[0]);
+      }
+      const doubt = verdicts.get(read);
+      if (doubt) throw strictError(doubt.text, doubt.code).at({ file: read.file, line: read.line });
+    };
   // Ansible's roles and custom connections read variables that the project does not name.
   const isOpen =
     plays.some(externalPlayOf) ||
@@ -65,8 +90,12 @@ export function checkVariables(
   if (files !== undefined && !isOpen) checkExtraNames(run.options, usage, known, report);
 }
 
-/** The user's code: the files of the playbook and its roles. Of a program that calls `run`, only the functions are known. */
-function codeOf(plays: readonly Play[], files: readonly string[] | undefined): string {
+/** The user's code: the files of the playbook and its roles. Of a program that calls `run`: its functions, and the files that read variables. */
+function codeOf(
+  plays: readonly Play[],
+  files: readonly string[] | undefined,
+  reads: readonly CodeRead[],
+): string {
   const uses = plays.flatMap(({ roles = [] }) => roles).filter(({ selfContained }) => !selfContained);
   const ofRoles = uses.flatMap(({ source }) => source?.place.file ?? []);
   const functions = [
@@ -74,8 +103,13 @@ function codeOf(plays: readonly Play[], files: readonly string[] | undefined): s
     ...[...plays, ...uses].flatMap(({ gates = [] }) => gates.flatMap(Object.values)),
   ].filter((each) => typeof each === 'function');
   const conditions = uses.flatMap(({ when }) => (when ? `when: ${when};` : []));
+  // It grows in the loop.
+  const readers = new Set(files ? [] : reads.map(({ file }) => file));
+  for (const file of readers)
+    for (const [, path = ''] of sourceOf(file).matchAll(/\bfrom ['"](\.[^'"]+)/g))
+      if (!isLibrary({ file: resolve(dirname(file), path) })) readers.add(resolve(dirname(file), path));
   return [
-    ...[...new Set([...(files ?? []), ...ofRoles])].map(sourceOf),
+    ...[...new Set([...(files ?? readers), ...ofRoles])].map(sourceOf),
     ...(files ? [] : [...functions, ...conditions]),
   ].join('\n');
 }

@@ -2,6 +2,7 @@
 // is. Only code needs a type, so a value is checked when code reads it.
 import { addFacts } from '../../../inventory/facts/variables.ts';
 import { booleanOf } from '../../../inventory/vars/boolean-words.ts';
+import { noteRead } from '../../../inventory/vars/code-reads.ts';
 import { asRefusal, readInTemplate } from '../../../inventory/vars/evaluation.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import { originalVars } from '../../../model/vars/decrypted-vars.ts';
@@ -40,7 +41,7 @@ export function withFileVars(checked: CheckedVars, reading: Reading): CheckedVar
   const vars = reading.scope.watched({});
   for (const name of Object.keys(reading.scope.vars))
     Object.defineProperty(vars, name, {
-      get: () => typed(name, reading),
+      get: () => noteRead(name, typed(name, reading)),
       enumerable: true,
       configurable: true,
     });

@@ -1,6 +1,7 @@
-import type { Inventory, InventoryHost } from '../../../inventory/inventory.ts';
+import type { Inventory, InventoryHost, Vars } from '../../../inventory/inventory.ts';
 import { findHost } from '../../../inventory/missing-hosts.ts';
 import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-vars.ts';
+import { withNotedReads } from '../../../inventory/vars/templates.ts';
 import {
   type CheckedVars,
   type DefaultsContext,
@@ -44,6 +45,9 @@ export class HostViews {
   readonly #counted = new Map<InventoryHost, HostView>();
   /** The views without their getters, which make spreading slow. */
   readonly #copies = new Map<InventoryHost, HostView>();
+  /** The variables that the inventory has a doubt about. */
+  readonly #doubtful: ReadonlySet<string | undefined>;
+  readonly #noted = new WeakMap<CheckedVars, Vars>();
   /** Increases when code accesses the variables of a host that it has from a step's context. */
   reads = 0;
   /** By schema, then by host. Roles read the same settings of all hosts in many steps. */
@@ -54,6 +58,7 @@ export class HostViews {
     this.selection = selection;
     this.#inventory = inventory;
     this.extra = extra;
+    this.#doubtful = new Set(inventory.doubts?.map(({ variable }) => variable));
   }
 
   /** Adds the roles that a play has for these hosts, also those that `--role` or `--limit` exclude. */
@@ -84,7 +89,12 @@ export class HostViews {
     });
   }
 
+  #withNotedReads(vars: CheckedVars): Vars {
+    return getOrInsert(this.#noted, vars, () => withNotedReads(vars as Vars, this.#doubtful));
+  }
+
   #plain(host: InventoryHost): HostView {
+    const vars = this.#withNotedReads(host.vars);
     return getOrInsert(this.#known, host, () => ({
       name: host.name,
       // A getter, so that an address with a template is an error only if it is used.
@@ -94,9 +104,9 @@ export class HostViews {
         return typeof address === 'string' && address !== '' ? address : host.name;
       },
       groups: host.groups,
-      inventoryVars: host.vars,
+      inventoryVars: vars,
       get vars() {
-        return varsForCode(host.vars);
+        return varsForCode(vars);
       },
       toJSON: maskedHost,
       // The schema check guarantees the type.
@@ -113,7 +123,7 @@ export class HostViews {
   /** A host with its variables for one role. */
   withVars(host: InventoryHost, vars: CheckedVars): RoleHost<CheckedVars> {
     const copy = getOrInsert(this.#copies, host, () => ({ ...this.#plain(host) }));
-    return { ...copy, vars: varsForCode(vars) };
+    return { ...copy, vars: varsForCode(this.#withNotedReads(vars)) };
   }
 
   /** What templates see on a host. @param role one of the play's roles; none for the play's own tasks */

@@ -11,7 +11,7 @@ import { isRoleUse, type RoleUse } from '../../../model/role.ts';
 import { fromText } from '../../../model/vars/from-text.ts';
 import type { Schema } from '../../../model/vars/schema.ts';
 import { jsonType, membersOf } from '../../../model/vars/schema-parts.ts';
-import { falseTexts } from '../../../template/false-text.ts';
+import { FALSE_WORD, falseTexts } from '../../../template/false-text.ts';
 import { filePlace } from '../../../util/errors.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
@@ -90,7 +90,7 @@ function withTypedIni(host: InventoryHost, types: TextTypes, extra: Vars): Inven
 
 /** Converts the texts of one playbook's variables. */
 class TextTypes {
-  /** The variables that have stayed texts, although no schema says that they are. */
+  /** The variables that have stayed texts that mean false, although no schema says that they are. */
   readonly untyped = new Set<string>();
   readonly doubts = new Map<string, Doubt>();
   readonly #plays: Playbook['plays'];
@@ -129,7 +129,7 @@ class TextTypes {
     const type = typeOf(replaced) ?? 'string';
     const value = type === 'string' ? undefined : parsed(text.trim(), type, name);
     if (value !== undefined) return value;
-    this.untyped.add(name);
+    if (FALSE_WORD.test(text)) this.untyped.add(name);
     if (type === 'string') return text;
     const [subject, repair] = describe();
     const problem = `${subject} does not fit the value that it replaces, which is ${TYPE_NAMES[type]}; ${repair}`;
