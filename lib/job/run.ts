@@ -5,12 +5,15 @@ import type { Inventory } from '../inventory/inventory.ts';
 import { type InventorySource, loadInventory } from '../inventory/load.ts';
 import { type ExtraVars, noExtraVars, parseExtraVars } from '../inventory/vars/extra-vars.ts';
 import { inPlaybook } from '../inventory/vars/templates.ts';
+import { originOf } from '../model/mistakes/unknown-keys.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { asRun } from '../run/as-run.ts';
 import { RUN_OPTIONS } from '../run/option-table.ts';
 import type { Offered, RunOptions } from '../run/options.ts';
 import { execute, type RunResult } from '../run/run.ts';
+import { runCall } from '../run/schedule/hosts/playbook-source.ts';
+import { currentStack } from '../util/caller.ts';
 import { inputError } from '../util/errors.ts';
 import { callback, checkKinds, either, type Kinds, object, someFilled, texts } from '../util/kinds.ts';
 import { type WithUndefined, withoutUndefined } from '../util/with-undefined.ts';
@@ -67,11 +70,13 @@ export function run(
   playbook: WithUndefined<Playbook | ParametricPlaybook>,
   options: Offered<WithRows<RunInput>>,
 ): Promise<RunResult & Partial<Recorded>> {
+  const call = currentStack();
   return asRun(async () => {
     const own = playbook as Playbook | ParametricPlaybook;
     const input = withoutUndefined<RunInput>(options as RunInput);
     checkKinds(input, 'a run', INPUT, 'inventory');
     useWorkingDirectory(input.cwd);
+    runCall().given = { call, definition: originOf(own), label: input.playbookName };
     if (needsNoJob(input)) return execute(own, input);
     const name = input.playbookName ?? playbook?.name ?? 'playbook';
     return performOpened(name, () => jobOf(name, own, input), pick(input, CONTEXT));

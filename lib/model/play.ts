@@ -216,5 +216,5 @@ export function defineParametricPlaybook<const S extends VarsSchema>(playbook: {
   make(input: PlaybookInput<VarsOf<S>>): GivenPlays | Promise<GivenPlays>;
 }): ParametricPlaybook {
   // The engine checks the parameters against the schema first, so they have this type.
-  return playbook as unknown as ParametricPlaybook;
+  return withOrigin(playbook) as unknown as ParametricPlaybook;
 }

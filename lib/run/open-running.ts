@@ -52,7 +52,7 @@ export async function closeRunning(running: Running, isComplete = false): Promis
       isLimited: limit !== undefined,
       isDrift: drift === true,
     });
-    running.pool.blocks.warn(running, hasSeenAll);
+    running.pool.blocks.warn(running, isComplete);
     const unseen = unseenFollowUps();
     if (unseen) running.emit({ type: 'warning', code: 'unseen-follow-up', text: unseen });
     reportLateWarnings((text, code) => running.emit({ type: 'warning', code, text }));

@@ -32,7 +32,8 @@ export const ORIGIN = '.origin_';
 
 /** The playbook that has last run a block for an inventory host. */
 export interface BlockOrigin {
-  readonly version: 1;
+  /** Version 1 has no `part`, `plays` and `role`, and no file if `run` has written it. */
+  readonly version: 1 | 2;
   readonly host: string;
   /** Its file name and its `name`, which are the same in every checkout. Empty if it has no identity. */
   readonly playbook: string;
@@ -41,6 +42,11 @@ export interface BlockOrigin {
   readonly file?: string | undefined;
   /** If there is no package name: a hash of the directory on the controller. */
   readonly location?: string | undefined;
+  /** For a playbook that has no `name` and is not the default export: hashes of its place in the file, and of its plays' names. */
+  readonly part?: string | undefined;
+  readonly plays?: readonly string[] | undefined;
+  /** The role that has the block. */
+  readonly role?: string | undefined;
   /** For a block that `withResult` returns: the title of these follow-up tasks. */
   readonly follows?: string | undefined;
 }

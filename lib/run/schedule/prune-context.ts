@@ -26,7 +26,13 @@ export function pruneContext(
   return {
     host: name,
     // A plan has a hash of the records, and must be valid in every checkout.
-    origin: { version: 1, host: name, ...originOf(running), ...(hasPlan && { location: undefined }) },
+    origin: {
+      version: 2,
+      host: name,
+      ...originOf(running),
+      role: plannedStep.use?.name,
+      ...(hasPlan && { location: undefined }),
+    },
     user: shells.targetOf(name, { options: {} }).user,
     loginUser: running.connections.route(host).user,
     predicted: options.check

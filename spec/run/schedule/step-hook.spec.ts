@@ -104,7 +104,7 @@ describe('the removals of a step @ci', () => {
     const outcomes = [await run(other, { drift: true }), await run(other, { ...DRY, playbookName: '' })];
     assert.deepEqual(
       outcomes.map(({ outcome }) => outcome),
-      ['0,a,orphaned-block', '0,a'],
+      ['0,a,orphaned-block', '0,a,orphaned-block'],
     );
   });
 

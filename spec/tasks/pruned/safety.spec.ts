@@ -182,22 +182,24 @@ describe('a pruned block @ci', () => {
       assert.equal(ls(), 'a b');
     });
 
-    it('is not named by another playbook, a run with tags, or after it was emptied', async () => {
+    it('is not named by another playbook, or after it was emptied', async () => {
       await quiet(list('ab'));
       await quiet([write('c')], { playbookName: 'apps.ts' });
-      await quiet([write('c', { tags: ['c'] })], { tags: ['c'] });
       await quiet(list(''), { confirmRemoval: 'list' });
       await quiet([write('c')]);
     });
 
-    it('is not named by a playbook without a file or a name', async () => {
-      await quiet(list('ab'), { playbookName: '' });
-      await quiet([write('a')], { playbookName: '', drift: true });
-      await quiet(list('ab'), { playbookName: 'playbook' });
-      await quiet([write('a')], { playbookName: 'playbook', drift: true });
-      await quiet(list('c', 'other'));
-      world().sh('rm ../ts-play-pruned/list/.origin*');
-      await quiet(list('c', 'other'), { playbookName: '' });
+    it('is named by a run with tags', async () => {
+      await quiet(list('ab'));
+      assert.match((await run([write('c', { tags: ['c'] })], { tags: ['c'] })).said, /pruned "list"/);
+    });
+
+    it('is named by a playbook without a name, but not by another one', async () => {
+      for (const playbookName of ['', 'playbook']) {
+        await quiet(list('ab'), { playbookName });
+        assert.match((await run([write('a')], { playbookName })).said, /pruned "list"/);
+        await quiet(list('c', 'other'), { check: true });
+      }
     });
 
     for (const manifest of ['', '{}', '{ "name": "box" }'])

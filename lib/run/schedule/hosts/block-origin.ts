@@ -1,38 +1,66 @@
 // Which playbook a `pruned` block on a host belongs to.
 
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import type { BlockOrigin } from '../../../model/flow/pruning.ts';
+import type { Play } from '../../../model/play.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
 import { sha256Of } from '../../../util/sha256.ts';
 import { workingDirectory } from '../../../util/working-directory.ts';
 import type { RunOptions } from '../../options.ts';
+import { playbookSource } from './playbook-source.ts';
 
 export interface Named {
   readonly options: RunOptions;
-  readonly playbook: { readonly name?: string | undefined };
+  readonly playbook: {
+    readonly name?: string | undefined;
+    readonly plays?: readonly Pick<Play, 'name' | 'hosts'>[];
+  };
 }
 
-export function originOf({
-  options: { playbookName = '' },
-  playbook: { name },
-}: Named): Omit<BlockOrigin, 'version' | 'host'> {
+type Identity = Omit<BlockOrigin, 'version' | 'host'>;
+
+export function originOf(run: Named): Identity {
+  const { name, plays = [] } = run.playbook;
+  const source = playbookSource(isFile);
+  const origin = originIn(source?.file ?? run.options.playbookName ?? '', name);
+  if (source?.part === undefined || name) return origin;
+  const names = plays.map((play) => sha256Of(String(play.name || play.hosts), 8));
+  return { ...origin, part: sha256Of(source.part, 16), plays: names };
+}
+
+function originIn(path: string, name: string | undefined): Identity {
   // `run` gives this name to all playbooks that have none.
-  const base = playbookName === 'playbook' && !name ? '' : playbookName.replace(/^.*\/|\.\w+$/g, '');
+  const base = path === 'playbook' && !name ? '' : path.replace(/^.*\/|\.\w+$/g, '');
   const playbook = [base, name && `"${name}"`].filter(Boolean).join(' ');
-  const { root, project, file } = packageOf(playbookName) ?? {};
+  const { root, project, file } = packageOf(path) ?? {};
   return { playbook, project, file, location: root && !project ? sha256Of(root, 16) : undefined };
 }
 
 /** Whether it names the run's playbook, or a playbook that was renamed or deleted in the same package. */
-export function isOwnOrigin({ playbook, project, file, location }: BlockOrigin, run: Named): boolean {
-  const own = originOf(run);
+export function isOwnOrigin(origin: BlockOrigin, run: Named): boolean {
+  const { playbookName = '' } = run.options;
+  const path = playbookSource(isFile)?.file ?? playbookName;
+  return (
+    matches(origin, originOf(run), path) ||
+    (origin.version === 1 && matches(origin, originIn(playbookName, run.playbook.name), playbookName))
+  );
+}
+
+function matches(origin: BlockOrigin, own: Identity, path: string): boolean {
+  const { playbook, project, file, location, part, plays } = origin;
   if (playbook === '' || own.project !== project) return false;
-  const isSameFile = playbook === own.playbook && file === own.file;
+  // One line of a program can make several playbooks.
+  const sharesPlay = !Array.isArray(plays) || plays.some((play) => own.plays?.includes(play));
+  const isSame = playbook === own.playbook && file === own.file && part === own.part && sharesPlay;
   // An origin from a saved plan has no location, so only the name of the file can decide.
-  if (own.location !== location) return location === undefined && isSameFile;
-  const root = packageOf(run.options.playbookName ?? '')?.root;
-  return isSameFile || !!(root && file && !existsSync(join(root, file)));
+  if (own.location !== location) return location === undefined && isSame;
+  const root = packageOf(path)?.root;
+  return isSame || !!(root && file && !existsSync(join(root, file)));
+}
+
+function isFile(path: string): boolean {
+  return orUndefined(() => statSync(resolve(workingDirectory(), path)).isFile()) === true;
 }
 
 /** A file outside any package has only its directory. */

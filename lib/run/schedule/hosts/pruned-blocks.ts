@@ -15,6 +15,7 @@ import { inventoryOption } from '../../../util/inventory-option.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
 import { lines, quote, sh } from '../../../util/sh.ts';
 import { eventError } from '../../emit.ts';
+import type { PlannedPlay } from '../../prepare/plan.ts';
 import { isOwnOrigin, type Named, originOf } from './block-origin.ts';
 
 /** Reports each block that has records, with each of its origins. It starts no program. */
@@ -49,6 +50,7 @@ class HostBlocks {
 
 interface Run extends Named {
   readonly emit: Listener;
+  readonly plays: readonly PlannedPlay[];
 }
 
 export class PrunedBlocks {
@@ -84,8 +86,8 @@ export class PrunedBlocks {
     }
   }
 
-  /** Call it at the end of the run. @param hasSeenAll whether it has seen all steps of its playbook */
-  warn(run: Run, hasSeenAll: boolean): void {
+  /** Call it at the end of the run. @param isComplete whether all its steps have succeeded */
+  warn(run: Run, isComplete: boolean): void {
     for (const [host, own] of this.#hosts) {
       for (const kept of own.kept) reportKept(run, host, kept, 'task');
       const excluded = own.excluded?.flatMap((task) => prunedBlockOf(task)?.name ?? []) ?? [];
@@ -95,7 +97,7 @@ export class PrunedBlocks {
         if (left.some(([, record]) => own.ended.has(block) || isAccess(record)))
           reportUnpruned(block, host, left, run);
       }
-      if (hasSeenAll && own.isPlayed) reportOrphans(host, own, run);
+      if (isComplete && own.isPlayed) reportOrphans(host, own, excluded, run);
     }
   }
 }
@@ -130,16 +132,19 @@ function reportUnpruned(block: string, host: string, left: readonly Recorded[], 
   reportKept(run, host, { block, what, next, isAccess: left.some(([, record]) => isAccess(record)) }, 'task');
 }
 
-function reportOrphans(host: string, own: HostBlocks, run: Run): void {
-  const reported = new Set(own.names);
+/** Tags hide no block, because a step makes all its tasks. `--role` hides the steps of the other roles. */
+function reportOrphans(host: string, own: HostBlocks, excluded: readonly string[], run: Run): void {
+  const reported = new Set([...own.names, ...excluded]);
+  const roles = run.plays.flatMap((play) => play.roles.map(({ use }) => use.name));
   for (const { name: block, isRoot, origin } of own.found) {
+    if (run.options.roles?.length && !roles.includes(origin?.role ?? '')) continue;
     const isOwn =
       origin !== undefined &&
       isOwnOrigin(origin, run) &&
       (origin.host === host || !run.options.inventory.hosts.has(origin.host)) &&
       !own.continuations.has(origin.follows ?? '');
-    // Records without an origin get one in the next run of their playbook.
-    const mayBeOwn = !origin && own.names.size > 0 && originOf(run).playbook !== '';
+    // Records that name no playbook get one in the next run of their playbook.
+    const mayBeOwn = !origin?.playbook && own.names.size > 0 && originOf(run).playbook !== '';
     if (reported.has(block) || !(isOwn || mayBeOwn)) continue;
     reported.add(block);
     const access = unlisted(block, host, own, run).filter(([, record]) => isAccess(record));

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type Play, type RunOptions, withResult } from '../../../../lib/index.ts';
+import { defineRole, type Play, type RunOptions, withResult } from '../../../../lib/index.ts';
 import { type BlockOrigin, ROOT_RECORDS } from '../../../../lib/model/flow/pruning.ts';
 import { continuationTitle } from '../../../../lib/model/flow/with-result.ts';
 import { originOf } from '../../../../lib/run/schedule/hosts/block-origin.ts';
@@ -62,8 +62,14 @@ describe('a pruned block that a host has, but the playbook has not', () => {
   });
 
   it('is not named by a run that has not seen all steps on its host', async () => {
-    assert.ok(!(await isNamed([block()], { skipTags: ['never'] })));
+    const roles = [defineRole({ name: 'web', tasks: () => [thing({ name: 'b', value: 'old' })] })()];
+    const byRole = (role?: string) => isNamed([block({ role })], { roles: ['web'] }, { roles });
+    assert.deepEqual([await byRole(), await byRole('people'), await byRole('web')], [false, false, true]);
     assert.ok(!(await isNamed([block()], {}, { hosts: 'h2', tasks: [action({ name: 'a' }, { on: 'h1' })] })));
+  });
+
+  it('is named by a run with tags, whose steps make all their tasks', async () => {
+    assert.ok(await isNamed([block()], { skipTags: ['never'] }));
   });
 
   it('is not named while the task stays whose result has returned it', async () => {
