@@ -3,7 +3,7 @@ import { sha256Of } from '../util/sha256.ts';
 import { identifyChange } from './change-identity.ts';
 import { handlerTasks } from './flow/task-handler.ts';
 import { type Marker, Markers, readMarkers } from './handler-marker.ts';
-import { notesOf } from './handler-notes.ts';
+import { type MarkingPlaybook, notesOf } from './handler-notes.ts';
 import { mergeOrders } from './handler-order.ts';
 import { type Turn, turnLine } from './handler-turns.ts';
 import { nameOf } from './resources/resource.ts';
@@ -17,7 +17,7 @@ export interface HandlerTask extends Task {
   /** The first task of its step that notifies it. */
   notifier(): Task | undefined;
   /** The script that marks it as pending for a task of a running step. */
-  mark(notifier: Task, step: string, playbook?: string): Script;
+  mark(notifier: Task, step: string, playbook?: MarkingPlaybook): Script;
   /** The script that takes back the last mark of a running step. */
   unmark(step: string): Script;
   /** Its turn on a host, if it has `oneAtATime`. */

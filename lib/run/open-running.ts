@@ -16,6 +16,7 @@ import type { PreparedRun } from './prepare/prepare.ts';
 import { Handoffs } from './prepare/steps/handoffs.ts';
 import { Omissions } from './prepare/steps/omissions.ts';
 import { runTags } from './prepare/steps/unknown-tags.ts';
+import { markingPlaybook } from './schedule/hosts/orphaned-handlers.ts';
 import { Pool, type PoolOptions } from './schedule/hosts/pool.ts';
 import { onceRecords } from './schedule/once-records.ts';
 import type { Running } from './schedule/running.ts';
@@ -47,7 +48,7 @@ export async function closeRunning(running: Running, isComplete = false): Promis
   const hasSeenAll = isComplete && roles.length + tags.length + skipTags.length === 0;
   try {
     running.pool.orphans.report(running.emit, {
-      playbook: runName(running),
+      playbook: markingPlaybook(runName(running), running),
       hasSeenAll,
       isLimited: limit !== undefined,
       isDrift: drift === true,

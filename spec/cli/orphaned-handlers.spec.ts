@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { basename } from 'node:path';
 import { Workplace } from './command.ts';
 
@@ -10,12 +10,18 @@ describe('a pending handler that its playbook has lost @ci', () => {
 const handler = (name) => ({ name: name + ' ${id}', script: sh\`test -e ${place.path('ready')} && touch ${place.path('ran')}\` });
 export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: ({ vars }) => [
   vars.handler !== 'none' && file({ path: '${place.path('conf')}', content: '' }, { tags: ['conf'], notify: handler(vars.handler) }),
-  file({ path: '${place.path('other')}', content: '' }, { tags: ['other'] }),
+  file({ path: '${place.path('more')}', content: '' }, { tags: ['other'] }),
 ] }] });`;
   const play = (handler: string, ...args: readonly string[]) =>
     place.run(...args, '-i', 'hosts.ini', '-e', `handler=${handler}`);
   before(async () => {
-    place.write({ 'hosts.ini': 'one ansible_connection=local\n', 'site.mjs': site, 'copy.mjs': site });
+    mkdirSync(place.path('other'));
+    place.write({
+      'hosts.ini': 'one ansible_connection=local\n',
+      'site.mjs': site,
+      'copy.mjs': site,
+      'other/site.mjs': site,
+    });
     assert.equal((await play('old', 'site.mjs')).code, 2);
     place.write({ ready: '' });
   });
@@ -25,6 +31,10 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: ({ var
     for (const args of [['copy.mjs'], ['site.mjs', '--tags', 'other'], ['site.mjs', '--skip-tags', 'conf']])
       assert.equal((await play('new', ...args)).code, 0, args.join(' '));
     assert.equal((await play('none', 'site.mjs', '--limit', 'one')).code, 0);
+  });
+
+  it('fails no run of another project whose playbook has the same name', async () => {
+    assert.equal((await play('none', 'other/site.mjs')).code, 0);
   });
 
   it('fails its own runs, until the command in the error has run it', async () => {

@@ -1,5 +1,6 @@
 import type { Shell } from '../../host/session.ts';
 import type { CallHost } from '../../model/call.ts';
+import type { MarkingPlaybook } from '../../model/handler-notes.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
 import type { StrictCode } from '../../model/results/warning-codes.ts';
 import type { Apply, Change, ScriptResult, Task } from '../../model/task.ts';
@@ -32,7 +33,7 @@ export interface ConvergeOptions {
   changes(on: string | undefined): number;
   readonly host: string;
   /** The name of the playbook, if it has one. */
-  readonly playbook?: string | undefined;
+  readonly playbook?: MarkingPlaybook | undefined;
   readonly check: boolean;
   readonly turns: Turns;
   readonly sources?: HostSources | undefined;

@@ -1,6 +1,7 @@
 import type { Reply } from '../../model/fact.ts';
 import { type HandlerTask, isHandlerTask, notified, notifies } from '../../model/handler.ts';
 import { handlersCommand, type Marker, readMarkers } from '../../model/handler-marker.ts';
+import type { MarkingPlaybook } from '../../model/handler-notes.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
 import type { Assessment, Task } from '../../model/task.ts';
 import { randomHex } from '../../util/random-hex.ts';
@@ -14,7 +15,7 @@ interface List {
 
 interface Options {
   readonly host: string;
-  readonly playbook?: string | undefined;
+  readonly playbook?: MarkingPlaybook | undefined;
   readonly warn: CodedWarn;
   readonly hook?: { beforeChange(task: Task, assessment: Assessment): Script | undefined } | undefined;
 }

@@ -11,6 +11,7 @@ import type { AroundStep } from '../converge/outcome.ts';
 import { type BasisOf, basisOfChange } from '../predict/basis.ts';
 import { continuationsOf, followedTitles } from './continuations.ts';
 import { earlierTurns, turnRule } from './failed-turns.ts';
+import { markingPlaybook } from './hosts/orphaned-handlers.ts';
 import type { StepOnHost, StepSelection } from './step-selection.ts';
 import { shownTitle } from './task-events.ts';
 import { originOf } from './task-origin.ts';
@@ -19,8 +20,9 @@ import { originOf } from './task-origin.ts';
 export function hostOptions({ host, laid: { plannedStep }, shells, batch, builds }: StepOnHost) {
   const { planned, running } = batch;
   const { options } = running;
+  const name = options.playbookName ?? running.playbook.name;
   return {
-    playbook: options.playbookName ?? running.playbook.name,
+    playbook: name === undefined ? undefined : markingPlaybook(name, running),
     host: host.name,
     isLoginDeferred: () => running.pool.isDeferred(host.name),
     changes: (on) => running.pool.changes(on ?? host.name),

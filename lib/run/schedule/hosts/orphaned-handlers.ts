@@ -3,7 +3,7 @@
 import type { Notices } from '../../../host/payloads.ts';
 import { isHandlerTask, notifierIds } from '../../../model/handler.ts';
 import { handlersCommand, type Marker, namesOf, readMarkers } from '../../../model/handler-marker.ts';
-import { playbookNote } from '../../../model/handler-notes.ts';
+import { type MarkingPlaybook, originNote, playbookNote } from '../../../model/handler-notes.ts';
 import type { FailedTurns } from '../../../model/handler-turns.ts';
 import { inMarkerFolders } from '../../../model/host-state.ts';
 import type { Listener, RunEvent } from '../../../model/results/events.ts';
@@ -11,6 +11,8 @@ import type { Task } from '../../../model/task.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { groupBy } from '../../../util/group-by.ts';
 import { lines, sh } from '../../../util/sh.ts';
+import { sha256Of } from '../../../util/sha256.ts';
+import { type Named, originOf } from './block-origin.ts';
 
 const reportMarkers = sh`(${inMarkerFolders(sh`for marker in "$folder"/*@2.*; do
     [ ! -f "$marker" ] || mark notice marker "$marker $(tr '\n' , <"$marker")"
@@ -28,12 +30,21 @@ type StepOfHost = Readonly<Record<'host' | 'play' | 'role', string>>;
 
 /** What a run has covered. */
 export interface Coverage {
-  readonly playbook: string;
+  readonly playbook: MarkingPlaybook;
   /** Whether it has seen all steps of the playbook. */
   readonly hasSeenAll: boolean;
   /** Whether it has left out hosts, whose delegated tasks may notify a handler. */
   readonly isLimited: boolean;
   readonly isDrift: boolean;
+}
+
+/** How markers identify the playbook of a run. */
+export function markingPlaybook(name: string, run: Named): MarkingPlaybook {
+  const origin = () => {
+    const { project, location, file } = originOf(run);
+    return sha256Of(JSON.stringify([project, location, file]), 16);
+  };
+  return { name, origin };
 }
 
 /** Finds the pending handlers that a task of this playbook has notified, and that were renamed or removed since. */
@@ -95,11 +106,13 @@ export class OrphanedHandlers {
     for (const [host, markers] of this.#pending)
       for (const marker of markers.values().filter(({ path }) => !handled.has(path))) {
         const roles = this.#roles.get(host);
-        const isOwn = marker.notifiers.includes(playbookNote(run.playbook));
+        const isOther = (own: string, prefix: string) =>
+          !marker.notifiers.includes(own) && marker.notifiers.some((note) => note.startsWith(prefix));
+        const [name, origin] = [playbookNote(run.playbook.name), originNote(run.playbook.origin())];
+        const isOwn = marker.notifiers.includes(name);
         const isLost = isOwn && run.hasSeenAll && roles !== undefined;
         if (marker.notifier === undefined && !isLost) continue;
-        const isForeign = !isOwn && marker.notifiers.some((note) => note.startsWith(playbookNote('')));
-        // Another project may have a playbook with the same name.
+        const isForeign = isOther(name, playbookNote('')) || isOther(origin, originNote(''));
         const isDue = marker.isSelected || (isLost && !run.isLimited && roles.has(namesOf(marker).role));
         const isCertain = isDue && !isForeign && !this.#failed.has(host);
         for (const event of eventsOf(marker, host, isCertain, run.isDrift)) emit(event);

@@ -31,7 +31,7 @@ describe('a pending handler of an earlier run', () => {
     assert.deepEqual(others, ['timer']);
     for (const tasks of steps) orphans.addStep({ host: 'h', play: 'p', role: 'web' }, tasks, tasks, true);
     orphans.report((event) => void events.push(event), {
-      playbook: playbook ?? 'site',
+      playbook: { name: playbook ?? 'site', origin: () => 'project' },
       hasSeenAll: playbook !== undefined,
       isLimited: false,
       isDrift: isDrift ?? false,
