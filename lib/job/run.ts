@@ -76,7 +76,7 @@ export function run(
     const input = withoutUndefined<RunInput>(options as RunInput);
     checkKinds(input, 'a run', INPUT, 'inventory');
     useWorkingDirectory(input.cwd);
-    runCall().given = { call, definition: originOf(own), label: input.playbookName };
+    runCall().given = { call, definition: originOf(own), label: input.playbookName, isNamed: !!own?.name };
     if (needsNoJob(input)) return execute(own, input);
     const name = input.playbookName ?? playbook?.name ?? 'playbook';
     return performOpened(name, () => jobOf(name, own, input), pick(input, CONTEXT));

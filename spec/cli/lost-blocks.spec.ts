@@ -86,6 +86,14 @@ else
     );
   });
 
+  it('belongs to a named playbook, whichever file calls the function that runs it', () => {
+    const caller = `import { sync } from './sync.mjs';\nshow(await sync());`;
+    const sync = `export const sync = () => run({ name: 'team', plays: [team] }, options);`;
+    write({ 'sync.mjs': sync, 'add.mjs': caller, 'remove.mjs': caller });
+    create(['add.mjs']);
+    assert.ok(isReported(['remove.mjs']));
+  });
+
   it('is reported by a run of its role, and by a run with tags', () => {
     create(cli('team.mjs'));
     const partial = [

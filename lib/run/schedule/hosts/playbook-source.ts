@@ -23,6 +23,7 @@ interface RunCall {
   readonly definition: Traced | undefined;
   /** The option `playbookName`. */
   readonly label: string | undefined;
+  readonly isNamed: boolean;
   source?: PlaybookSource | undefined;
 }
 
@@ -34,7 +35,7 @@ export function playbookSource(isFile: (name: string) => boolean): PlaybookSourc
   const { given } = runCall();
   if (!given || isFile(given.label ?? '')) return undefined;
   const [call, definition] = [callers(given.call), callers(given.definition ?? {})];
-  given.source ??= imported(call[0]) ?? written(definition.length > 0 ? definition : call);
+  given.source ??= imported(call[0]) ?? written(definition.length > 0 ? definition : call, given.isNamed);
   const isLabeled = given.label && given.label !== 'playbook';
   return isLabeled && given.source?.part !== undefined ? undefined : given.source;
 }
@@ -66,8 +67,8 @@ function imported(call: Line | undefined): PlaybookSource | undefined {
   return file && statSync(file).isFile() ? { file } : undefined;
 }
 
-/** The outermost line decides the file, because several files may make their playbooks with one function. */
-function written(chain: readonly Line[]): PlaybookSource | undefined {
+/** The outermost line decides the file, because several files may make their playbooks with one function. A named one is the same for all its callers. */
+function written(chain: readonly Line[], isNamed: boolean): PlaybookSource | undefined {
   const outermost = chain.at(-1);
   if (!outermost) return undefined;
   const { file, line } = outermost;
@@ -76,7 +77,8 @@ function written(chain: readonly Line[]): PlaybookSource | undefined {
   const name = /\b(?:const|let|var) (\w+)/.exec(text)?.[1];
   const isExported = name && new RegExp(`export default ${name}\\b|\\b${name} as default`).test(lines.join());
   if (isExported || /export default|module\.exports =/.test(text)) return { file };
-  return { file, part: statementOf(chain[0] ?? outermost) };
+  const [innermost = outermost] = chain;
+  return { file: isNamed ? innermost.file : file, part: statementOf(innermost) };
 }
 
 /** How a line begins, and how many earlier lines begin alike. Unlike its number, this survives most edits. */
