@@ -109,15 +109,15 @@ describe('a private key without a mode @ci', () => {
       }
       assert.deepEqual([(await play([task('0644')])).said, mode()], ['', '644']);
     });
-
-    if (way !== 'download of a URL')
-      it(`has mode 0600 for later tasks in check mode after ${way}`, async () => {
-        const later = permissions({ path: path(), mode: '0640' });
-        const { events } = await world().plays([task(), later], { check: true });
-        assert.match(JSON.stringify(events), /"from":"0600","to":"0640"/);
-        assert.ok(!existsSync(path()));
-      });
   }
+
+  for (const [way, task] of Object.entries(WAYS).filter(([name]) => name !== 'download of a URL'))
+    it(`has mode 0600 for later tasks in check mode after ${way}`, async () => {
+      const later = permissions({ path: path(), mode: '0640' });
+      const { events } = await world().plays([task(), later], { check: true });
+      assert.match(JSON.stringify(events), /"from":"0600","to":"0640"/);
+      assert.ok(!existsSync(path()));
+    });
 
   for (const way of [
     'file with source',
@@ -145,14 +145,14 @@ describe('a private key without a mode @ci', () => {
       line({ path: path(), line: secret('p=Zq81xkPw'), create: true, mode: given }),
   };
 
-  for (const [way, task] of Object.entries(EDITS)) {
-    if (way !== 'replace')
-      it(`gets 0600 in a file that ${way} creates`, async () => {
-        const { said, events } = await play([task()]);
-        assert.deepEqual([said, mode()], ['', '600']);
-        assert.ok(!JSON.stringify(events).includes(KEY.slice(50, 70)));
-      });
+  for (const [way, task] of Object.entries(EDITS).filter(([name]) => name !== 'replace'))
+    it(`gets 0600 in a file that ${way} creates`, async () => {
+      const { said, events } = await play([task()]);
+      assert.deepEqual([said, mode()], ['', '600']);
+      assert.ok(!JSON.stringify(events).includes(KEY.slice(50, 70)));
+    });
 
+  for (const [way, task] of Object.entries(EDITS)) {
     it(`is not added to a world-readable file by ${way}`, async () => {
       const old = '# old\n';
       writeFileSync(path(), old, { mode: 0o644 });
