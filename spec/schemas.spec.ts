@@ -17,7 +17,7 @@ describe('the schemas @ci', () => {
     strict: true,
     allowUnionTypes: true,
     formats: { secret: true },
-    keywords: ['formerly', 'coerce'],
+    keywords: ['formerly', 'replaces', 'coerce'],
   });
 
   it('of the inventory are valid', () => {
