@@ -1,5 +1,6 @@
 // @ts-check
 import { needsHosts, root, specName } from './files.mjs';
+import { getAcl } from './get-acl.mjs';
 import { getAnsible } from './get-ansible.mjs';
 import { getChromium } from './get-chromium.mjs';
 import { getErlang } from './get-erlang.mjs';
@@ -22,5 +23,5 @@ export function getPrograms(files) {
   if (names.includes('task-types') || process.env['CI']) getAnsible();
   if (files.some((file) => /\/extras\/postgres\/|\/compat\/postgres/.test(file))) getPostgres();
   if (files.every(needsHosts)) return;
-  for (const get of [getSshd, getSudo, getShells, getShellcheck, getErlang]) get(root);
+  for (const get of [getSshd, getSudo, getShells, getShellcheck, getErlang, getAcl]) get(root);
 }

@@ -53,7 +53,10 @@ describe('confirmed @full', () => {
   it('keeps changes after a new login, leaves no copy, and logs in only once if nothing changes @ci', async () => {
     const tasks = [
       ...confirmed({
-        tasks: [door('wide'), file({ path: world().at('d/f'), content: 'hunter-1', secret: true })],
+        tasks: [
+          door('wide'),
+          file({ path: world().at('d/f'), content: 'hunter-1', secret: true, mode: '0600' }),
+        ],
       }),
     ];
     const { exitCode, said } = await play(tasks);
@@ -99,7 +102,7 @@ describe('confirmed @full', () => {
     world().sh('echo 1 >count');
     const first = world().state();
     const tasks = [
-      file({ path: world().at('d/f'), content: secret('hunter-1') }, { tags: ['door'] }),
+      file({ path: world().at('d/f'), content: secret('hunter-1'), mode: '0600' }, { tags: ['door'] }),
       directory({ path: world().at('new/er') }, { tags: ['door'] }),
       counter(world().at('count'), '2', { tags: ['door'] }),
       door('shut'),
@@ -113,7 +116,11 @@ describe('confirmed @full', () => {
   it('reverts a file that gets a secret in a later task @ci', async () => {
     const first = world().state();
     const path = world().at('d/f');
-    const tasks = [line({ path, line: 'user' }), line({ path, line: secret('hunter-1') }), door('shut')];
+    const tasks = [
+      line({ path, line: 'user' }),
+      line({ path, line: secret('hunter-1'), mode: '0600' }),
+      door('shut'),
+    ];
     assert.match((await play(confirmed({ tasks }))).said, /has reverted the changes: a new login failed/);
     assert.equal(world().state(), first);
   });

@@ -39,7 +39,10 @@ rm -rf /home/zz* /srv/zz* /etc/sudoers.d/zz* /var/spool/cron/crontabs/zz* /var/l
 export const accountOf = (name: string, options = {}): TaskList => [
   user({ name, shell: '/bin/sh' }, options),
   authorizedKey({ user: name, key: `${KEY} ${name}` }, options),
-  file({ path: `/etc/sudoers.d/${name}`, content: `${name} ALL=(ALL) ALL\n`, mode: '0440' }, options),
+  file(
+    { path: `/etc/sudoers.d/${name.replace('.', '+')}`, content: `${name} ALL=(ALL) ALL\n`, mode: '0440' },
+    options,
+  ),
   cron({ name: 'report', user: name, schedule: '@daily', run: 'true' }, options),
 ];
 

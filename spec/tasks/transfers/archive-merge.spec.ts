@@ -82,11 +82,11 @@ describe('the members of an archive @full', () => {
         const options = shell === 'sh' ? {} : { connect: async () => withBusyBox(world()) };
         world().sh('mkdir -p ../v1; ln -s old ../v1/link');
         await world().change(
-          [pack('v1', String.raw`bin/go bin/fmt old 'a\b *' edited lib/x/y data/old type`)],
+          [pack('v1', String.raw`bin/go bin/fmt old 'a\b *' edited lib/x/y data/old type`, { series: 'go' })],
           options,
         );
         world().sh('cd opt; echo v9 >edited; touch -r old edited; touch data/new');
-        const [before, v2] = [world().state(), pack('v2', 'bin/go bin/fmt type/file')];
+        const [before, v2] = [world().state(), pack('v2', 'bin/go bin/fmt type/file', { series: 'go' })];
         const { events } = await world().change([v2], { ...options, check: true });
         assert.match(JSON.stringify(events), /"from":"unmodified obsolete members[^"]*","to":"removed"/);
         await world().change([v2], options);
