@@ -58,7 +58,9 @@ sh -c 'echo a | grep b' && echo and; echo after
 f() { sh -c '(exit 3) | cat'; }; f 2>/dev/null || true; echo after
 exec sh -c 'echo "$0"; exit 4' "$(echo a | cat)"; echo after
 if sh -c '{ echo down; exit 3; } | grep -q down'; then echo then; fi
-sh -c '(exit 3) | cat' || true; x=gzip; sh -c "echo $x | cat"; echo sh -c 'a | b'
+sh -c '(exit 3) | cat' || true; echo sh -c 'a | b'
+flock lock -c 'yes=y; echo $yes | tr y n'; flock lock --command "echo \"\$0\" a | wc -w"
+x=a; sh -c "echo $(echo $x | cat) '|'"; if sh -c "echo $x | grep -q a"; then echo then; fi
 echo a | { (sleep 0) >/dev/null 2>&1 & }
 echo a | sh -c 'echo $$ >pid' & job=$!; wait; kill -0 $$; [ "$job" = "$(cat pid)" ]`
   .split('\n')
@@ -70,6 +72,10 @@ echo a | sh -c 'echo $$ >pid' & job=$!; wait; kill -0 $$; [ "$job" = "$(cat pid)
     'echo a | cat - /dev/fd/3 3<<END >out\nb\nEND\nsort out | head -n 1 | wc -l',
     'echo "`sh -c \'echo a | cat\'`"',
     "cat <<END\n\\$(bad | cat)\nEND\ncat <<'END'\n$(bad | cat)\nEND",
+    "sh -s a <<'END' | cat\necho \"$1\" '\\$b' | tr a c\nEND\necho after",
+    'sh <<-END\n\tx=a; cat <<E | tr a b\n\t\\$x\n\tE\n\tEND',
+    'x=a; sh <<END\necho $x $(echo b | cat)\nEND',
+    "sh -c cat <<'END'\nbad | cat\nEND",
     'echo a \\\n  | # comment\n\n  cat',
   );
 
@@ -115,17 +121,46 @@ sh -ec '(exit 3) | cat' && echo ignored
 f() { sh -c '(exit 3) | cat'; }; f && echo ignored
 exec true "$(bad | cat)"
 env A=1 sh -c "(exit 3) | cat; echo ignored"
-sh -c '(exit 3) | tr '\\''a'\\'' b && echo ignored; echo ignored'`
+sh -c '(exit 3) | tr '\\''a'\\'' b && echo ignored; echo ignored'
+flock lock -c '(exit 3) | cat'
+f() { flock -w 5 lock -c '(exit 3) | cat'; }; f && echo ignored
+flock lock sh -c "x=3; (exit \\$x) | cat"
+su - app -c '(exit 3) | cat; echo ignored'
+su --command='(exit 3) | cat'
+runuser app -c '(exit 3) | cat'
+sg staff -c '(exit 3) | cat'`
   .split('\n')
+  .concat(
+    "bash <<'END'\n(exit 3) | cat\necho ignored\nEND",
+    'sh <<-END && echo ignored\n\tx=3; (exit \\$x) | cat\n\tEND',
+    "cat <<'END' | sh\n(exit 3) | cat\nEND",
+    "sudo -iu app <<'END'\n(exit 3) | cat\nEND",
+  )
   .concat('cat >f <<END\nn=$(bad | wc -l)\nEND', 'cat >f <<END || true\n`bad | wc -l`\nEND');
 
+/** Commands that pass a pipeline to a shell in which it can't be checked. */
+const REFUSED = `sh -c "echo $x | cat"
+flock lock -c "echo $x | cat"
+su -s /usr/bin/fish app -c 'a | b'
+zsh -c 'a | b'
+sudo -iu app sh -c 'a | b'
+sh -c 'zsh -c "a | b"' || true`
+  .split('\n')
+  .concat('bash <<END\necho $x | cat\nEND');
+
 inEveryShell('the checks of pipelines', (box) => {
-  beforeEach(() => symlinkSync('/usr/bin/timeout', box().path('.sandbox/tools/timeout')));
+  beforeEach(() => {
+    for (const name of ['timeout', 'flock', 'bash'])
+      symlinkSync(`/usr/bin/${name}`, box().path(`.sandbox/tools/${name}`));
+    for (const name of ['su', 'runuser', 'sg'])
+      box().standIn(name, `for last; do :; done; exec sh -c "\${last#--command=}"`);
+    box().standIn('sudo', 'exec sh');
+  });
   const run = (code: string) => box().run(sh`eval ${FUNCTIONS + code}`, { setE: true });
 
   for (const code of CORRECT)
     it(`do not change ${JSON.stringify(code)}`, async () => {
-      assert.doesNotMatch(withPipeChecks(code), /pipefail/);
+      assert.doesNotMatch(withPipeChecks(code), /set -o pipefail/);
       assert.deepEqual(await run(withPipeChecks(code)), await run(code));
     });
 
@@ -136,7 +171,7 @@ inEveryShell('the checks of pipelines', (box) => {
       assert.doesNotMatch(reply.stdout, /next|ignored/);
       assert.match(
         reply.stderr,
-        /^ts-play: part 1 of a pipeline \(\w+\) failed with exit code 3; .* \|\| true; }$/m,
+        /^ts-play: part 1 of a pipeline (?:\(\w+\) )?failed with exit code 3; .* \|\| true; }$/m,
       );
     });
 
@@ -146,9 +181,28 @@ inEveryShell('the checks of pipelines', (box) => {
         const reply = await run(withPipeChecks(`trap 'echo tidy' EXIT; ${code}${rest}`));
         assert.notEqual(reply.code, 0);
         assert.match(reply.stdout, /^\n?tidy$/);
-        assert.match(reply.stderr, /^ts-play: part 1 of a pipeline \(\w+\) failed with exit code 3;/);
+        assert.match(reply.stderr, /^ts-play: part 1 of a pipeline (?:\(\w+\) )?failed with exit code 3;/);
       }
     });
+
+  for (const code of REFUSED)
+    it(`refuse ${JSON.stringify(code)}`, async () => {
+      const reply = await run(withPipeChecks(`x=a; echo begun; ${code}`));
+      assert.deepEqual([reply.code, reply.stdout], [2, '']);
+      assert.match(reply.stderr, /the script was not run.*bash -o pipefail -c.*option as/);
+    });
+
+  it('refuse a script for a login shell that is zsh', async () => {
+    const reply = await run(withPipeChecks("ZSH_VERSION=5.9 su app -c 'echo a | cat'"));
+    assert.deepEqual([reply.code, reply.stdout], [2, '']);
+  });
+
+  it('give no name to a part that is a group', async () => {
+    assert.equal(
+      (await run(withPipeChecks('{ bad; echo end; } | cat'))).stderr,
+      'ts-play: part 1 of a pipeline failed with exit code 3; if that is expected, write it as { ... || true; }',
+    );
+  });
 
   it('leave the failure to a script that reads its code', async () => {
     for (const code of ['set +e; bad | cat', 'set +e; (set -e; bad | cat)', 'bad | cat & wait $! ||'])
@@ -178,6 +232,12 @@ echo a | { f >/dev/null 2>&1 & }; [ ! -e late ]; : >stop`;
     assert.equal((await box().run(script)).stdout, "it'S $a");
   });
 
+  it('keep a secret in a script for su', async () => {
+    const script = checkingPipes(sh`su app -c 'printf %s ${secret("it's | $a")} | tr s S'`);
+    assert.match(String(script), /ts_play_pipe/);
+    assert.equal((await box().run(script)).stdout, "it'S | $a");
+  });
+
   it('keep secrets hidden', async () => {
     const script = checkingPipes(sh`printf %s ${secret("it's | secret")} | cat | tr s S`);
     assert.doesNotMatch(String(script), /secret/);
@@ -188,6 +248,18 @@ echo a | { f >/dev/null 2>&1 & }; [ ! -e late ]; : >stop`;
 describe('the checks of pipelines', () => {
   it('leave a script without a pipeline as it is', () => {
     for (const code of ["grep -E 'a|b' x || :", 'case $x in a|b) ;; esac', "x=('a|b')", 'a >|b'])
+      assert.equal(withPipeChecks(code), code);
+  });
+
+  it('leave a script as it is that sets pipefail, runs in the background or is for ssh or eval', () => {
+    for (const code of [
+      'sudo -i bash -o pipefail -c "a $x | b"',
+      'su app -c "set -euo pipefail; a $x | b"',
+      'bash <<END\nset -o pipefail\na $x | b\nEND',
+      'nohup sh -c "a $x | b" &',
+      'ssh web "a $x | b"; eval "a $x | b"',
+      "ssh web sh <<'END'\na | b\nEND",
+    ])
       assert.equal(withPipeChecks(code), code);
   });
 

@@ -2,6 +2,7 @@
 //
 // `a | b` becomes `{ { ( ( a ); REPORT ) | ( ( b ); REPORT ); } | ts_play_pipe a b; }`. Each part still runs in a subshell of the
 // same shell, with the same streams and options. It reports its exit code to `ts_play_pipe`, which gives that of the pipeline.
+import { launchedBy } from './launched.ts';
 import { hasPipe, type Pipeline, type PipelinePart, pipelinesOf, type Use } from './pipelines.ts';
 import { programName } from './programs.ts';
 
@@ -54,7 +55,7 @@ ts_play_pipe() (
     if [ "$at" != "$#" ]; then
       case $code:$name in 141:* | *:-) continue ;; esac
       [ "$use" != lost ] || shells=$ts_play_shells
-      [ "$use" = tested ] || echo "ts-play: part $at of a pipeline ($name) failed with exit code $code; if that is expected, write it as { $name ... || true; }" >&2
+      [ "$use" = tested ] || echo "ts-play: part $at of a pipeline \${name:+($name) }failed with exit code $code; if that is expected, write it as { \${name:+$name }... || true; }" >&2
     fi
     result=$code
   done
@@ -72,9 +73,9 @@ const NEEDS_PLAIN_PIPES = /PIPESTATUS|\b(?:declare|typeset|export) -f/;
 /** A script that may handle a failure on a later line. */
 const READS_CODES = /\$\?|\bset \+(?:\w*e|o errexit)/;
 
-/** Matches `sh -c` behind wrappers that pass its script unchanged, which `sudo -i` does not. The group is the script. */
-const LAUNCHER =
-  /^(?:(?:sudo(?: -[nEH]| -u \S+)*|runuser -u \S+ --|timeout \w+|env|nice|exec|\w+=\S*) )*(?:[\w/]*\/)?(?:[bd]a)?sh(?: -[eux]+)* -[eluxc]*c ((?:'[^']*'|"[^"$`\\]*"|\\.|[\w@%+=:,./-])+)(?: |$)/;
+/** For a script that passes a pipeline to a shell in which it can't be checked. */
+const REFUSAL = `echo "ts-play: the script was not run, because a failure in a pipeline for a second shell would go unnoticed: pass the pipeline to bash -o pipefail -c, or run it directly, with the option as for another user" >&2; exit 2`;
+const REFUSED: readonly Insertion[] = [[0, `${REFUSAL}\n`]];
 
 /** For a script that can't be rewritten. */
 const WITH_PIPEFAIL = `(set -o pipefail) 2>/dev/null || {
@@ -89,7 +90,7 @@ export interface PipeScope {
   readonly includes?: (index: number) => boolean;
   /** In a script that only reads, `2>/dev/null` declares that a part may fail. It runs to its end: the message fails it. */
   readonly isProbe?: boolean;
-  /** For the script of `sh -c`: the uses of that command. */
+  /** For the script of a second shell: the uses of the command that starts it. */
   readonly outer?: readonly Use[];
 }
 
@@ -128,7 +129,13 @@ export function pipeChecks(code: string, scope: PipeScope = {}): readonly Insert
     });
   });
   const functions = pipelines.flatMap(({ parts }) => parts.flatMap(({ defines }) => defines ?? []));
-  const passesUse = /sh -/.test(code) || checked.some(({ uses }) => uses.has('function'));
+  const launches = new Map(
+    pipelines.flatMap((each) => each.parts.map((part) => [part, launchedChecks(code, each, part, scope)])),
+  );
+  if ([...launches.values()].includes(REFUSED)) return REFUSED;
+  const passesUse =
+    [...launches.values()].some(({ length }) => length > 0) ||
+    checked.some(({ uses }) => uses.has('function'));
   for (const pipeline of pipelines)
     for (const part of pipeline.parts) {
       const encloses = ({ parts: [first] }: Pipeline) =>
@@ -143,9 +150,8 @@ export function pipeChecks(code: string, scope: PipeScope = {}): readonly Insert
       const [name = ''] = passesUse && functions.length > 0 ? part.rawWords : [];
       if (functions.includes(name) || /^"?\$(?:[@\w]+|\{\w+\})"?$/.test(name))
         insertions.push([part.start, `ts_play_use=${useOf(pipeline, code)} `]);
-      const outer = [...pipeline.uses].filter((use) => /tested|lost|&&|function/.test(use));
-      const launched = launchedChecks(code, part, { ...scope, outer });
-      if (launched.length > 0 && isLost(outer)) {
+      const launched = launches.get(part) ?? [];
+      if (launched.length > 0 && isLost(outerUses(pipeline))) {
         insertions.push([part.start, '{ ']);
         insertions.unshift([part.end, ` || ts_play_launched $? ${useOf(pipeline, code)}; }`]);
       }
@@ -174,27 +180,35 @@ function useOf(pipeline: Pipeline, code: string): string {
   return isKept ? `"\${ts_play_use#lost}"` : `"\${ts_play_use:-${own}}"`;
 }
 
-/** The checks for the script of `sh -c`, if it is a word without expansions. */
-function launchedChecks(code: string, part: PipelinePart, scope: PipeScope): readonly Insertion[] {
-  const text = code.slice(part.start, part.end);
-  if (!/sh -/.test(text) || !PIPE.test(text)) return [];
-  const [, word] = LAUNCHER.exec(part.rawWords.join(' ')) ?? [];
-  if (word === undefined) return [];
-  const start = part.start + text.indexOf(word);
-  const letters = [...word.matchAll(/'([^']*)'|"([^"]*)"|\\(.)|(.)/gs)].flatMap((match) => {
-    const [all, single, double, escaped] = match;
-    const at = start + match.index;
-    const quoted = single ?? double;
-    if (quoted === undefined) return [{ letter: escaped ?? all, at, end: at + all.length, quote: '' }];
-    const quote = all.charAt(0);
-    return quoted.split('').map((letter, i) => ({ letter, at: at + i + 1, end: at + i + 2, quote }));
-  });
-  const includes = (at: number) => scope.includes?.(letters[at]?.at ?? 0) ?? true;
-  const script = letters.map(({ letter }) => letter).join('');
+function outerUses({ uses }: Pipeline): readonly Use[] {
+  return [...uses].filter((use) => /tested|lost|&&|function/.test(use));
+}
+
+/** The checks for the script that a part passes to a second shell. */
+function launchedChecks(
+  code: string,
+  pipeline: Pipeline,
+  part: PipelinePart,
+  scope: PipeScope,
+): readonly Insertion[] {
+  const { parts, uses } = pipeline;
+  const writer = parts[parts.indexOf(part) - 1];
+  const text = code.slice((writer ?? part).start, part.end);
+  const launched = PIPE.test(text) || text.includes('<<') ? launchedBy(code, part, writer) : undefined;
+  if (!launched) return [];
+  const { script, start, letters, shell } = launched;
+  const includes = (at: number) => scope.includes?.(letters?.[at]?.at ?? code.indexOf('|', start)) ?? true;
   if (!includes(script.search(PIPE))) return [];
-  return pipeChecks(script, { ...scope, includes }).map(([index, added]) => {
-    const { at, quote } = letters[index] ?? { at: letters.at(-1)?.end ?? 0, quote: letters.at(-1)?.quote };
-    return [at, `${quote}'${added.replaceAll("'", `'"'"'`)}'${quote}`];
+  const checks = pipeChecks(script, { ...scope, includes, outer: outerUses(pipeline) });
+  const isKnown = /^(?:[bd]?a)?sh$/.test(shell ?? '');
+  if (checks.length === 0 || (!(letters && isKnown) && /-\w*o pipefail|setopt pipe_?fail/.test(script)))
+    return [];
+  if (checks === REFUSED || !letters || (shell && !isKnown)) return uses.has('background') ? [] : REFUSED;
+  // The checks are a syntax error in csh and fish. zsh would run them with another meaning.
+  const guard: readonly Insertion[] = shell ? [] : [[0, `[ -z "\${ZSH_VERSION-}" ] || { ${REFUSAL}; }\n`]];
+  return [...guard, ...checks].flatMap(([index, added]): readonly Insertion[] => {
+    const near = letters[index] ?? letters.at(-1);
+    return near ? [[index < letters.length ? near.at : near.end, near.escape(added)]] : [];
   });
 }
 
@@ -210,8 +224,8 @@ function isSearch({ parts }: Pipeline, code: string): boolean {
   return /\s(?:-[a-zA-Z]*q|--quiet|--silent|> ?\/dev\/null)/.test(code.slice(last.start, last.end));
 }
 
-/** The name of a part's program, if it needs no quotes. */
+/** The name of a part's program, if it needs no quotes, or else an empty word. */
 function nameOf({ words }: PipelinePart): string {
   const name = programName(words[0]);
-  return /^[a-z\d][\w.+-]*$/i.test(name) ? name : 'COMMAND';
+  return /^[a-z\d][\w.+-]*$/i.test(name) ? name : `''`;
 }

@@ -100,6 +100,17 @@ export function substitutionsOf(code: string): readonly (readonly [start: number
   return found;
 }
 
+/** The here-document whose `<<` is at this index, and the end of its text. */
+export function documentAt(code: string, index: number): (Opened & { readonly end: number }) | undefined {
+  const reader = new Reader(`${code}\n`);
+  for (let at = 0; at < code.length;) {
+    const [end, top] = [at, reader.stack.at(-1)];
+    at = reader.read(at);
+    if (top?.announcedAt === index && !reader.stack.includes(top)) return { ...top, end };
+  }
+  return undefined;
+}
+
 /** Whether this is an expansion that takes a pattern, as `#` and `%` do. */
 export function isPattern({ kind, from }: Opened, code: string): boolean {
   return kind === 'a parameter expansion' && /^(?:\w+|[@*])[#%]/.test(code.slice(from));
