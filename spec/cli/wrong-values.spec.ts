@@ -144,6 +144,52 @@ const REFUSED: Readonly<Record<string, readonly [Project, rule: string, message:
       /db_reset .*is the text "false"/,
       'on',
     ],
+    'the text false under a key from a list': [
+      { extra: 'wipe=false', content: "['wipe'].filter((key) => vars[key]).join()" },
+      'variable-value',
+      /wipe .*is the text "false"/,
+      'wipe',
+    ],
+    'the text false in an object that had a constant': [
+      {
+        extra: 'reset=false',
+        head: 'const local = { reset: false };\nconst state = (local) => (local.reset ? "on" : "off");',
+        content: 'state({ reset: vars.reset })',
+      },
+      'variable-value',
+      /is the text "false"/,
+      'on',
+    ],
+    'the text true in a comparison with a boolean': [
+      { extra: 'tls=true', content: "vars.tls === true ? 'on' : 'off'" },
+      'variable-value',
+      /tls .*is the text "true".*"tls": true/,
+      'off',
+    ],
+    'a statement of Jinja in a string': [
+      { yaml: 'reset: true', content: `'${IF}'` },
+      'jinja-in-text',
+      /\{% if reset %\}.*vars\.reset/,
+      IF,
+    ],
+    'Jinja with a misspelled variable': [
+      { yaml: 'http_port: 80', content: "'{{ htp_port }}'" },
+      'jinja-in-text',
+      /\{\{ htp_port \}\}.*vars\.http_port/,
+      '{{ htp_port }}',
+    ],
+    'a misspelled variable in a joined list': [
+      { yaml: 'release: a', content: "['/srv', vars.relase].join('/')" },
+      'unknown-variable',
+      /relase .*did you mean "release"/,
+      '/srv/',
+    ],
+    'a misspelled variable in JSON': [
+      { yaml: 'dbhost: a', content: 'JSON.stringify({ host: vars.dbhots })' },
+      'unknown-variable',
+      /dbhots .*did you mean "dbhost"/,
+      '{}',
+    ],
     'a version through a reference in a map': [
       { yaml: 'app: { tag: "{{ release }}" }', ini: 'release=1.10', content: '`${vars.app.tag}`' },
       'variable-value',
@@ -283,6 +329,41 @@ const WRITTEN: Readonly<Record<string, readonly [Project, out: string]>> = {
   'unused variables': [
     { yaml: 'release: 1.10\nzip: 0123', ini: 'reset=false', extra: 'build=7', content: "'x'" },
     'x',
+  ],
+  'a version that only unrelated files name': [
+    {
+      yaml: 'ver: 1.10',
+      content: "'x'",
+      files: { 'other.j2': '{{ ver }}', 'other.yml': 'image: "app:{{ ver }}"' },
+    },
+    'x',
+  ],
+  'the text off beside a constant of the same name': [
+    {
+      extra: 'gzip=off',
+      head: "const local = { gzip: true }; const suffix = local.gzip ? '.gz' : '';",
+      content: '`${vars.gzip}${suffix}`',
+    },
+    'off.gz',
+  ],
+  'the text true in comparisons with both types': [
+    { extra: 'tls=true', content: "vars.tls === true || vars.tls === 'true' ? 'on' : 'off'" },
+    'on',
+  ],
+  'a boolean from -e in a comparison with true': [
+    { yaml: 'tls: false', extra: 'tls=true', content: "vars.tls === true ? 'on' : 'off'" },
+    'on',
+  ],
+  'the templates of Liquid and Grafana with other names': [
+    { yaml: 'instances: 2', content: "'{% if page %}{{instance}}{% endif %}'" },
+    '{% if page %}{{instance}}{% endif %}',
+  ],
+  'optional variables with similar names': [
+    {
+      yaml: 'db_host_rw: a\napp_id: b',
+      content: 'JSON.stringify({ ro: vars.db_host_ro, id: vars.app_id, gid: vars.app_gid })',
+    },
+    '{"id":"b"}',
   ],
   'amounts and modes': [
     {

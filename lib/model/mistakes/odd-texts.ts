@@ -10,7 +10,7 @@ export const NO_TEXT = /\[object [A-Z]\w*\]|\[native code\]|\bNaN\b|Invalid Date
 /** An expression of Jinja, with its first name. Go's templates separate arguments with spaces, and GitHub's expressions begin with `$`. */
 export const JINJA =
   /(?<!\$)\{\{-?\s*([A-Za-z_]\w*)(?:\s*|(?:[.[(]|\s*[|+*/~%-]|\s+(?:if|or|and)\s)[^{}]*)\}\}/g;
-const ODD = new RegExp(`${NO_TEXT.source}|undefined|(?<!/dev/)\\bnull\\b|\\{\\{|\\*{3}`);
+const ODD = new RegExp(`${NO_TEXT.source}|undefined|(?<!/dev/)\\bnull\\b|\\{[{%]|\\*{3}`);
 
 /** Texts of a task that may be mistakes. The stack of `origin` has the call that made the task. */
 export interface OddTexts {
@@ -33,7 +33,7 @@ export function oddTexts(given: readonly unknown[]): OddTexts | undefined {
     else if (value instanceof Script) {
       // Its own code means what it says, but for Jinja.
       const code = value.toString();
-      if (code.includes('{{')) texts.push(...(code.match(/\{\{.*?\}\}/g) ?? []));
+      texts.push(...(code.match(/\{\{.*?\}\}|\{%.*?%\}/g) ?? []));
       if (ODD.test(code)) values.add(value.source?.values);
     } else if (value instanceof Secret && value.matches(/\[object Object\]/, false))
       texts.push('[object Object]');

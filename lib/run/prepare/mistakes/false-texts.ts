@@ -9,6 +9,7 @@ import { syntaxOf } from './variable-names.ts';
 
 type Use = readonly [before: string, after: string];
 
+const TRUE_WORD = /^(?:true|yes|on)$/i;
 const OWNER = String.raw`(?:\b\w+\??\.)*`;
 const COMPUTED = String.raw`(?:\?\.)?\[[^\]]+\]`;
 
@@ -24,6 +25,17 @@ const TEXT_USES: readonly (readonly [before: RegExp, after: RegExp])[] = [
 const TRUTH_USES: typeof TEXT_USES = [
   [/$/, /^(?:&&|\|\||\?(?![?.:])|[!=]==? ?false\b)/],
   [/(?:!|\b(?:Boolean|if) ?\(|&&|\|\||\bwhen ?:[^;]*=>)$/, /^(?:[),;}\]]|$)/],
+];
+
+/** Code that compares a value with `true`, and code that shows that it expects a text too. */
+const TRUE_COMPARISONS: typeof TEXT_USES = [
+  [/$/, /^[!=]==? ?true\b/],
+  [/\btrue ?[!=]==?$/, /^/],
+];
+const TEXT_TESTS: typeof TEXT_USES = [
+  [/$/, /^[!=]==? ?['"`]/],
+  [/(?:\btypeof|['"] ?[!=]==?|\b(?:includes|has|test) ?\(|\? ?(?:'[^']*'|"[^"]*") ?:)$/, /^(?![!=]=)/],
+  [/\bString\($/, /^\) ?(?:[!=]=|\.)/],
 ];
 
 /** A name in a destructuring pattern or as a key, or the name of a function. */
@@ -43,6 +55,26 @@ export function namedFalseTexts(hosts: readonly InventoryHost[], code: () => str
   return [...new Map(texts.map((text) => [text.path.join(), text])).values()].filter(({ path }) =>
     mayTestTruth(code(), code(), String.raw`\w*[vV]ars`, path.join()),
   );
+}
+
+/** The texts of the hosts that mean true, and that the code compares only with the boolean. */
+export function comparedTrueTexts(hosts: readonly InventoryHost[], code: () => string): readonly FalseText[] {
+  const words = hosts.flatMap(({ vars }) =>
+    Object.keys(vars).flatMap((name) => {
+      const { value } = writtenVar(vars, name);
+      return typeof value === 'string' && TRUE_WORD.test(value) ? [[name, value] as const] : [];
+    }),
+  );
+  return [...new Map(words)].flatMap(([key, word]) => {
+    const name = RegExp.escape(key);
+    const read = String.raw`${OWNER}\w*[vV]ars\??\.${name}\b`;
+    const pattern = String.raw`\{[^{}]*\b${name}\b[^{}]*\}`;
+    const binding = String.raw`${pattern} ?= ?${OWNER}vars\b(?!\.)|\bvars ?: ?${pattern}|\b${name} ?= ?${read}`;
+    const isBound = new RegExp(binding).test(code());
+    const uses = usesOf(code(), isBound ? String.raw`(?:${read}|(?<![\w.])${name}\b)` : read);
+    const has = (kind: typeof TEXT_USES) => uses.some((use) => isUse(kind, use));
+    return has(TRUE_COMPARISONS) && !has(TEXT_TESTS) ? { path: [key], word } : [];
+  });
 }
 
 /** The line of a read, without comments and the content of strings. */
@@ -94,26 +126,46 @@ export function describeFalseText(
   const [name = ''] = path;
   const owners = hosts.filter(({ vars }) => Object.hasOwn(vars, name));
   const host = owners.find(({ vars }) => writtenVar(vars, name).value === word) ?? owners[0];
+  const isTrue = TRUE_WORD.test(word);
   const repair =
     host && writtenVar(host.vars, name).template
-      ? 'end its template with | bool, or write false without quotes'
+      ? `end its template with | bool, or write ${isTrue} without quotes`
       : Object.hasOwn(extra.vars, name) && path.length === 1
-        ? `give it a boolean default in the inventory, or write -e '{"${name}": false}'`
-        : 'write False in an INI file, or false without quotes in YAML';
+        ? `give it a boolean default in the inventory, or write -e '{"${name}": ${isTrue}}'`
+        : `write ${isTrue ? 'True' : 'False'} in an INI file, or ${isTrue} without quotes in YAML`;
   const place = host ? ` (${filePlace(host.place(name))})` : '';
-  return `${path.join('.')}${place} is the text "${word}", which counts as true in a condition: ${repair}; to use the text, write String(vars.${path.join('.')})`;
+  return `${path.join('.')}${place} is the text "${word}", which ${isTrue ? 'is not equal to true' : 'counts as true in a condition'}: ${repair}; to use the text, write String(vars.${path.join('.')})`;
 }
 
 /** Whether `own` uses `owner.key` as anything but a text, or `code` tests that key or an alias of it. */
 function mayTestTruth(own: string, code: string, owner: string, key: string): boolean {
   const name = RegExp.escape(key);
   const read = String.raw`${OWNER}${owner}\??\.${name}\b`;
-  const renaming = String.raw`(\w+) ?[:=] ?(?:String\()?${read}|[{,] ?${name} ?: ?(\w+) ?[,}=]`;
+  const renaming = String.raw`(\w+) ?[:=] ?(?:String\()?${read}|[{,] ?${name} ?: ?(?!(?:true|false|\d+)\b)(\w+) ?[,}=]`;
   const aliases = [...code.matchAll(new RegExp(renaming, 'g'))].map(([, one, other]) => one ?? other);
   const named = String.raw`${OWNER}\b(?:${[name, ...aliases].join('|')})\b`;
+  const constants = new RegExp(
+    String.raw`(?<![\w.])(?:${constantOwners(code, name).join('|') || '(?!)'})\.${name}\b`,
+    'g',
+  );
   return (
-    usesOf(own, read).some((use) => !isUse(TEXT_USES, use)) ||
-    (!/^\d/.test(key) && usesOf(code, named).some((use) => isUse(TRUTH_USES, use)))
+    usesOf(own.replaceAll(constants, '0'), read).some((use) => !isUse(TEXT_USES, use)) ||
+    (!/^\d/.test(key) && usesOf(code.replaceAll(constants, '0'), named).some((use) => isUse(TRUTH_USES, use)))
+  );
+}
+
+/** The objects that have a literal under this key, and that the code neither changes nor passes on. */
+function constantOwners(code: string, name: string): readonly string[] {
+  const literal = new RegExp(String.raw`[{,] ?${name} ?: ?(?:true|false|\d+|'[^']*'|"[^"]*") ?[,}]`);
+  return [...code.matchAll(/\bconst (\w+)(?: ?: ?\w+)? ?= ?(\{(?:[^{}]|\{[^{}]*\})*\})/g)].flatMap(
+    ([, owner = '', body = '']) => {
+      if (!literal.test(body) || body.includes('...')) return [];
+      const others = new RegExp(
+        String.raw`(?<!\w|\w\.)${owner}\b(?!\.)|\b${owner}\.${name} ?[?|&]*=(?!=)`,
+        'g',
+      );
+      return code.replaceAll(/\bimport ?\{[^}]*\}/g, '').match(others)?.length === 1 ? owner : [];
+    },
   );
 }
 

@@ -17,12 +17,15 @@ import { perRun } from '../../../util/run-scope.ts';
 import { runSources } from '../../../util/run-sources.ts';
 import { callerFile, ownPlace } from '../../../util/stack.ts';
 import { type Literal, scan } from '../../../util/text/literals.ts';
+import { isNear, isTypo } from '../vars/typos.ts';
 
 const MAGIC =
   /^(?:inventory_hostname(?:_short)?|ansible_\w+|hostvars|group_names|groups|item|playbook_dir|role_path)$/;
 /** Syntax that the templates of Go, Mustache and GitHub do not have. */
 const ONLY_JINJA =
   /\|\s*(?:\w+\(|(?:bool|int|string|mandatory|to_\w+|b64(?:en|de)code)\b)|\sif\s.+\selse\s|\s~\s|\b(?:lookup|query)\(/;
+/** A condition or a loop of Jinja, with its first variable. */
+const STATEMENT = /\{%-?\s*(?:(?:el)?if\s+(?:not\s+)?|for\s[\w, ]+?\sin\s+)([A-Za-z_]\w*)[^{}]*%\}/g;
 const TEMPLATE_FILE = /\.(?:j2|jinja2?)$/;
 /** Code that may get texts from elsewhere. */
 export const READS = /\b(?:readFile|execFile|exec|spawn)(?:Sync)?\(|\bfetch\(|\.json['"]/;
@@ -58,13 +61,14 @@ export function evaluateTexts(
 ): PlayError | undefined {
   for (const { odd, type } of tasks) {
     const text = odd?.texts.join('\n') ?? '';
-    const file = odd && (text.includes('{{') || text.search(NO_TEXT) >= 0) && callerFile(odd.origin);
+    const file = odd && (/\{[{%]/.test(text) || text.search(NO_TEXT) >= 0) && callerFile(odd.origin);
     if (!odd || !file) continue;
     const own = codeOf(file);
     const written = own.literals.map(({ raw }) => raw).join('\n');
     const where = () => ownPlace(odd.origin) ?? { file };
-    for (const name of knownNames(text, host, vars))
-      if (isInCode(name, written)) warn(`${filePlace(where())}: ${jinjaAdvice(name, type)}`);
+    for (const { name, meant, shown } of knownNames(text, host, vars))
+      if (isInCode(name, written))
+        warn(`${filePlace(where())}: ${shown} stays as it is in task ${type}: ${jinjaAdvice(meant)}`);
     for (const word of new Set(text.match(NO_TEXT))) {
       const isIn = (other: string) => other.match(NO_TEXT)?.includes(word);
       if (printedWords().has(word) || isIn(written) || isIn(valuesOf(vars as Vars, host.vars))) continue;
@@ -146,14 +150,14 @@ export function jinjaInValues(
 ): readonly string[] {
   const defaults = Object.entries(schema.properties).map(([name, each]) => [name, each.default] as const);
   const written = [...defaults, ...Object.entries(given)];
-  if (!JSON.stringify(written).includes('{{')) return [];
+  if (!/\{[{%]/.test(JSON.stringify(written))) return [];
   const actual = withoutTemplates(vars as Vars);
   return written
     .filter(([variable, value]) => value !== undefined && isDeepStrictEqual(actual[variable], value))
     .flatMap(([variable, value]) =>
       knownNames(JSON.stringify(value), host, vars).map(
-        (name) =>
-          `{{ ${name} }} stays as it is in the variable ${variable} of role ${role}: set it in the inventory or in defaults/main.yml, where Jinja is rendered`,
+        ({ shown }) =>
+          `${shown} stays as it is in the variable ${variable} of role ${role}: set it in the inventory or in defaults/main.yml, where Jinja is rendered`,
       ),
     );
 }
@@ -171,30 +175,32 @@ export function copiedTemplates(tasks: readonly Task[]): readonly string[] {
   });
 }
 
-/** The variables and facts that a text names in Jinja's braces. An unset one counts if the syntax can only be Jinja's. */
-function knownNames(text: string, host: InventoryHost, vars: CheckedVars): readonly string[] {
-  return [...text.matchAll(JINJA)]
-    .filter(
-      ([whole, name = '']) =>
-        ONLY_JINJA.test(whole) ||
-        MAGIC.test(name) ||
-        Object.hasOwn(vars, name) ||
-        Object.hasOwn(host.vars, name),
-    )
-    .map(([, name = '']) => name);
+/** The variables and facts that a text names in Jinja's braces. An unset one counts if the syntax can only be Jinja's, or if it is misspelled. */
+function knownNames(text: string, host: InventoryHost, vars: CheckedVars) {
+  const known = [...Object.keys(vars), ...Object.keys(host.vars)];
+  return jinjaIn(text).flatMap(([whole, name = '']) => {
+    const isStatement = whole.startsWith('{%');
+    const isKnown = (!isStatement && ONLY_JINJA.test(whole)) || MAGIC.test(name) || known.includes(name);
+    const meant = isKnown ? name : known.find((each) => isNear(name, each) && isTypo(name, each));
+    return meant === undefined ? [] : { name, meant, shown: isStatement ? whole : `{{ ${name} }}` };
+  });
+}
+
+function jinjaIn(text: string): readonly RegExpExecArray[] {
+  return [...text.matchAll(JINJA), ...text.matchAll(STATEMENT)];
 }
 
 /** A value of the inventory that has braces is meant so: it is `!unsafe`, or escaped. */
 function isInCode(name: string, code: string): boolean {
-  return [...code.matchAll(JINJA)].some(([, each]) => each === name);
+  return jinjaIn(code).some(([, each]) => each === name);
 }
 
-function jinjaAdvice(name: string, type: string): string {
+function jinjaAdvice(name: string): string {
   const ours = new Map(
     Object.entries({ inventory_hostname: 'host.name', item: 'item', lookup: '…', query: '…' }),
   );
   const value = ours.get(name) ?? (name.startsWith('ansible_') ? 'facts.…' : `vars.${name}`);
-  return `{{ ${name} }} stays as it is in task ${type}: write \${${value}} in backticks, or use template() for a file`;
+  return `write \${${value}} in backticks, or use template() for a file`;
 }
 
 /** The advice for a word that a value other than a string has become. */

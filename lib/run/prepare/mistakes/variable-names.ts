@@ -7,23 +7,26 @@ import { extraVarPlace, noExtraVars } from '../../../inventory/vars/extra-vars.t
 import { writtenVar } from '../../../inventory/vars/templates.ts';
 import { nestedValues } from '../../../model/mistakes/nested-values.ts';
 import type { CodedWarn } from '../../../model/results/warning.ts';
+import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { runSources } from '../../../util/run-sources.ts';
 import { scan } from '../../../util/text/literals.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import { processPath } from '../../../util/working-directory.ts';
 import type { RunOptions } from '../../options.ts';
 import { RESERVED } from '../vars/text-types.ts';
-import { isNear } from '../vars/typos.ts';
+import { isNear, isTypo } from '../vars/typos.ts';
 import { sourceOf } from './odd-texts.ts';
 
 const READ = /\b(?:vars|inventoryVars)\.(\w+)/g;
 /** Code that can read a variable without naming it. */
 const DYNAMIC = /[vV]ars\[(?!['"]\w+['"]\])|\b(?:entries|keys|values|stringify)\((?:\w+\.)?vars\b[,)]/;
+/** Code in which an unset value leaves no trace. */
+const OMITS = /\[[^[\]]*\] ?\.join\(|\bJSON\.stringify\((?:[^()]|\([^()]*\))*\)/g;
 const MAX_DIRECTORIES = 500;
 
 /** The code without comments and the content of strings, and with `.name` for `['name']`. */
 export function syntaxOf(code: string): string {
-  return scan(code.replaceAll(/\[['"](\w+)['"]\]/g, '.$1')).code;
+  return scan(code.replaceAll(/(?:(?<=[\w)\]!])|(?<=\?)\.)\[['"](\w+)['"]\]/g, '.$1')).code;
 }
 
 /** Tells which variables the code, the templates and the other variables of a run name. Files are read on first use. */
@@ -32,7 +35,7 @@ export class VariableUsage {
   readonly #readCode: () => string;
   #code: string | undefined;
   #syntax: string | undefined;
-  #inJinja: ReadonlySet<string> | undefined;
+  readonly #inJinja = new Map<boolean, ReadonlySet<string>>();
 
   constructor(inventory: Inventory, readCode: () => string) {
     this.#inventory = inventory;
@@ -69,18 +72,20 @@ export class VariableUsage {
     ).test(this.code);
   }
 
-  isUsed(name: string): boolean {
+  /** @param mayRender whether files of the playbook's folder count although the run has not read them yet */
+  isUsed(name: string, mayRender = true): boolean {
     if (RESERVED.test(name) || this.#isInCode(name)) return true;
     const { hosts, playbookFolder = processPath('.') } = this.#inventory;
-    this.#inJinja ??= wordsIn([
-      ...[...runSources(), ...templatesAndVars(playbookFolder)].map(sourceOf),
-      ...[...hosts.values()]
-        .flatMap(({ vars }) => Object.keys(vars).map((each) => writtenVar(vars, each)))
-        .flatMap(({ value, template }) =>
-          template ? nestedValues(value).filter((part) => typeof part === 'string') : [],
-        ),
-    ]);
-    return this.#inJinja.has(name);
+    return getOrInsert(this.#inJinja, mayRender, () =>
+      wordsIn([
+        ...[...runSources(), ...(mayRender ? templatesAndVars(playbookFolder) : [])].map(sourceOf),
+        ...[...hosts.values()]
+          .flatMap(({ vars }) => Object.keys(vars).map((each) => writtenVar(vars, each)))
+          .flatMap(({ value, template }) =>
+            template ? nestedValues(value).filter((part) => typeof part === 'string') : [],
+          ),
+      ]),
+    ).has(name);
   }
 }
 
@@ -114,26 +119,45 @@ export function checkExtraNames(
   }
 }
 
+/**
+ * Reports an unset variable that `join` or JSON would omit, if the code ignores one with almost its name. Other unset variables
+ * are optional, and so is one with a different letter: `db_host_ro` beside `db_host_rw`.
+ */
+export function checkOmittedNames(
+  { inventory, extraVars = noExtraVars }: RunOptions,
+  usage: VariableUsage,
+  declared: ReadonlySet<string>,
+  warn: CodedWarn,
+): void {
+  const omitted = (usage.syntax.match(OMITS) ?? []).flatMap(
+    (code) => code.match(/(?<=[[,:] ?(?:\w+\.)?vars\.)\w+(?= ?[,}\]])/g) ?? [],
+  );
+  if (omitted.length === 0) return;
+  const scopes = [extraVars, ...inventory.hosts.values()];
+  const known = new Set([...declared, ...scopes.flatMap(({ vars }) => Object.keys(vars))]);
+  const count = (pattern: string) => usage.syntax.split(new RegExp(`${pattern}\\b`)).length - 1;
+  const letters = (text: string) => [...text].sort().join('');
+  for (const name of new Set(omitted).difference(known)) {
+    // Other code may set or test it.
+    if (count(`\\b${name}`) > omitted.filter((each) => each === name).length) continue;
+    const meant = [...known].find(
+      (each) =>
+        isNear(name, each) &&
+        isTypo(name, each) &&
+        (name.length !== each.length || letters(name) === letters(each)) &&
+        count(`\\.${RegExp.escape(each)}`) === 0,
+    );
+    if (meant !== undefined)
+      warn(`vars.${name} is not set, so join or JSON omits it: did you mean "${meant}"?`, 'unknown-variable');
+  }
+}
+
 function unread(name: string): string {
   return `-e ${name} has no effect, because no task or template reads this variable`;
 }
 
 function readsIn(code: string): readonly string[] {
   return [...new Set([...code.matchAll(READ)].map(([, name = '']) => name))];
-}
-
-/** Short names must have the same letters, and a plural is a different variable. */
-function isTypo(name: string, meant: string): boolean {
-  const plain = (text: string) => text.toLowerCase().replaceAll(/[_-]/g, '');
-  if (plain(name) === plain(meant)) return true;
-  if (
-    name === `${meant}s` ||
-    meant === `${name}s` ||
-    name.replaceAll('https', 'http') === meant.replaceAll('https', 'http')
-  )
-    return false;
-  const letters = (text: string) => [...text].sort().join('');
-  return name.length < 5 ? name.length > 2 && letters(name) === letters(meant) : isNear(name, meant);
 }
 
 /** The words in Jinja expressions. */

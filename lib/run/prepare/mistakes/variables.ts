@@ -13,11 +13,20 @@ import type { PlannedRun } from '../plan.ts';
 import { playFiles } from '../vars/play-files.ts';
 import { namesInFiles } from '../vars/role-files.ts';
 import { acceptedNames } from '../vars/vars.ts';
-import { describeFalseText, isCopy, namedFalseTexts, testedFalseTexts } from './false-texts.ts';
+import {
+  comparedTrueTexts,
+  describeFalseText,
+  isCopy,
+  namedFalseTexts,
+  testedFalseTexts,
+} from './false-texts.ts';
 import { sourceOf } from './odd-texts.ts';
 import { allowedAnywhere } from './playbook-options.ts';
-import { checkExtraNames, VariableUsage } from './variable-names.ts';
+import { checkExtraNames, checkOmittedNames, VariableUsage } from './variable-names.ts';
 import { valueDoubts } from './variable-values.ts';
+
+/** Code that may render a file of the playbook's folder. */
+const RENDERS = /template|render|varsFiles|\.(?:j2|jinja2?|tm?pl|ya?ml)\b/i;
 
 /** Reports the mistakes in the names and values of variables that no schema checks. */
 export function checkVariables(
@@ -54,15 +63,22 @@ export function checkVariables(
     new VariableUsage(inventory, () => codeOf(plays, files, reads));
   const doubtsOf = (reads: readonly CodeRead[], usage: VariableUsage): readonly Doubt[] => {
     const isRead = (name: string) => reads.some((read) => read.name === name && !isCopy(read));
+    const mayRender = () => !files || uses.length > 0 || RENDERS.test(usage.code);
     const values = [
       ...(inventory.doubts ?? []),
       ...valueDoubts([...new Set(scopes)], {
         isReadByCode: (name) => isRead(name) || usage.isReadByCode(name),
         isTyped: (name) => declared.has(name),
       }),
-    ].filter(({ variable }) => variable !== undefined && (isRead(variable) || usage.isUsed(variable)));
+    ].filter(
+      ({ variable }) => variable !== undefined && (isRead(variable) || usage.isUsed(variable, mayRender())),
+    );
     const code = () => usage.syntax;
-    const texts = [...namedFalseTexts(hosts, code), ...reads.flatMap((read) => testedFalseTexts(read, code))]
+    const texts = [
+      ...namedFalseTexts(hosts, code),
+      ...comparedTrueTexts(hosts, code),
+      ...reads.flatMap((read) => testedFalseTexts(read, code)),
+    ]
       .filter(({ path: [name = ''] }) => !accepted.has(name))
       .map((text) => ({ text: describeFalseText(text, hosts, extraVars), code: 'variable-value' as const }));
     return [...values, ...texts];
@@ -87,7 +103,9 @@ export function checkVariables(
     run.playbook.connections ||
     run.options.connections;
   const known = new Set([...declared, ...plays.map(playFiles).flatMap(namesInFiles)]);
-  if (files !== undefined && !isOpen) checkExtraNames(run.options, usage, known, report);
+  if (files === undefined || isOpen) return;
+  checkExtraNames(run.options, usage, known, report);
+  checkOmittedNames(run.options, usage, known, report);
 }
 
 /** The user's code: the files of the playbook and its roles. Of a program that calls `run`: its functions, and the files that read variables. */

@@ -15,6 +15,20 @@ export function isNear(name: string, meant: string): boolean {
   return edits === 1 || (edits === 2 && letters(name) === letters(meant));
 }
 
+/** Short names must have the same letters, and a plural is a different variable. */
+export function isTypo(name: string, meant: string): boolean {
+  const plain = (text: string) => text.toLowerCase().replaceAll(/[_-]/g, '');
+  if (plain(name) === plain(meant)) return true;
+  if (
+    name === `${meant}s` ||
+    meant === `${name}s` ||
+    name.replaceAll('https', 'http') === meant.replaceAll('https', 'http')
+  )
+    return false;
+  const letters = (text: string) => [...text].sort().join('');
+  return name.length < 5 ? name.length > 2 && letters(name) === letters(meant) : isNear(name, meant);
+}
+
 /** Suggests the shortest name with all words of a shortened one, unless that is only a typo of another name. */
 export function withSameWords(name: string, known: Iterable<string>): string | undefined {
   const names = [...known].sort((a, b) => a.length - b.length);
