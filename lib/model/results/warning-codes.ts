@@ -187,7 +187,8 @@ const RULES = {
     declaration: "if they are different variables, give a play allow: ['unused-extra-var']",
   },
   'unknown-variable': {
-    cause: 'A variable that nothing reads differs only by a typo from a variable of a role.',
+    cause:
+      'A variable that nothing reads differs only by a typo from a variable of a role, or from an unset variable that `join` or JSON omits.',
     declaration: "if they are different variables, set both, or give a play allow: ['unknown-variable']",
   },
 } satisfies Readonly<Record<string, Rule>>;
