@@ -88,6 +88,27 @@ describe('a run that would succeed with a wrong result', () => {
     assert.deepEqual((await play({ tasks, allow: ['script-quoting'] })).logged, ['a', 'b']);
   });
 
+  it('lets a custom wait repeat its probe, and never asks it for a script', async () => {
+    let scripts = 0;
+    const third = defineTask({
+      name: 'third',
+      title: () => 'the third probe',
+      wait: () => ({ within: 20, every: 0.1 }),
+      fact: () =>
+        defineFact({
+          name: 'probes',
+          script: sh`echo probe >>${path('log')}; grep -c probe ${path('log')}`,
+          parse: ({ stdout }) => Number(stdout),
+        }),
+      diff: (count) => (count >= 3 ? [] : [{ what: 'too early' }]),
+      apply(): never {
+        scripts += 1;
+        throw new Error('a wait changes nothing');
+      },
+    });
+    assert.deepEqual([(await play({ tasks: [third({})] })).exitCode, scripts], [0, 0]);
+  });
+
   it('creates no path that an earlier recursive task would change in the next run', async () => {
     const closed = directory({ path: path('d'), mode: 'go=', recurse: true });
     for (const created of [

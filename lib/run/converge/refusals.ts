@@ -2,6 +2,7 @@ import { strictFailure } from '../../model/results/strict.ts';
 import type { Assessment } from '../../model/task.ts';
 import { CUSTOM_TYPE } from '../../model/type-traits.ts';
 import { quotingWarningsOf } from '../../util/late-warnings.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 import { failed } from './failures.ts';
 import type { HostStep } from './step.ts';
 import type { Entry } from './task-list.ts';
@@ -19,6 +20,7 @@ export function checkChange({ task, index }: Entry, assessment: Assessment, step
     );
   // The other scripts of the user exist before their step begins.
   if (step.check || !(CUSTOM_TYPE in task) || !step.isFatal?.('script-quoting')) return;
-  const [text] = quotingWarningsOf(() => assessment.apply());
+  // A wait has no script. An error of any other `apply` is reported when its change begins.
+  const [text] = task.wait ? [] : quotingWarningsOf(() => orUndefined(() => assessment.apply()));
   if (text !== undefined) throw strictFailure(text, 'script-quoting');
 }
