@@ -1,3 +1,4 @@
+import { FALSE_WORD } from '../../template/false-text.ts';
 import { isTemplate } from '../../template/template.ts';
 import { watchLike } from '../../util/absent-reads.ts';
 import type { Place } from '../../util/errors.ts';
@@ -111,11 +112,13 @@ export function mappedVars(
 
 /** The variables, with reads that are noted also for texts that mean false and for these names. Templates always note theirs. */
 export function withNotedReads(vars: Vars, doubtful: ReadonlySet<string | undefined>): Vars {
-  const slots = Object.keys(vars).flatMap((name) => {
+  const slots: [string, PropertyDescriptor][] = [];
+  for (const name of Object.keys(vars)) {
     const { get, value } = Object.getOwnPropertyDescriptor(vars, name) ?? {};
-    if (get || !(doubtful.has(name) || falseTextsIn(name, value).length > 0)) return [];
-    return [[name, { get: () => noteRead(name, value), enumerable: true, configurable: true }] as const];
-  });
+    const canBeFalse = typeof value === 'string' ? FALSE_WORD.test(value) : typeof value === 'object';
+    if (!get && (doubtful.has(name) || (canBeFalse && falseTextsIn(name, value).length > 0)))
+      slots.push([name, { get: () => noteRead(name, value), enumerable: true, configurable: true }]);
+  }
   if (slots.length === 0) return vars;
   const noted: Vars = Object.defineProperties({}, Object.fromEntries(slots));
   templated.add(noted);

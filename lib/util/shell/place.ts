@@ -159,7 +159,7 @@ class Reader {
         if (char === '}') return this.#close(at + 1);
         return char === "'" && this.#isInText() ? at + 1 : this.#word(at);
       case 'arithmetic':
-        return this.#parenthesis(top, at, 2) ?? this.#expansion(at);
+        return char === '(' || char === ')' ? this.#parenthesis(top, at, 2) : this.#expansion(at);
       case 'backticks':
         return char === '`' ? this.#close(at + 1) : at + (char === '\\' ? 2 : 1);
       default:
@@ -198,14 +198,13 @@ class Reader {
       if (keyword === 'case') top.nested = [...(top.nested ?? []), keyword];
       if (keyword === 'esac' && top.nested?.at(-1) === 'case') top.nested.pop();
     }
-    return this.#parenthesis(top, at, 1) ?? this.#word(at);
+    return code[at] === '(' || code[at] === ')' ? this.#parenthesis(top, at, 1) : this.#word(at);
   }
 
   /** @param closers how many of them end `top` */
-  #parenthesis(top: Opened, at: number, closers: number): number | undefined {
+  #parenthesis(top: Opened, at: number, closers: number): number {
     const char = this.#code[at];
     if (char === '(') top.nested = [...(top.nested ?? []), char];
-    else if (char !== ')') return undefined;
     else if (top.nested?.at(-1) === '(') top.nested.pop();
     else if (!top.nested?.length && this.stack.length > 1) return this.#close(at + closers);
     return at + 1;
@@ -218,10 +217,11 @@ class Reader {
   }
 
   #expansion(at: number): number {
-    const plain = this.#match(PLAIN, at);
-    if (plain) return at + plain[0].length;
-    if (this.#code[at] === '\\' || this.#code.startsWith('$$', at)) return at + 2;
-    const start = this.#match(START, at)?.[0] ?? '';
+    const code = this.#code;
+    PLAIN.lastIndex = START.lastIndex = at;
+    if (PLAIN.test(code)) return PLAIN.lastIndex;
+    if (code[at] === '\\' || code.startsWith('$$', at)) return at + 2;
+    const start = START.exec(code)?.[0] ?? '';
     const kind = STARTS.get(start);
     return kind ? this.#open(kind, at + start.length) : at + 1;
   }

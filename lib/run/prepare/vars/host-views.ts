@@ -94,6 +94,10 @@ export class HostViews {
   }
 
   #plain(host: InventoryHost): HostView {
+    return this.#known.get(host) ?? this.#addPlain(host);
+  }
+
+  #addPlain(host: InventoryHost): HostView {
     const vars = this.#withNotedReads(host.vars);
     return getOrInsert(this.#known, host, () => ({
       name: host.name,
