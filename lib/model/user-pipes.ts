@@ -59,7 +59,10 @@ function userScripts(script: Script): readonly Script[] {
   if (isChecked !== undefined) return isChecked && PIPE.test(String(script)) ? [script] : [];
   if (place && !isBundled && getOrInsert(templates, place, () => hasUserPipe(literals, place)))
     return [script];
-  return values.flatMap((value) => (value instanceof Script ? userScripts(value) : []));
+  const found: Script[] = [];
+  for (const value of values)
+    if (typeof value === 'object' && value instanceof Script) found.push(...userScripts(value));
+  return found;
 }
 
 function hasUserPipe(literals: readonly string[], place: Traced): boolean {

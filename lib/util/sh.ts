@@ -5,7 +5,7 @@ import { getOrInsert } from './get-or-insert.ts';
 import { currentScope } from './run-scope.ts';
 import { MASK, recordConversion } from './secrets/conversions.ts';
 import { restoredSecret } from './secrets/decrypted-secret.ts';
-import { hasPlainValues, isUntypedValue } from './secrets/plain-values.ts';
+import { hasUntypedValue } from './secrets/plain-values.ts';
 import { Secret } from './secrets/secret.ts';
 import { withoutWaiting } from './secrets/slow-secrets.ts';
 import { collectingUnsetReads } from './secrets/unset-reads.ts';
@@ -74,9 +74,12 @@ export class Script {
         continue;
       }
       const isObject = typeof value === 'object';
-      if (isObject && secretsOf(value).length > 0)
-        checkSecretArgument(source, secretsOf(value), () => holes.isProcessArgument(i, outlines));
-      if (isObject && value instanceof Script) {
+      const isScript = isObject && value instanceof Script;
+      const isCode = isScript && #source in value && value.#source?.literals.length !== 0;
+      const secrets = isObject && !isCode ? secretsOf(value) : [];
+      if (secrets.length > 0)
+        checkSecretArgument(source, secrets, () => holes.isProcessArgument(i, outlines));
+      if (isScript) {
         const inner = Script.#toQuoteAgain(value);
         if (inner && holes.isNested(i, outlines)) {
           const inlined = holes.inlined(i, holesOf(inner.literals));
@@ -245,8 +248,7 @@ export function sh(literals: TemplateStringsArray, ...values: Interpolated[]): S
   };
   unescaped.set(literals, known);
   // The scripts of task types also have paths and keywords as values, which must stay strings.
-  const hasSecrets =
-    values.length > 0 && hasPlainValues() && values.some(isUntypedValue) && !isBundled && isCalledByUser(sh);
+  const hasSecrets = values.length > 0 && hasUntypedValue(values) && !isBundled && isCalledByUser(sh);
   const source = {
     literals: known.code,
     values: hasSecrets ? values.map(restoredSecret) : values,

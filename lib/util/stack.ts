@@ -92,7 +92,8 @@ function synchronousFrames(error: Pick<Error, 'stack'>): readonly Frame[] {
 
 /** Whether a file is part of ts-play. */
 export function isLibrary({ file }: Pick<Frame, 'file'>): boolean {
-  return LIBRARY.some((folder) => file.startsWith(folder));
+  for (const folder of LIBRARY) if (file.startsWith(folder)) return true;
+  return false;
 }
 
 /** The place in the user's files that has called a function, directly or through packages. Node.js's own calls, such as loading a package, have none. */

@@ -332,9 +332,9 @@ export function isAllowedCode(code: unknown): code is AllowedCode {
 /** Whether a rule applies. @param owner the step, play or gate that breaks the rule */
 export function isFatal(
   code: StrictCode,
-  owner?: { readonly allow?: readonly AllowedCode[] | undefined },
+  owner?: { readonly allow?: readonly WarningCode[] | undefined },
 ): boolean {
-  return !owner?.allow?.some((allowed) => allowed === code);
+  return !owner?.allow?.includes(code);
 }
 
 /** The text of a warning, followed by the declaration that removes it. */

@@ -69,6 +69,14 @@ export function shortenedTitle(text: string, maxLength: number): string {
   return shown.length > maxLength ? `${shown.slice(0, maxLength - 1)}…` : shown;
 }
 
+/** Like {@link isUntypedValue}, for any of these values. */
+export function hasUntypedValue(values: readonly unknown[]): boolean {
+  const { untyped, search } = plainValues();
+  if (search === undefined) return false;
+  for (const value of values) if (typeof value === 'string' && untyped.has(value)) return true;
+  return false;
+}
+
 /** Whether code has received this value as an untyped string of an encrypted file. */
 export function isUntypedValue(value: unknown): value is string {
   return typeof value === 'string' && plainValues().untyped.has(value);

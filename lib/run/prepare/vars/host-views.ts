@@ -90,7 +90,9 @@ export class HostViews {
   }
 
   #withNotedReads(vars: CheckedVars): Vars {
-    return getOrInsert(this.#noted, vars, () => withNotedReads(vars as Vars, this.#doubtful));
+    const noted = this.#noted.get(vars) ?? withNotedReads(vars as Vars, this.#doubtful);
+    this.#noted.set(vars, noted);
+    return noted;
   }
 
   #plain(host: InventoryHost): HostView {

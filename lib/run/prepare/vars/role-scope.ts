@@ -49,6 +49,8 @@ const mergedSlots = new WeakSet<Slot>();
  * role, and `-e`. Nothing is computed until it is used.
  */
 export class RoleScope {
+  /** Whether the play's `varsFiles` or an external role may set variables. */
+  readonly hasPlayFiles: boolean;
   readonly #around: Surroundings;
   readonly #role: RoleUse | undefined;
   readonly #external: readonly RoleUse[];
@@ -61,6 +63,7 @@ export class RoleScope {
     this.#role = role;
     this.#external = externalRoles.get(around.roles) ?? around.roles.filter(({ foreign }) => foreign);
     externalRoles.set(around.roles, this.#external);
+    this.hasPlayFiles = around.playFiles !== undefined || this.#external.length > 0;
   }
 
   get vars(): Vars {

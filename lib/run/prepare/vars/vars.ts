@@ -265,8 +265,9 @@ function firstValue(name: string, schema: Property, { role, host, extra, scope }
   const inExtra = writtenName(extra.vars, name, schema);
   if (inExtra !== undefined) return extraVar(extra, name, schema, seen(extra.vars, inExtra));
   if (role.given[name] !== undefined) return role.given[name];
-  if (role.source?.files ? scope.entryOf(name) : scope.isFromPlayFiles(name)) return scope.vars[name];
-  if (scope.isFromExternalRole(name, 'default' in schema)) return scope.vars[name];
+  if (role.source?.files ? scope.entryOf(name) : scope.hasPlayFiles && scope.isFromPlayFiles(name))
+    return scope.vars[name];
+  if (scope.hasPlayFiles && scope.isFromExternalRole(name, 'default' in schema)) return scope.vars[name];
   const own = writtenName(host.vars, name, schema);
   return own === undefined ? undefined : hostVar(seen(host.vars, own), extra, own, schema);
 }
