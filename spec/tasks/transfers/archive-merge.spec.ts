@@ -110,12 +110,13 @@ describe('the members of an archive @full', () => {
     await world().change([pack('helm', 'helm LICENSE README.md')]);
     const { said } = await world().change([pack('k9s-1', 'k9s lib old LICENSE README.md')]);
     assert.match(said, /keeps files of an earlier archive.*: helm\. .*series/);
-    await world().change([pack('k9s-2', 'k9s lib LICENSE README.md')]);
+    await world().change([pack('k9s-2', 'k9s lib LICENSE README.md', { series: 'k9s' })]);
     assert.equal(tree(), 'LICENSE README.md bin helm k9s lib');
   });
 
-  it('are removed if an archive with another name overwrites half of them', async () => {
-    for (const name of ['a', 'b']) await world().change([pack(name, `index only-${name}`)]);
+  it('are removed if the first archive of a series has another name and overwrites half of them', async () => {
+    await world().change([pack('a', 'index only-a')]);
+    await world().change([pack('b', 'index only-b', { series: 'site' })]);
     assert.equal(tree(), 'bin index only-b');
   });
 
@@ -131,7 +132,7 @@ describe('the members of an archive @full', () => {
     await world().change([pack('v1', 'index main etc/conf old')]);
     await world().change([
       file({ path: world().at('opt/etc/conf'), content: 'v1\n' }),
-      pack('v2', 'index main'),
+      pack('v2', 'index main', { series: 'app' }),
     ]);
     assert.equal(tree(), 'bin etc etc/conf index main');
   });
@@ -141,7 +142,7 @@ describe('the members of an archive @full', () => {
     const jq = pack('jq', 'bin/jq LICENSE');
     await world().change([jq]);
     await world().change([tagged(pack('go1', 'bin/go bin/fmt old LICENSE')), jq], { tags: ['go'] });
-    await world().change([pack('go2', 'bin/go bin/fmt'), jq]);
+    await world().change([pack('go2', 'bin/go bin/fmt', { series: 'go' }), jq]);
     assert.equal(tree(), 'LICENSE bin bin/fmt bin/go bin/jq');
   });
 
@@ -167,28 +168,28 @@ describe('the members of an archive @full', () => {
     await world().change([v1]);
     world().sh(`cd opt; sed -i '2s/2/1/; 3,$ { /^[.]/!d; }' .ts-play-archive.*; touch -d tomorrow edited`);
     await world().change([pack('jq', 'bin/jq')], { playbookName: 'jq.ts' });
-    await world().change([pack('v2', 'bin/go bin/fmt new')]);
+    await world().change([pack('v2', 'bin/go bin/fmt new', { series: 'go' })]);
     assert.equal(tree(), 'bin bin/fmt bin/go bin/jq edited new');
   });
 
   it('are removed from a home directory that 0.2.0 has filled', async () => {
     const to = '/home/ts-play-spec';
     const options = { undo: false, connect: async () => rewriting(world(), [[to, world().at('opt')]]) };
-    const release = (name: string, merge?: false) => {
-      const task = pack(name, `bin/go ${name}/x`, { to, merge });
+    const release = (name: string, want: Partial<ArchiveWant>) => {
+      const task = pack(name, `bin/go ${name}/x`, { to, merge: undefined, ...want });
       world().sh(`tar --mtime=@1 -C ../${name} -cf ../${name}.tar .`);
       return task;
     };
-    await world().change([release('v1', false)], options);
+    await world().change([release('v1', { merge: false })], options);
     world().sh('echo mine >opt/mine');
-    await world().change([release('v2')], options);
+    await world().change([release('v2', { series: 'go' })], options);
     assert.equal(tree(), 'bin bin/go mine v2 v2/x');
   });
 
   it('are not removed outside of the directory, whatever the stamp says', async () => {
     await world().change([pack('v1', 'index old')]);
     world().sh(`cd opt; mv old ..; sed -i 's|[.]/old$|./../old|' .ts-play-archive.*`);
-    await world().change([pack('v2', 'index new')]);
+    await world().change([pack('v2', 'index new', { series: 'app' })]);
     assert.equal(world().sh('cat old'), 'v1');
   });
 
