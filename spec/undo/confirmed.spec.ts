@@ -273,15 +273,15 @@ describe('confirmed @full', () => {
   describe('is missing', () => {
     const keys = () => directory({ path: world().at('.ssh') });
 
-    it('so the run warns if a new login fails after a change of a way in', async () => {
+    it('so the run rolls back and fails if a new login fails after a change of a way in', async () => {
       const { exitCode, said } = await play([keys(), door('shut')]);
-      assert.equal(exitCode, 0);
-      assert.match(said, /you may be locked out: a new login fails after "directory .*\.ssh": here refused/);
+      assert.deepEqual([exitCode, world().sh('cat door')], [2, 'open']);
+      assert.match(said, /a new login failed after "directory .*\.ssh".* were rolled back\nhere refused/);
     });
 
     it('and the run is silent if that login works, and tries none after other changes', async () => {
       assert.deepEqual([(await play([keys()])).said, logins.length], ['', 2]);
-      assert.deepEqual([(await play([keys(), door('shut')])).said, logins.length], ['', 3]);
+      assert.deepEqual([(await play([keys(), later()])).said, logins.length], ['', 3]);
     });
   });
 });

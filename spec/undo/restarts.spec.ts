@@ -47,12 +47,12 @@ describe('a restart by a task @full', () => {
   });
 
   it('keeps the earlier files together if one has no copy', async () => {
-    const key = file({ path: world().at('app/key'), content: 'hunter-1', secret: true });
+    const key = file({ path: world().at('app/key'), content: 'hunter-1', secret: true, mode: '0600' });
     await world().change([configure(), key, loaders.restarted()], options);
     assert.deepEqual(await undo(), [2, 'new\nnew']);
   });
 
-  const token = () => file({ path: world().at('token'), content: 'hunter-1', secret: true });
+  const token = () => file({ path: world().at('token'), content: 'hunter-1', secret: true, mode: '0600' });
 
   it('is repeated although a file in another directory has no copy', async () => {
     await world().change([configure(), token(), loaders.restarted()], options);
