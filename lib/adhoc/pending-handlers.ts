@@ -6,7 +6,6 @@ import { definePlay, type Playbook } from '../model/play.ts';
 import type { Task } from '../model/task.ts';
 import { action } from '../tasks/commands/action.ts';
 import { failedError } from '../util/errors.ts';
-import { groupBy } from '../util/group-by.ts';
 import { lines, sh } from '../util/sh.ts';
 import { workPlaybook } from './play.ts';
 
@@ -18,7 +17,7 @@ const pending = defineFact({
     printf '%s ' "$marker"; if own "$folder"; then tr '\n' , <"$marker"; fi; echo
   done`),
   parse: ({ stdout }) =>
-    [...groupBy(readMarkers(stdout), ({ script }) => script).values()] as [Marker, ...Marker[]][],
+    [...Map.groupBy(readMarkers(stdout), ({ script }) => script).values()] as [Marker, ...Marker[]][],
 });
 
 /** Lists the pending handlers of each host, with their ids. */

@@ -7,7 +7,6 @@ import { originFile } from '../tasks/pruned/origins.ts';
 import { type Pruned, pruned } from '../tasks/pruned/pruned.ts';
 import { CREATED, type Records, recordsFact, updateRecordsTask } from '../tasks/pruned/records.ts';
 import { failedError } from '../util/errors.ts';
-import { groupBy } from '../util/group-by.ts';
 import { orUndefined } from '../util/or-undefined.ts';
 import { workPlaybook } from './play.ts';
 
@@ -71,7 +70,9 @@ function filesOf(block: string, { files }: Records, others: readonly string[]): 
 
 function describe({ files }: Records): readonly string[] {
   const records = parseRecords(files);
-  const blocks = groupBy([...files.keys()].filter(isRecordFile), (file) => file.slice(0, file.indexOf('/')));
+  const blocks = Map.groupBy([...files.keys()].filter(isRecordFile), (file) =>
+    file.slice(0, file.indexOf('/')),
+  );
   const labelOf = (file: string) => {
     const record = records.get(file);
     if (!record) return [`  damaged record ${file}`];

@@ -1,5 +1,4 @@
 import type { Probe, Reply } from '../model/fact.ts';
-import { groupBy } from '../util/group-by.ts';
 import type { Part } from './payload.ts';
 import type { PayloadResult } from './shell/shell.ts';
 
@@ -81,7 +80,7 @@ function unanswered(result: PayloadResult, id: string): Answer {
 
 /** Groups the probes that share a script, in the order of their first probes. */
 function groups(probes: ReadonlyMap<string, Probe>): readonly (readonly [string, Probe][])[] {
-  const found = groupBy(probes, ([key, { as = '', joint }]) =>
+  const found = Map.groupBy(probes, ([key, { as = '', joint }]) =>
     joint ? `joint ${joint.probe.name} ${as}` : key,
   );
   return [...found.values()];

@@ -1,5 +1,4 @@
 import { inputError, type Place, type PlayError } from '../util/errors.ts';
-import { getOrInsert } from '../util/get-or-insert.ts';
 import type { Doubt, Value } from './inventory.ts';
 import { groupKeys } from './yaml/schema.ts';
 
@@ -61,7 +60,7 @@ export class Draft {
 
   /** The group of this name; created when it is new. */
   group(name: string, place?: Place): DraftGroup {
-    return getOrInsert(this.groups, name, () => ({
+    return this.groups.getOrInsertComputed(name, () => ({
       name,
       place,
       vars: new Map(),

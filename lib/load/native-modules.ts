@@ -4,7 +4,6 @@ import { createRequire } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Jiti } from 'jiti';
 import { inputError } from '../util/errors.ts';
-import { getOrInsert } from '../util/get-or-insert.ts';
 import { orUndefined } from '../util/or-undefined.ts';
 import { withBabel } from '../util/tsconfig/transpile.ts';
 import { loader } from './loader.ts';
@@ -17,8 +16,7 @@ const imports = new Map<string, readonly string[]>();
 export function isEdited(file: string): boolean {
   const text = readFileSync(file, 'utf8');
   const mayDiffer = () => !loader().isOneShot && statSync(file).ctimeMs > performance.timeOrigin;
-  const loaded = getOrInsert(
-    loadedTexts,
+  const loaded = loadedTexts.getOrInsertComputed(
     file,
     () => (mayDiffer() && orUndefined(() => compiledText(file))) || text,
   );
@@ -48,7 +46,7 @@ export function rejectOutdated(
         why: 'Node.js cannot reload a JavaScript module, so the run would mix old and new code',
         next: 'restart the process, or convert the file and the files that import it to TypeScript',
       });
-    for (const each of getOrInsert(imports, file, () => importsOf(jiti, file))) files.add(each);
+    for (const each of imports.getOrInsertComputed(file, () => importsOf(jiti, file))) files.add(each);
   }
 }
 

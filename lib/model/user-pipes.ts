@@ -1,7 +1,6 @@
 // Selects the pipelines that a user has written. The scripts of ts-play handle the failures in their own pipelines.
 
 import type { Traced } from '../util/caller.ts';
-import { getOrInsert } from '../util/get-or-insert.ts';
 import { Script } from '../util/sh.ts';
 import { sharedValue } from '../util/shared.ts';
 import { FAILED_PART, PIPE, pipeChecks } from '../util/shell/pipe-checks.ts';
@@ -57,7 +56,7 @@ function userScripts(script: Script): readonly Script[] {
   const { literals = [], values = [], place } = script.source ?? {};
   const isChecked = declared.get(script);
   if (isChecked !== undefined) return isChecked && PIPE.test(String(script)) ? [script] : [];
-  if (place && !isBundled && getOrInsert(templates, place, () => hasUserPipe(literals, place)))
+  if (place && !isBundled && templates.getOrInsertComputed(place, () => hasUserPipe(literals, place)))
     return [script];
   const found: Script[] = [];
   for (const value of values)

@@ -1,6 +1,5 @@
 import type { RunEvent } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
-import { getOrInsert } from '../util/get-or-insert.ts';
 import { someOf } from '../util/text/some-of.ts';
 import { countTroubled, type RecapEvent, taskError } from './state.ts';
 import { statusWord } from './text/describe.ts';
@@ -52,7 +51,7 @@ export class AdHocSummary {
   }
 
   #add(host: string, error: string): void {
-    const names = getOrInsert(this.#errors, shorten(oneLine(error), MAX_ERROR), () => []);
+    const names = this.#errors.getOrInsertComputed(shorten(oneLine(error), MAX_ERROR), () => []);
     if (!names.includes(host)) names.push(host);
   }
 }

@@ -6,7 +6,6 @@ import {
   type RunEvent,
 } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
-import { groupBy } from '../util/group-by.ts';
 import { FollowUps } from './follow-ups.ts';
 import type { Reporter, ReporterOptions } from './options.ts';
 import {
@@ -100,7 +99,7 @@ function trackCoverage(event: RunEvent, coverage: Coverage): void {
 /** The lines of each host. Of many hosts, those with equal lines share them. */
 function listed(hosts: ReadonlyMap<string, readonly Line[]>, paint: Paint): readonly string[] {
   const diffs = new ShownDiffs();
-  const groups = groupBy(hosts.keys(), (host) =>
+  const groups = Map.groupBy(hosts.keys(), (host) =>
     hosts.size > FEW_HOSTS ? JSON.stringify(hosts.get(host)) : host,
   );
   return [...groups.values()].flatMap((names) => {

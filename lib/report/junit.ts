@@ -1,6 +1,5 @@
 import type { RecordedRun } from '../model/results/recorded-run.ts';
 import { counted } from '../util/counted.ts';
-import { getOrInsert } from '../util/get-or-insert.ts';
 import { endOf, type Item, itemsOf } from './record/item.ts';
 import { recordOf } from './record/record.ts';
 
@@ -22,7 +21,7 @@ const ENTITIES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', 
 export function junitReport(run: RecordedRun): string {
   const { start, data, problems } = recordOf(run);
   const suites = new Map<string, Case[]>();
-  const add = (suite: string, added: Case) => getOrInsert(suites, suite, () => []).push(added);
+  const add = (suite: string, added: Case) => suites.getOrInsertComputed(suite, () => []).push(added);
   for (const item of itemsOf(data)) add(item.play || 'connections', caseOf(item));
   for (const { place, error, result } of problems) {
     if (result !== undefined) continue;

@@ -1,5 +1,4 @@
 import { isRecordsUpdate } from '../model/results/events.ts';
-import { groupBy } from '../util/group-by.ts';
 import { plural } from '../util/text/plural.ts';
 import { someOf } from '../util/text/some-of.ts';
 import type { TaskEvent } from './state.ts';
@@ -13,11 +12,11 @@ const MAX_NAMES = 300;
 /** What a dry run could not predict, and what `apply` changed beyond its plan. Hosts with the same note share one line. */
 export function predictionNotes(tasks: readonly TaskEvent[]): readonly string[] {
   const relevant = tasks.filter(({ dependsOn, unplanned }) => dependsOn || unplanned);
-  const notes = [...groupBy(relevant, ({ host }) => host)].map(([host, own]) => ({
+  const notes = [...Map.groupBy(relevant, ({ host }) => host)].map(([host, own]) => ({
     host,
     text: noteFor(own),
   }));
-  return [...groupBy(notes, ({ text }) => text)].map(
+  return [...Map.groupBy(notes, ({ text }) => text)].map(
     ([text, same]) => `note: ${hostList(same.map(({ host }) => host).sort(), MAX_NAMES)}: ${text}`,
   );
 }

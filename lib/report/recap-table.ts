@@ -1,5 +1,4 @@
 import type { HostRecap } from '../model/results/events.ts';
-import { groupBy } from '../util/group-by.ts';
 import { someOf } from '../util/text/some-of.ts';
 import type { RecapEvent } from './state.ts';
 import { COLUMNS } from './text/fold.ts';
@@ -85,7 +84,7 @@ export function recapTable(
 function merged(entries: Row): readonly Row[] {
   const news = ['changed', 'unknown', 'failed', 'ignored', 'rescued', 'unreachable'] as const;
   const by = (keyOf: (counts: HostRecap) => readonly unknown[]) => [
-    ...groupBy(entries, ([, counts]) => keyOf(counts).join()).values(),
+    ...Map.groupBy(entries, ([, counts]) => keyOf(counts).join()).values(),
   ];
   const equal = by((counts) => [counts.ok, counts.skipped, ...news.map((key) => counts[key])]);
   return equal.length <= FEW_HOSTS ? equal : by((counts) => news.map((key) => counts[key] > 0));

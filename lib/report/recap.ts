@@ -1,7 +1,6 @@
 import type { HostRecap, TaskRef } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import { excerptOf } from '../model/script-failure.ts';
-import { groupBy } from '../util/group-by.ts';
 import { RARE, recapTable } from './recap-table.ts';
 import { countTroubled, type FirstError, type RecapEvent } from './state.ts';
 import { causesOf } from './text/alike.ts';
@@ -130,7 +129,7 @@ function interruptedLines({ interrupted, exitCode }: RecapEvent, paint: Paint): 
 
 /** One entry for each task, with all its hosts. */
 function byTask(refs: readonly TaskRef[]): readonly TaskRef[] {
-  return [...groupBy(refs, ({ role, task }) => `${role}\n${task}`).values()].flatMap((group) =>
+  return [...Map.groupBy(refs, ({ role, task }) => `${role}\n${task}`).values()].flatMap((group) =>
     group.slice(0, 1).map((ref) => ({
       ...ref,
       host: hostList(

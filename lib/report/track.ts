@@ -1,6 +1,5 @@
 import type { GateMoment } from '../model/flow/gate.ts';
 import type { EventError, RunEvent, TaskRef } from '../model/results/events.ts';
-import { getOrInsert } from '../util/get-or-insert.ts';
 import { predictionNotes, unlistedNote } from './notes.ts';
 import {
   type FirstError,
@@ -221,7 +220,7 @@ export class Tracker {
 
   #host(event: { readonly play: string; readonly host: string }, now: number): HostState {
     const { hosts } = this.#play(event.play, now);
-    return getOrInsert(hosts, event.host, () => newHost(event.host));
+    return hosts.getOrInsertComputed(event.host, () => newHost(event.host));
   }
 
   #role(host: HostState, name: string, now: number): RoleState {

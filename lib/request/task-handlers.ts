@@ -15,7 +15,6 @@ import { TagBook } from '../run/prepare/steps/tag-book.ts';
 import { playEnvironment } from '../run/prepare/vars/play-environment.ts';
 import type { Procedures, Query } from '../undo/restore/procedures.ts';
 import type { StoredHandler } from '../undo/store/format.ts';
-import { getOrInsert } from '../util/get-or-insert.ts';
 import { processPath } from '../util/working-directory.ts';
 
 /** By host and name. A handler is certain if its step needs nothing from the hosts. */
@@ -84,11 +83,13 @@ async function handlersIn(
             const tasks = handlerTasks(handler);
             // A template needs the variables of its play.
             if (!tasks || tasks.some(isTemplatedTask)) continue;
-            getOrInsert(found, `${task.options.on ?? host.name}\n${handler.name}`, () => []).push({
-              script: handler.script.reveal(),
-              isCertain: !query,
-              tasks: block({ tasks, env: playEnvironment(step.planned, host) }),
-            });
+            found
+              .getOrInsertComputed(`${task.options.on ?? host.name}\n${handler.name}`, () => [])
+              .push({
+                script: handler.script.reveal(),
+                isCertain: !query,
+                tasks: block({ tasks, env: playEnvironment(step.planned, host) }),
+              });
           }
       },
     });

@@ -15,7 +15,6 @@ import type { UndoOptions } from '../undo/restore/options.ts';
 import { type Target, undoPlays } from '../undo/restore/playbook.ts';
 import type { Procedures } from '../undo/restore/procedures.ts';
 import { inputError } from '../util/errors.ts';
-import { groupBy } from '../util/group-by.ts';
 import { quote } from '../util/sh.ts';
 import { someOf } from '../util/text/some-of.ts';
 import { workingDirectory } from '../util/working-directory.ts';
@@ -93,7 +92,7 @@ export async function openUndoing(
 
 function targetsOf(places: readonly RecordPlace[]): readonly Target[] {
   // The implicit localhost can't be part of a pattern with other hosts.
-  const groups = groupBy(places, ({ become = '', host }) => `${become} ${host === 'localhost'}`);
+  const groups = Map.groupBy(places, ({ become = '', host }) => `${become} ${host === 'localhost'}`);
   return [...groups.values()].map((some) => ({
     hosts: [...new Set(some.map(({ host }) => host))].join(','),
     become: some[0]?.become ?? false,

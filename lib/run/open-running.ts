@@ -2,7 +2,6 @@ import PQueue from 'p-queue';
 import { makeAuthor } from '../host/lease/apply-record.ts';
 import type { Listener, RunEvent } from '../model/results/events.ts';
 import { orAborted } from '../util/abort.ts';
-import { getOrInsert } from '../util/get-or-insert.ts';
 import { orInterrupted } from '../util/interrupt.ts';
 import { reportLateWarnings } from '../util/late-warnings.ts';
 import { orUndefined } from '../util/or-undefined.ts';
@@ -113,7 +112,7 @@ export function openRunning(
     omissions: new Omissions(options),
     author,
     stop: (error) => stopping.abort(error),
-    pendingChanges: (host) => getOrInsert(pending, host, () => new PendingChanges()),
+    pendingChanges: (host) => pending.getOrInsertComputed(host, () => new PendingChanges()),
     shownWarnings: new Set(prepared.warnings.events.map(({ text }) => text)),
     once: onceRecords(),
     histories: new Map(),

@@ -1,6 +1,5 @@
 // The workflow of a run on Temporal uses this file, so it must not import a module of Node.js.
 import type { HostOutcome, RunEvent } from '../model/results/events.ts';
-import { getOrInsert } from '../util/get-or-insert.ts';
 
 const FLAGS = { started: 1, incomplete: 2, unknown: 4, changed: 8, failed: 16, unreachable: 32 } as const;
 /** The character code that encodes a host without flags. */
@@ -14,7 +13,7 @@ export class HostOutcomes {
 
   listen(event: RunEvent): void {
     if (event.type === 'run')
-      for (const { play, hosts } of event.plays) getOrInsert(this.#plays, play, () => []).push(hosts);
+      for (const { play, hosts } of event.plays) this.#plays.getOrInsertComputed(play, () => []).push(hosts);
     else if (event.type === 'role' || event.type === 'applying') this.#add([event.host], FLAGS.started);
     // Only a play's `undo` is not planned.
     else if (event.type === 'play' && !this.#plays.has(event.play)) this.#add(event.hosts, FLAGS.incomplete);

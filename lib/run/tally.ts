@@ -7,7 +7,6 @@ import {
   type TaskRef,
 } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
-import { getOrInsert } from '../util/get-or-insert.ts';
 
 type Counts = { -readonly [K in Exclude<keyof HostRecap, 'roundTrips'>]: number };
 
@@ -84,7 +83,7 @@ export class Tally {
   }
 
   #of(host: string): Counts {
-    return getOrInsert(this.#hosts, host, () => ({
+    return this.#hosts.getOrInsertComputed(host, () => ({
       ok: 0,
       changed: 0,
       unknown: 0,

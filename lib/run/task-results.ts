@@ -1,6 +1,5 @@
 import { OutputCap } from '../journal/output-cap.ts';
 import type { RunEvent } from '../model/results/events.ts';
-import { getOrInsert } from '../util/get-or-insert.ts';
 
 /** The `task` event of one task on one host, with what its script printed. After a retry, that of the last attempt. */
 export type TaskResult = Extract<RunEvent, { type: 'task' }> & {
@@ -17,7 +16,7 @@ export class TaskResults {
   readonly #lines = new Map<string, Record<'stdout' | 'stderr', string[]>>();
   readonly #cap = new OutputCap(({ event }) => {
     if (event.type !== 'output') return;
-    const lines = getOrInsert(this.#lines, event.id, () => ({ stdout: [], stderr: [] }));
+    const lines = this.#lines.getOrInsertComputed(event.id, () => ({ stdout: [], stderr: [] }));
     lines[event.stream].push(event.line);
   });
 

@@ -6,7 +6,6 @@ import { UNKNOWN_RESULT } from '../run/converge/continuation.ts';
 import type { RunOptions } from '../run/options.ts';
 import { INPUTS, keyedHash } from '../run/predict/basis.ts';
 import { failedError, type PlayError, type Trouble } from '../util/errors.ts';
-import { groupBy } from '../util/group-by.ts';
 import { orUndefined } from '../util/or-undefined.ts';
 import { type Difference, isSameTask } from './compare.ts';
 import { wantOf } from './want.ts';
@@ -68,7 +67,7 @@ export function refuseUncompared(
   planned: readonly RunEvent[],
   now: readonly RunEvent[],
 ): void {
-  const current = groupBy(
+  const current = Map.groupBy(
     now.filter((event) => event.type === 'task'),
     ({ host }) => host,
   );

@@ -5,7 +5,6 @@ import type { TaskEvent } from '../report/state.ts';
 import { describeChanges, describeUnmasked } from '../report/text/changes.ts';
 import type { Proposal } from '../run/options.ts';
 import { hashOf } from '../run/predict/basis.ts';
-import { groupBy } from '../util/group-by.ts';
 import { isMaskOf } from '../util/secrets/masked-diff.ts';
 import { withoutSecrets } from '../util/secrets/redact.ts';
 import { unifiedDiff } from '../util/text/diff.ts';
@@ -26,7 +25,7 @@ export type Predicted = ReadonlyMap<string, readonly TaskEvent[]>;
 /** Reads the predictions from the events of a run in check mode. */
 export function predictedBy(events: readonly RunEvent[]): Predicted {
   const tasks = events.filter((event) => event.type === 'task');
-  return groupBy(
+  return Map.groupBy(
     tasks.filter(({ status, dependsOn }) => dependsOn || (status !== 'ok' && status !== 'skipped')),
     ({ host }) => host,
   );

@@ -6,7 +6,6 @@ import type { Task } from '../model/task.ts';
 import { localSources } from '../model/validate-task.ts';
 import { hashOf, keyedHash, type PredictedChange, UNASSESSED } from '../run/predict/basis.ts';
 import type { Traced } from '../util/caller.ts';
-import { getOrInsert } from '../util/get-or-insert.ts';
 import { orUndefined } from '../util/or-undefined.ts';
 import { Secret } from '../util/secrets/secret.ts';
 import { Script } from '../util/sh.ts';
@@ -68,7 +67,7 @@ const known = new WeakMap<Traced, boolean>();
 
 /** Whether a template stands in ts-play or in one of its roles. */
 function isShipped(place: Traced): boolean {
-  return getOrInsert(known, place, () => isEngineError(place));
+  return known.getOrInsertComputed(place, () => isEngineError(place));
 }
 
 /** The outermost parts of a script that are not ts-play's. */

@@ -1,6 +1,5 @@
 import type { ChildProcess } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
-import { groupBy } from './group-by.ts';
 import { orUndefined } from './or-undefined.ts';
 
 /**
@@ -9,7 +8,7 @@ import { orUndefined } from './or-undefined.ts';
  */
 export function killTree(child: ChildProcess): void {
   const isRunning = child.exitCode === null && child.signalCode === null;
-  const byParent = groupBy(
+  const byParent = Map.groupBy(
     orUndefined(() => readdirSync('/proc'))?.filter((name) => /^\d+$/.test(name)) ?? [],
     // The name of the program is in brackets, and may contain some.
     (pid) =>

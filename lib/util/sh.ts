@@ -1,7 +1,6 @@
 import { inspect } from 'node:util';
 import { brandClass } from './brand.ts';
 import { type Traced, traceCaller } from './caller.ts';
-import { getOrInsert } from './get-or-insert.ts';
 import { currentScope } from './run-scope.ts';
 import { MASK, recordConversion } from './secrets/conversions.ts';
 import { restoredSecret } from './secrets/decrypted-secret.ts';
@@ -210,7 +209,7 @@ const parsed = new WeakMap<readonly string[], Holes>();
 const lineBreaks: (readonly string[])[] = [];
 
 function holesOf(literals: readonly string[]): Holes {
-  return getOrInsert(parsed, literals, () => new Holes(literals));
+  return parsed.getOrInsertComputed(literals, () => new Holes(literals));
 }
 
 /** Whether a value puts a secret into the words around it. An inserted script has its own commands, unless it is quoted. */

@@ -8,7 +8,6 @@ import {
   timingSafeEqual,
 } from 'node:crypto';
 import { promisify } from 'node:util';
-import { getOrInsert } from '../util/get-or-insert.ts';
 import type { Envelope } from './envelope.ts';
 
 const ROUNDS = 10_000;
@@ -26,7 +25,10 @@ const deriving = new Map<string, Promise<Buffer>>();
 export async function prepare(password: Buffer, { salt }: Pick<Envelope, 'salt'>): Promise<void> {
   const name = nameOf(password, salt);
   if (keys.has(name)) return;
-  keys.set(name, await getOrInsert(deriving, name, () => derive(password, salt, ROUNDS, DERIVED, 'sha256')));
+  keys.set(
+    name,
+    await deriving.getOrInsertComputed(name, () => derive(password, salt, ROUNDS, DERIVED, 'sha256')),
+  );
   deriving.delete(name);
 }
 
@@ -50,7 +52,7 @@ export function encrypt(password: Buffer, plain: Buffer, id: string | undefined)
 
 function cipherOf(password: Buffer, salt: Buffer, cache = keys) {
   const deriveNow = () => pbkdf2Sync(password, salt, ROUNDS, DERIVED, 'sha256');
-  const derived = getOrInsert(cache, nameOf(password, salt), deriveNow);
+  const derived = cache.getOrInsertComputed(nameOf(password, salt), deriveNow);
   const cipherKey = derived.subarray(0, KEY);
   const hmacKey = derived.subarray(KEY, 2 * KEY);
   const counter = derived.subarray(2 * KEY);

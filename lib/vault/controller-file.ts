@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { getOrInsert } from '../util/get-or-insert.ts';
 import { perRun } from '../util/run-scope.ts';
 import { processPath } from '../util/working-directory.ts';
 import { currentVault } from './current.ts';
@@ -28,7 +27,7 @@ export function readControllerFile(file: string): ControllerFile {
   if (!hasVaultHeader(bytes)) return { bytes, isEncrypted: false };
   const text = bytes.toString();
   const decrypt = () => currentVault().open(text, `the file ${path}`, {}).plain;
-  return { bytes: getOrInsert(decrypted(), text, decrypt), isEncrypted: true };
+  return { bytes: decrypted().getOrInsertComputed(text, decrypt), isEncrypted: true };
 }
 
 /** Whether a file that starts with these bytes is encrypted with Ansible Vault. */

@@ -1,5 +1,4 @@
 import type { Schema, VarsSchema } from '../../lib/index.ts';
-import { groupBy } from '../../lib/util/group-by.ts';
 import { RELEASE_DEFAULTS, RELEASES } from '../../roles/domain/settings/release-defaults/table.ts';
 
 /** The table of a role's variables or an operation's parameters, for docs/reference/variables.md. */
@@ -36,7 +35,7 @@ function defaultOf(name: string, schema: Schema): string {
   const oldest = cell('default' in schema ? schema.default : undefined);
   const rows = RELEASE_DEFAULTS.filter(({ variable }) => variable === name);
   if (rows.length === 0) return oldest;
-  const byValue = groupBy(RELEASES, (release) => {
+  const byValue = Map.groupBy(RELEASES, (release) => {
     const row = rows.findLast(({ since }) => RELEASES.indexOf(since) <= RELEASES.indexOf(release));
     return (row ? cell(row.value) : oldest) || 'not set';
   });

@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import { type Command, Help, type Option } from 'commander';
 import { EXIT } from '../../model/results/exit-code.ts';
 import { COLUMNS, fold } from '../../report/text/fold.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { packageRoot } from '../../util/package.ts';
 import type { Shipped } from '../shipped.ts';
 
@@ -39,7 +38,7 @@ ${EXIT.aborted} interrupted, ${EXIT.unexpected} unexpected error.`;
 
 /** The first screen of `ts-play --help`. */
 export function helpHeader(program: Command): string {
-  const groups = groupBy(program.createHelp().visibleCommands(program), (command) => command.helpGroup());
+  const groups = Map.groupBy(program.createHelp().visibleCommands(program), (command) => command.helpGroup());
   const rows = [...groups].map(([heading, commands]) =>
     fold(` ${heading.padEnd(21)}${commands.map((command) => command.name()).join(' ')}`, COLUMNS, 20),
   );

@@ -1,7 +1,6 @@
 // A ranked search of the manual in the package. A section scores by its text, as in BM25, and by its names.
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { groupBy } from '../../util/group-by.ts';
 import { packageRoot } from '../../util/package.ts';
 
 export const LINK = /\[((?:`[^`]*`|[^\]`[])+)\]\(([^)\s]+)\)/g;
@@ -51,7 +50,7 @@ function buildIndex() {
     const pages = readdirSync(folder).filter((file) => file.endsWith('.md') && file !== 'README.md');
     return pages.flatMap((file) => sectionsOf(join(folder, file))).map((each) => ({ ...each, weight }));
   });
-  const links = groupBy(all.flatMap(linksIn), ({ target }) => target);
+  const links = Map.groupBy(all.flatMap(linksIn), ({ target }) => target);
   return all.map(({ title, weight, ...section }) => {
     const text = termsOf(section.markdown.replaceAll(LINK, '$1'));
     const [heading = [], ofTitle = []] = [section.heading, title].map(termsOf);

@@ -1,7 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expandHome, homeDirectory } from '../../util/files/home.ts';
-import { getOrInsert } from '../../util/get-or-insert.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { perRun } from '../../util/run-scope.ts';
 import type { ConnectionDefaults, Route } from '../definition.ts';
@@ -24,7 +23,7 @@ export function opensshInstead(vars: VarReader, defaults: ConnectionDefaults): R
   const given = vars.text(NAMES.keyFile) ?? defaults.privateKeyFile;
   const file = given === undefined ? onlySecurityKey() : expandHome(given);
   if (file === undefined) return undefined;
-  if (!getOrInsert(known(), file, () => hasSecurityKey(file)) || !isInstalled('ssh')) return undefined;
+  if (!known().getOrInsertComputed(file, () => hasSecurityKey(file)) || !isInstalled('ssh')) return undefined;
   const route = prepareOpenssh(vars, defaults);
   const text = `the key ${file} is on a security key, so the system's ssh is used; ansible_connection: openssh selects it without this message`;
   return { ...route, warnings: [...(route.warnings ?? []), text] };

@@ -1,6 +1,5 @@
 import type { Duplex } from 'node:stream';
 import { type PlayError, unreachableError } from '../../util/errors.ts';
-import { getOrInsert } from '../../util/get-or-insert.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { orAborted } from '../abort.ts';
 import type { LoggedIn } from './attempt.ts';
@@ -42,7 +41,7 @@ export async function openGateway(via: Via, signal: AbortSignal | undefined): Pr
   const forget = () => {
     if (pool.get(key) === shared) pool.delete(key);
   };
-  const shared: Shared = getOrInsert(pool, key, () => {
+  const shared: Shared = pool.getOrInsertComputed(key, () => {
     const stop = new AbortController();
     const opened = open(via.hop, stop.signal, forget);
     // A later host tries again; those that wait now all get the error.

@@ -1,4 +1,3 @@
-import { getOrInsert } from '../../util/get-or-insert.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import type { ConnectionDefaults } from '../definition.ts';
 import { SshConfig } from './config/config.ts';
@@ -23,7 +22,7 @@ const runs = new WeakMap<ConnectionDefaults, SshRun>();
 
 /** The context of the run that has these defaults. */
 export function sshRun(defaults: ConnectionDefaults): SshRun {
-  return getOrInsert(runs, defaults, () => ({
+  return runs.getOrInsertComputed(defaults, () => ({
     defaults,
     configs: new Map(),
     answers: new Map(),
@@ -36,5 +35,5 @@ export function sshRun(defaults: ConnectionDefaults): SshRun {
 
 /** Reads an ssh_config file once in a run. @throws Error, or PlayError `input` with the place of an invalid line */
 export function configOf(run: SshRun, file: string | undefined): SshConfig {
-  return getOrInsert(run.configs, file, () => new SshConfig(file));
+  return run.configs.getOrInsertComputed(file, () => new SshConfig(file));
 }

@@ -1,5 +1,4 @@
 import type { Problem } from '../../report/record/record.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { plural } from '../../util/text/plural.ts';
 import { html, type Markup } from './markup.ts';
 
@@ -12,7 +11,10 @@ const NAMED_HOSTS = 20;
 export function problemsSection(problems: readonly Problem[]): Markup | undefined {
   const [first] = problems;
   if (first === undefined) return undefined;
-  const [same = [], ...others] = groupBy(problems, ({ place, error }) => `${place}\n${error.what}`).values();
+  const [same = [], ...others] = Map.groupBy(
+    problems,
+    ({ place, error }) => `${place}\n${error.what}`,
+  ).values();
   const more = same.slice(1);
   return html`
 <section class="problem" aria-labelledby="first-problem">

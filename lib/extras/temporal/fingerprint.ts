@@ -8,7 +8,6 @@ import type { RunRequest } from '../../model/results/run-request.ts';
 import type { Task } from '../../model/task.ts';
 import { Cause } from '../../util/cause.ts';
 import { inputError, type PlayError } from '../../util/errors.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { packageRoot, version } from '../../util/package.ts';
 import { runSources } from '../../util/run-sources.ts';
 import { someOf } from '../../util/text/some-of.ts';
@@ -101,7 +100,7 @@ function ownPath(path: string): readonly string[] {
 
 /** A source that is missing may be made by the run. */
 function sources(): readonly string[] {
-  const byFolder = groupBy([...runSources()].filter(existsSync), dirname);
+  const byFolder = Map.groupBy([...runSources()].filter(existsSync), dirname);
   return [...byFolder].flatMap(([folder, paths]) =>
     paths.length > MOST_SOURCES && folder !== process.cwd() ? folder : paths,
   );

@@ -9,7 +9,6 @@ import type { PreparedRun } from '../../run/prepare/prepare.ts';
 import { type PlannedStep, plannedStepsOf } from '../../run/prepare/steps/planned-step.ts';
 import { type HostPreview, previewOf } from '../../run/prepare/steps/preview.ts';
 import { undoPlay } from '../../run/schedule/batch-work.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
 import { Secret } from '../../util/secrets/secret.ts';
@@ -94,7 +93,7 @@ async function stepValues(plannedStep: PlannedStep, count: number): Promise<Valu
       ?.filter((task) => plannedStep.selected(task) && !task.say)
       .map((task) => ({ name: `the task "${task.title}" on ${host.name}`, digests: digestsOfTask(task) }));
   const included = plannedStep.planned.hosts.filter(plannedStep.includes);
-  const onePerGroups = [...groupBy(included, ({ groups }) => groups.join()).values()].flatMap(
+  const onePerGroups = [...Map.groupBy(included, ({ groups }) => groups.join()).values()].flatMap(
     ([host]) => host ?? [],
   );
   const hosts = [...new Set([...onePerGroups, ...included])].slice(0, count);

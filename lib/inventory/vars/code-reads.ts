@@ -2,7 +2,6 @@
 
 import { FALSE_WORD, falseTexts } from '../../template/false-text.ts';
 import { hasPlainPrototype } from '../../util/absent-reads.ts';
-import { getOrInsert } from '../../util/get-or-insert.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { readingLine } from '../../util/stack.ts';
 
@@ -32,7 +31,7 @@ export function noteRead<T>(name: string, value: T): T {
   if (!place) return value;
   const read = { name, ...place, texts: falseTextsIn(name, value) };
   const { all, check } = codeReads();
-  const first = getOrInsert(all, JSON.stringify(read), () => read);
+  const first = all.getOrInsertComputed(JSON.stringify(read), () => read);
   check?.(first);
   return value;
 }

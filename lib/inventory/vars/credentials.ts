@@ -1,7 +1,6 @@
 // A credential in a variable that is not encrypted stays a string. The run finds it by its value, as it finds an encrypted one.
 import { isTemplate } from '../../template/template.ts';
 import { isMap, LazyMap, mapFrom, pairsOf } from '../../template/values.ts';
-import { getOrInsert } from '../../util/get-or-insert.ts';
 import { LIMITS } from '../../util/limits.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { isInRun, perRun } from '../../util/run-scope.ts';
@@ -29,7 +28,7 @@ const seen = perRun((): Seen => ({ values: new Map() }));
 /** Tells the run about the credentials in a variable, at any depth. */
 export function recordCredentials(name: string, value: unknown): void {
   if (!isInRun()) return;
-  const known = getOrInsert(seen().values, name, () => new Set());
+  const known = seen().values.getOrInsertComputed(name, () => new Set());
   if (known.has(value)) return;
   known.add(value);
   mapped(value, [name], (item, keys) => {

@@ -2,8 +2,6 @@ import { readdir, readFile, readlink, stat } from 'node:fs/promises';
 import { basename, extname, join, resolve } from 'node:path';
 import { codeOf, inputError, PlayError } from '../../util/errors.ts';
 import { isFolder, isRegularPath } from '../../util/files/folders.ts';
-import { getOrInsert } from '../../util/get-or-insert.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { readAll } from '../../util/mistakes.ts';
 import { isVaultText } from '../../vault/envelope.ts';
 import { type Definition, type Draft, define } from '../draft.ts';
@@ -30,7 +28,8 @@ export async function readFolders(
 ): Promise<VarsFolders> {
   // The playbook is often next to the inventory.
   const known = new Map<string, Promise<FolderVars>>();
-  const read = (folder: string) => getOrInsert(known, resolve(folder), () => readFolder(folder, draft));
+  const read = (folder: string) =>
+    known.getOrInsertComputed(resolve(folder), () => readFolder(folder, draft));
   const [inventory, ofPlaybook] = await readAll([
     readAll(sources.map(read)),
     readAll(playbook === undefined ? [] : [read(playbook)]),
@@ -72,7 +71,7 @@ function warnOfMisnamed(
 ) {
   const [names, other] = [draft[`${kind}s`], kind === 'group' ? 'host' : 'group'] as const;
   const withoutVars = [...names.keys()].filter((name) => !read[`${kind}s`].has(name));
-  const byNumbers = groupBy(withoutVars, numbersOf);
+  const byNumbers = Map.groupBy(withoutVars, numbersOf);
   for (const entry of entries) {
     const suffix = SUFFIXES.findLast((each) => entry.endsWith(each)) ?? '';
     const given = entry.slice(0, entry.length - suffix.length);

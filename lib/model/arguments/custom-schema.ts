@@ -1,6 +1,5 @@
 // The arguments of a custom task type get the conversions of the built-in types, and then the remaining rules of their schema.
 import { currentStack } from '../../util/caller.ts';
-import { getOrInsert } from '../../util/get-or-insert.ts';
 import { isMap } from '../../util/kinds.ts';
 import { secretsIn } from '../../util/secrets/secret.ts';
 import { ownPlace } from '../../util/stack.ts';
@@ -27,7 +26,7 @@ export function checkSchema<T>(
   schema: VarsSchema | StandardSchema,
   context: CheckContext,
 ): Checked<T> {
-  const { shape, rules } = getOrInsert(prepared, schema, () => prepare(schema, context.subject));
+  const { shape, rules } = prepared.getOrInsertComputed(schema, () => prepare(schema, context.subject));
   const checked = checkShape(given, shape, context);
   const { values, problems } = checkValues(rules, Object(checked.value));
   const value = { ...checked.value, ...values };

@@ -1,4 +1,3 @@
-import { groupBy } from '../../util/group-by.ts';
 import { desiredStatesOf } from '../resources/desired-state.ts';
 import { parentsOf } from '../resources/resource.ts';
 import type { Task } from '../task.ts';
@@ -46,5 +45,5 @@ export function usesOf(tasks: readonly Task[]): ReadonlyMap<string, readonly Use
         ),
       ].map((use) => ({ ...use, task }));
     });
-  return groupBy(uses, ({ name }) => name);
+  return Map.groupBy(uses, ({ name }) => name);
 }

@@ -1,4 +1,3 @@
-import { getOrInsert } from '../../util/get-or-insert.ts';
 import type { Pending } from './pending.ts';
 import { nameOf, type Properties, type Resource } from './resource.ts';
 
@@ -15,7 +14,7 @@ const cache = new WeakMap<readonly Resource[], readonly DesiredState[]>();
 /** What a task wants. */
 export function desiredStatesOf({ resources }: Pick<Pending, 'resources'>): readonly DesiredState[] {
   if (resources === undefined) return [];
-  return getOrInsert(cache, resources, () =>
+  return cache.getOrInsertComputed(resources, () =>
     resources.map((each) => ({ ...each, name: nameOf(each), state: propertiesOf(each.state) })),
   );
 }

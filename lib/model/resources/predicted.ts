@@ -1,4 +1,3 @@
-import { getOrInsert } from '../../util/get-or-insert.ts';
 import { type DesiredState, desiredStatesOf } from './desired-state.ts';
 import type { Pending } from './pending.ts';
 import { pendingSummary } from './pending-summary.ts';
@@ -16,7 +15,7 @@ const indexOf = pendingSummary(
   (lists, task, at) => {
     for (const desired of desiredStatesOf(task)) {
       for (const key of [desired.kind, `${desired.kind} ${desired.id}`])
-        getOrInsert(lists, key, () => []).push({ ...desired, at });
+        lists.getOrInsertComputed(key, () => []).push({ ...desired, at });
     }
   },
 );

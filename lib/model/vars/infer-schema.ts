@@ -1,4 +1,3 @@
-import { groupBy } from '../../util/group-by.ts';
 import { isMap } from '../../util/kinds.ts';
 import { isDecrypted } from '../../util/secrets/decrypted-secret.ts';
 import { Secret } from '../../util/secrets/secret.ts';
@@ -17,7 +16,7 @@ export function inferSchema(given: readonly unknown[], how: Inference = {}): Sch
     .map(sampleOf)
     .flatMap((each) => (typeof each === 'string' && how.resolve?.(each)) || [each]);
   if (samples.includes(undefined) || samples.every((each) => each === null)) return {};
-  const groups = groupBy(samples, (each) =>
+  const groups = Map.groupBy(samples, (each) =>
     each instanceof Secret && !isDecrypted(each) ? 'secret' : jsonType(each),
   );
   const members = [...groups].map(([type, own]) => memberOf(type, own, how));

@@ -1,6 +1,5 @@
 import { counted } from '../../util/counted.ts';
 import { describePlace } from '../../util/errors.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { shownDiff, type TaskEvent, taskError } from '../state.ts';
 import { causesOf, commonText, withoutHost } from '../text/alike.ts';
 import { describeError, describeTask, labelOf, STATUS_STYLE, statusWord } from '../text/describe.ts';
@@ -33,7 +32,7 @@ export function linesByTask(
     return hosts.length === total ? `all ${total} hosts` : hostList(hosts, MAX_NAMES);
   };
   const hasError = ({ status, error }: TaskEvent) => status === 'failed' || error !== undefined;
-  const changes = groupBy(
+  const changes = Map.groupBy(
     tasks.filter((task) => !hasError(task)),
     (task) => withoutHost(line(task), task.host),
   );
@@ -43,7 +42,7 @@ export function linesByTask(
   );
   const changeLines = kept.flatMap((group) => [
     commonText(group, line),
-    ...[...groupBy(group, (task) => (diff && shownDiff(task)) || '')].flatMap(([text, same]) => [
+    ...[...Map.groupBy(group, (task) => (diff && shownDiff(task)) || '')].flatMap(([text, same]) => [
       `  on ${named(same.map(({ host }) => host))}`,
       ...(text ? [showDiff(text, paint)] : []),
     ]),

@@ -1,4 +1,3 @@
-import { groupBy } from '../../util/group-by.ts';
 import type { ReporterOptions } from '../options.ts';
 import { recapText } from '../recap.ts';
 import {
@@ -36,7 +35,7 @@ interface Shown extends Options {
 /** The text that stays on the terminal after a run: changes and failures by play, host and role, or with many hosts by task; then the recap. */
 export function summary(context: DrawContext, options: Options): string {
   const { tracker, paint } = context;
-  const warnings = [...groupBy(tracker.warnings, ({ text }) => text)].map(([text, same]) => {
+  const warnings = [...Map.groupBy(tracker.warnings, ({ text }) => text)].map(([text, same]) => {
     const host = hostList([...new Set(same.flatMap(({ host }) => host ?? []))], MAX_NAMES);
     return `${paint('yellow', '⚠')} ${warningText({ type: 'warning', ...same[0], text, host })}`;
   });

@@ -1,5 +1,4 @@
 import type { EventError, RunEvent, TaskRef } from '../../model/results/events.ts';
-import { getOrInsert } from '../../util/get-or-insert.ts';
 import { LIMITS } from '../../util/limits.ts';
 import { errorPlace } from '../state.ts';
 import { describeChanges } from '../text/changes.ts';
@@ -33,7 +32,8 @@ export class Results {
         this.#running.delete(event.id);
         return undefined;
       case 'output':
-        if (!event.transfer) getOrInsert(this.#output, event.id, () => []).push(outputLine(event.line));
+        if (!event.transfer)
+          this.#output.getOrInsertComputed(event.id, () => []).push(outputLine(event.line));
         return undefined;
       case 'task': {
         const { status, changes, reason, error, diff, preview, durationMs } = event;

@@ -1,6 +1,5 @@
 import type { Writable } from 'node:stream';
 import { inputError, type PlayError } from '../../util/errors.ts';
-import { getOrInsert } from '../../util/get-or-insert.ts';
 import { fold } from '../text/fold.ts';
 
 /** Error codes of a stream whose reader has ended, as in `ts-play … | head`. */
@@ -41,7 +40,7 @@ export class Sink {
   constructor(stream: Writable, columns?: number) {
     this.#columns = columns;
     this.#stream = stream;
-    getOrInsert(listeners, stream, () => new Set()).add(this.#onError);
+    listeners.getOrInsertComputed(stream, () => new Set()).add(this.#onError);
     stream.off('error', onError).on('error', onError);
   }
 

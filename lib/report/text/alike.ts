@@ -1,5 +1,4 @@
 import type { EventError } from '../../model/results/events.ts';
-import { groupBy } from '../../util/group-by.ts';
 
 /** With more causes than this, numbers in their reasons don't tell them apart: they are mostly times and ids. */
 const MAX_CAUSES = 5;
@@ -48,7 +47,7 @@ export interface Cause extends Omit<Failure, 'host'> {
 /** Groups failures by their place, their error and its reason, in the order of their first hosts. */
 export function causesOf(failures: readonly Failure[]): readonly Cause[] {
   const grouped = (reason: (why: string) => string) =>
-    groupBy(failures, ({ host, place, error: { kind, what, why = '' } }) =>
+    Map.groupBy(failures, ({ host, place, error: { kind, what, why = '' } }) =>
       [
         withoutHost(`${place}\n${what}`, host),
         kind === 'unreachable' ? '' : reason(withoutHost(why, host)),

@@ -1,6 +1,5 @@
 // Describes changes for people.
 import type { Change } from '../../model/task.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
 import { changesByKey, differingPart, MAX_VALUE } from './long-values.ts';
 import { oneLine, withoutBulk } from './text.ts';
@@ -23,7 +22,7 @@ interface Wording {
 export function describeChanges(given: readonly Change[], wording: Wording = {}): string {
   const changes = wording.isVerbose ? given : given.flatMap(changesByKey);
   if (changes.length > MAX_CHANGES) return describeMany(changes);
-  const groups = groupBy(changes, ({ what, from, to }) => JSON.stringify([from ?? [what], to]));
+  const groups = Map.groupBy(changes, ({ what, from, to }) => JSON.stringify([from ?? [what], to]));
   const merged = [...groups.values()].flatMap((group, index) =>
     group.slice(0, 1).map((first) => {
       const names = group.map(({ what }) => (group.length > 1 ? what.replace(PACKAGE, '') : what));

@@ -4,7 +4,6 @@ import { isHandlerTask } from '../../model/handler.ts';
 import type { Turn } from '../../model/handler-turns.ts';
 import { strictFailure } from '../../model/results/strict.ts';
 import type { Task } from '../../model/task.ts';
-import { getOrInsert } from '../../util/get-or-insert.ts';
 import { failed } from './failures.ts';
 import type { Outcome } from './outcome.ts';
 import { StepOrder } from './step-markers.ts';
@@ -112,12 +111,12 @@ export class Turns {
   }
 
   #queue(key: string): PQueue {
-    return getOrInsert(this.#queues, key, () => new PQueue({ concurrency: 1 }));
+    return this.#queues.getOrInsertComputed(key, () => new PQueue({ concurrency: 1 }));
   }
 
   /** Queues the delegated tasks of one shell. Otherwise, each change would make all waiting tasks probe the host again. */
   onDelegate<T>(shell: Shell, work: () => Promise<T>): Promise<T> {
-    return getOrInsert(this.#delegates, shell, () => new PQueue({ concurrency: 1 })).add(work);
+    return this.#delegates.getOrInsertComputed(shell, () => new PQueue({ concurrency: 1 })).add(work);
   }
 }
 

@@ -4,7 +4,6 @@ import { type DesiredState, desiredStatesOf } from '../../model/resources/desire
 import { parentsOf } from '../../model/resources/resource.ts';
 import type { Change, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
-import { getOrInsert } from '../../util/get-or-insert.ts';
 import { disagreement } from './resource-book.ts';
 
 /** What a finished task required of a resource. */
@@ -41,7 +40,7 @@ export class TaskHistory {
     );
     const own = { title: task.title, play, index: this.#count, line: requiredLine(task) };
     for (const desired of desiredStates)
-      getOrInsert(this.#earlier, desired.name, () => []).push({ desired, ...own });
+      this.#earlier.getOrInsertComputed(desired.name, () => []).push({ desired, ...own });
     return problem && `"${task.title}" ${problem}`;
   }
 

@@ -1,7 +1,6 @@
 import type { RunEvent } from '../../model/results/events.ts';
 import { strictly } from '../../model/results/strict.ts';
 import { isStrictCode, type WarningCode } from '../../model/results/warning-codes.ts';
-import { getOrInsert } from '../../util/get-or-insert.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 
 /** Collects warnings before a run begins. The same warning for several hosts is shown once. */
@@ -11,7 +10,7 @@ export class Warnings {
   readonly add = (text: string, code: WarningCode, host?: string): void => {
     // A later check may find that the cause of a warning breaks a rule.
     if (isStrictCode(code) && this.#byText.get(text)?.code !== code) this.#byText.delete(text);
-    const { hosts } = getOrInsert(this.#byText, text, () => ({ code, hosts: new Set<string>() }));
+    const { hosts } = this.#byText.getOrInsertComputed(text, () => ({ code, hosts: new Set<string>() }));
     if (host !== undefined) hosts.add(host);
   };
 

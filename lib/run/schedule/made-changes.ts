@@ -6,7 +6,6 @@ import { isFatal } from '../../model/results/warning-codes.ts';
 import type { Apply, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { asPlayError } from '../../util/errors.ts';
-import { getOrInsert } from '../../util/get-or-insert.ts';
 import { someOf } from '../../util/text/some-of.ts';
 import { earlierRuns } from '../prepare/earlier-runs.ts';
 import type { Shells } from './hosts/shells.ts';
@@ -81,7 +80,7 @@ export class MadeChanges {
   }
 
   #of({ role, host }: RoleOnHost): Set<string> {
-    return getOrInsert(this.#identities, `${role}\n${host}`, () => new Set());
+    return this.#identities.getOrInsertComputed(`${role}\n${host}`, () => new Set());
   }
 
   #identify({ host }: RoleOnHost, task: Task, apply: Apply): string {

@@ -2,7 +2,6 @@
 
 import { noExtraVars } from '../../inventory/vars/extra-vars.ts';
 import type { Task } from '../../model/task.ts';
-import { getOrInsert } from '../../util/get-or-insert.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { type PlannedPlay, plan } from '../prepare/plan.ts';
 import { type PlannedStep, plannedStepsOf, type Reading } from '../prepare/steps/planned-step.ts';
@@ -42,7 +41,7 @@ async function excludedTasks(
 ): Promise<readonly Task[] | undefined> {
   if (!given.roles?.length) return [];
   const options = { ...given, roles: [] };
-  const { plays } = getOrInsert(wholePlans, pool, () => ({
+  const { plays } = wholePlans.getOrInsertComputed(pool, () => ({
     plays: orUndefined(() => plan(playbook, options.inventory, options.extraVars ?? noExtraVars, options)),
   }));
   const isSelected = ({ planned, use }: PlannedStep) =>

@@ -5,8 +5,6 @@ import { type AllowOption, strictly } from '../../model/results/strict.ts';
 import { type CodedWarn, withCode } from '../../model/results/warning.ts';
 import type { Task } from '../../model/task.ts';
 import { asPlayError, type PlayError } from '../../util/errors.ts';
-import { getOrInsert } from '../../util/get-or-insert.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { defaultCacheDir } from '../options.ts';
 import { ResourceBook } from '../predict/resource-book.ts';
 import { type StepCall, taskMistakes } from '../prepare/mistakes/task-mistakes.ts';
@@ -226,7 +224,7 @@ export class PlayBatch {
 
   /** `preTasks` have their own book: they often set a temporary state that later tasks end, such as a stopped service. */
   claim(host: string, tasks: readonly Task[], { role }: PlannedStep): void {
-    for (const [name, own] of groupBy(tasks, (task) => task.options.on ?? host))
-      getOrInsert(this.#books, `${role === 'preTasks'} ${name}`, () => new ResourceBook()).add(own);
+    for (const [name, own] of Map.groupBy(tasks, (task) => task.options.on ?? host))
+      this.#books.getOrInsertComputed(`${role === 'preTasks'} ${name}`, () => new ResourceBook()).add(own);
   }
 }

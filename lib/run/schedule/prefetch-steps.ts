@@ -4,7 +4,6 @@ import type { Fact, Probe } from '../../model/fact.ts';
 import { parseQueried } from '../../model/fact-failure.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
 import type { Layout, Step } from '../../model/step.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { Handoffs } from '../prepare/steps/handoffs.ts';
 import { type StepMode, type StepView, stepContext } from '../prepare/steps/step-context.ts';
 
@@ -108,7 +107,7 @@ class ProbeQueue {
   async send(ask: Ask): Promise<boolean> {
     // After this turn of the event loop every step has ended or waits for an answer. Slower steps are ignored.
     await turn();
-    const sent = [...groupBy(this.#queued.splice(0), ({ host }) => host)].map(async ([host, probes]) => {
+    const sent = [...Map.groupBy(this.#queued.splice(0), ({ host }) => host)].map(async ([host, probes]) => {
       const answers = await ask(host, probes).catch(() => []);
       for (const [at, { done }] of probes.entries()) done(answers[at]);
     });

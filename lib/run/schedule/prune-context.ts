@@ -1,6 +1,5 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { type PruneContext, prunedBlockOf } from '../../model/flow/pruning.ts';
-import { getOrInsert } from '../../util/get-or-insert.ts';
 import type { PlannedStep } from '../prepare/steps/planned-step.ts';
 import { originOf } from './hosts/block-origin.ts';
 import type { Shells } from './hosts/shells.ts';
@@ -36,7 +35,7 @@ export function pruneContext(
     user: shells.targetOf(name, { options: {} }).user,
     loginUser: running.connections.route(host).user,
     predicted: options.check
-      ? getOrInsert(predictions, running.pendingChanges(name), () => new Map())
+      ? predictions.getOrInsertComputed(running.pendingChanges(name), () => new Map())
       : undefined,
     postponed: running.around || isPartial ? undefined : blocks.postponed,
     isPast: (block) => blocks.names.has(block),

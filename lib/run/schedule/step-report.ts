@@ -4,7 +4,6 @@ import { desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { strictly } from '../../model/results/strict.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
 import type { Task } from '../../model/task.ts';
-import { getOrInsert } from '../../util/get-or-insert.ts';
 import type { ConvergeOptions, Halt } from '../converge/options.ts';
 import { NOT_CONFIRMED } from '../converge/outcome.ts';
 import { TaskHistory } from '../predict/task-history.ts';
@@ -76,7 +75,7 @@ function historyOf(
   { host, laid, shells, batch: { running, planned } }: StepOnHost,
   warn: CodedWarn,
 ): Pick<StepReport, 'onSuccess' | 'lateAttribute'> {
-  const history = getOrInsert(running.histories, host.name, () => new TaskHistory());
+  const history = running.histories.getOrInsertComputed(host.name, () => new TaskHistory());
   const play = running.playbook.plays.indexOf(planned.play);
   // A play's `undo` tasks and `ts-play undo` revert other tasks on purpose.
   if (play < 0 || running.options.playbookName === 'undo') return {};

@@ -2,7 +2,6 @@
 import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
 import { isInProcessTask } from '../../model/in-process.ts';
 import type { Task, TaskSources } from '../../model/task.ts';
-import { getOrInsert } from '../../util/get-or-insert.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { hasLocalConnection } from '../prepare/posix-controller.ts';
 
@@ -29,7 +28,7 @@ export function writeOf(task: Task, host: InventoryHost, inventory: Inventory): 
   if (isInProcessTask(task)) return { title };
   const target = options.on === undefined ? host : inventory.hosts.get(options.on);
   const isLocal = target
-    ? getOrInsert(controllers, target, () => isController(target))
+    ? controllers.getOrInsertComputed(target, () => isController(target))
     : options.on === 'localhost';
   if (!isLocal || task.say || task.flushesHandlers) return undefined;
   const paths = (task.resources ?? []).filter(({ kind }) => kind === 'file').map(({ id }) => id);

@@ -1,7 +1,6 @@
 import { defineTask } from '../../model/define-task.ts';
 import type { Resource } from '../../model/resources/resource.ts';
 import type { BuiltInType, Change, Pending } from '../../model/task.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { reveal, type Secret } from '../../util/secrets/secret.ts';
 import { linesOf, mapLines, spliced, withOnly } from '../edits/edit.ts';
 import { accountsOf } from '../files/support/attributes.ts';
@@ -103,7 +102,7 @@ export const authorizedKey = defineTask(authorizedKeyType);
 
 function resources(want: AuthorizedKeyWant): readonly Resource[] {
   const { user, path = user, exclusive } = want;
-  const byKey = groupBy(wantedKeys(want), (key) => describeKey({ ...key, comment: '' }));
+  const byKey = Map.groupBy(wantedKeys(want), (key) => describeKey({ ...key, comment: '' }));
   const keys = [...byKey].map(([name, entries]) => {
     const joined = (field: 'options' | 'comment') => entries.map((entry) => entry[field]).join('\n');
     return {
@@ -155,7 +154,7 @@ function wantedKeys({ user, key = [], options, comment, state }: AuthorizedKeyWa
 function edited(text: string, want: AuthorizedKeyWant): string {
   const wanted = wantedKeys(want);
   const isOther = (key: PublicKey | undefined) => key && !wanted.some(({ data }) => data === key.data);
-  return [...groupBy(wanted, ({ data }) => data)].reduce(
+  return [...Map.groupBy(wanted, ({ data }) => data)].reduce(
     (rest, [data, entries]) =>
       withKeyLines(rest, data, want.state === 'absent' ? [] : entries.map(formatKey)),
     mapLines(text, (line) =>

@@ -1,6 +1,5 @@
 // The output of the probe. Each line begins with a word for its kind.
 import type { Reply } from '../../model/fact.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { printedLines } from '../support/programs.ts';
 import { withoutSecretParts } from './variables.ts';
 
@@ -12,7 +11,7 @@ export type ByName<T> = Readonly<Record<string, T>>;
 /** @throws Error if the probe has failed */
 export function rowsOf(reply: Reply): Rows {
   const all = printedLines({ ...reply, stderr: withoutSecretParts(reply.stderr) });
-  const kinds = groupBy(all, (row) => row.slice(0, row.indexOf(' ')));
+  const kinds = Map.groupBy(all, (row) => row.slice(0, row.indexOf(' ')));
   return (kind) => (kinds.get(kind) ?? []).map((row) => row.slice(kind.length + 1));
 }
 

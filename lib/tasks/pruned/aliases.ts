@@ -3,8 +3,6 @@ import type { PruneContext } from '../../model/flow/pruning.ts';
 import { type Item, knownItemsOf } from '../../model/pruned/items.ts';
 import { isAccess, type Recorded } from '../../model/pruned/record.ts';
 import type { Task } from '../../model/task.ts';
-import { getOrInsert } from '../../util/get-or-insert.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { type Script, sh } from '../../util/sh.ts';
 
 type Located = Pick<Item, 'want'>;
@@ -23,12 +21,12 @@ export async function withAliases(
 ): Promise<readonly Recorded[]> {
   if (!left.some(([, { want }]) => want['identify'])) return left;
   const items = tasks.flatMap((task) => (task.options.on === undefined && knownItemsOf(task)) || []);
-  const byKey = groupBy(items, keyOf);
+  const byKey = Map.groupBy(items, keyOf);
   const replies = new Map<string, Promise<{ readonly id?: string; readonly error?: string }>>();
   const identify = ({ want }: Located) => {
     const script = want['identify'] as Script | string;
     const text = typeof script === 'string' ? script : script.reveal();
-    return getOrInsert(replies, text, () =>
+    return replies.getOrInsertComputed(text, () =>
       query({
         name: 'identity of a server',
         script: sh`(eval ${text}) || echo failed`,

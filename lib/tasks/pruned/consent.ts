@@ -4,7 +4,6 @@ import { type PruneContext, type PrunedBlock, prunedBlockOf } from '../../model/
 import { labelsOf, type Recorded } from '../../model/pruned/record.ts';
 import type { Task } from '../../model/task.ts';
 import { failedError } from '../../util/errors.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { accountsIn } from './departures.ts';
 
 /** Warns, or throws PlayError `failed`. @param end the block's last task */
@@ -16,7 +15,7 @@ export function checkConsent(
   const { name, maxRemoved } = prunedBlockOf(end) as PrunedBlock;
   const [resources, accounts, limit] = [resourcesOf(removed), accountsIn(removed), maxRemoved ?? 1];
   const counted = resources.filter(([, { want }]) => !accounts.includes(want['user']));
-  const [most = []] = [...groupBy(counted, kindOf).values()].sort((a, b) => b.length - a.length);
+  const [most = []] = [...Map.groupBy(counted, kindOf).values()].sort((a, b) => b.length - a.length);
   const foreign = resources.filter(([, record]) => record.host !== host);
   const report = (what: string, otherwise: string, effect: ReturnType<typeof consent>) => {
     const next = `check the list; if that is intended, add --confirm-removal ${name}, apply a plan that shows it, or ${otherwise}`;

@@ -1,7 +1,6 @@
 import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
 import type { TaskType } from '../../model/task.ts';
-import { getOrInsert } from '../../util/get-or-insert.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { accountsOf, validateAttributes } from '../files/support/attributes.ts';
 import { validateBackup } from '../files/support/backup.ts';
@@ -51,7 +50,9 @@ const sources = perRun(() => new WeakMap<TreeWant, readonly SourceEntry[]>());
 
 /** The entries as they were first read: a run sends exactly what it compared. */
 function sourceOf(want: TreeWant): readonly SourceEntry[] {
-  return getOrInsert(sources(), want, () => readTree(want.source, excluder(want.exclude), want.decrypt));
+  return sources().getOrInsertComputed(want, () =>
+    readTree(want.source, excluder(want.exclude), want.decrypt),
+  );
 }
 
 function refuseExposure({ found }: TreeState, want: TreeWant): void {

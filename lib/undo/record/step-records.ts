@@ -10,7 +10,6 @@ import type { RecordPlace } from '../../model/resources/undo.ts';
 import type { Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import type { PlayError } from '../../util/errors.ts';
-import { getOrInsert } from '../../util/get-or-insert.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { LoginGuard, replaceLogin } from '../confirmed/login-guard.ts';
@@ -81,7 +80,7 @@ export class StepRecords {
         isGuarded(each, host.loginUser, this.#step.isSelfContained),
       );
       if (guarded.length === 0) return recorded;
-      const guard = getOrInsert(this.#guards, on, () => new LoginGuard(this.#step, on));
+      const guard = this.#guards.getOrInsertComputed(on, () => new LoginGuard(this.#step, on));
       return { ...options, recording: guard.around(guarded, this.#phase, recorded.recording) };
     }
     const risky = changing.find((change) => canAffectLogin(change, host.loginUser));

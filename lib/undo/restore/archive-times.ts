@@ -2,7 +2,6 @@
 // so it needs its old time back. Otherwise, the next extraction would reject it as a local change.
 import { basename, dirname } from 'node:path/posix';
 import { STAMP } from '../../tasks/transfers/replace-tree.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { hasSameContent, typeOf } from '../store/parse-snapshot.ts';
 import type { PathDifference } from './differences.ts';
@@ -23,8 +22,8 @@ export function archiveTimeCalls(paths: readonly PathDifference[]): readonly Scr
   const members = paths
     .filter(({ path, original, isReplaced }) => basename(path) === STAMP && original && isReplaced)
     .flatMap(unchangedMembers);
-  const calls = [...groupBy(members, ({ directory }) => directory)].flatMap(([directory, siblings]) =>
-    [...groupBy(siblings, ({ time }) => time)].map(
+  const calls = [...Map.groupBy(members, ({ directory }) => directory)].flatMap(([directory, siblings]) =>
+    [...Map.groupBy(siblings, ({ time }) => time)].map(
       ([time, some]) => sh`restore_times ${directory} ${time} ${some.map(({ row }) => row)} 2>/dev/null || :`,
     ),
   );

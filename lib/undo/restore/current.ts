@@ -4,7 +4,6 @@ import { posix } from 'node:path';
 import { defineFact, type Fact } from '../../model/fact.ts';
 import { parentsOf } from '../../model/resources/resource.ts';
 import { portions } from '../../tasks/files/support/joint-paths.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { parseSnapshot, type Snapshot, typeOf } from '../store/parse-snapshot.ts';
 import { defineSnapshot, defineValue, LISTS } from '../store/snapshot.ts';
@@ -122,7 +121,7 @@ function parse(all: readonly string[]): Current {
   });
   return {
     ...parseSnapshot(all),
-    children: groupBy(rows('child'), (path) => posix.dirname(path)),
+    children: Map.groupBy(rows('child'), (path) => posix.dirname(path)),
     laterFiles: new Map(byPath('later').map(([path, mode]) => [path, Number.parseInt(mode, 8)])),
     interrupted: new Set(rows('interrupted')),
     failureMarkers: new Set(rows('failed')),

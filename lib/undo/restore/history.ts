@@ -3,7 +3,6 @@
 import { isPruningRecord } from '../../model/flow/pruning.ts';
 import { parentsOf } from '../../model/resources/resource.ts';
 import { RECORDS_UPDATE } from '../../model/results/events.ts';
-import { groupBy } from '../../util/group-by.ts';
 import type { StoredHandler, StoredValue } from '../store/format.ts';
 import { handlerId, inRunOrder } from '../store/handler-order.ts';
 import { hasSameAttributes, hasSameContent, type Node, typeOf } from '../store/parse-snapshot.ts';
@@ -85,7 +84,7 @@ export function historyOf(store: string, attempts: readonly Records[]): History 
   const entries = attempts.flatMap((each) => each.entries);
   const files = new Set(attempts.flatMap((each) => each.files));
   const tasks = entries.map(tasksOf);
-  const edits = groupBy(
+  const edits = Map.groupBy(
     entries.flatMap((entry, at) => pathEdits(entry, tasks[at] ?? [])),
     ({ path }) => path,
   );
@@ -98,7 +97,7 @@ export function historyOf(store: string, attempts: readonly Records[]): History 
     handlers: [...inRunOrder(entries.map(({ about }) => about)), ...checks],
     checks,
     paths: [...edits.values()].flatMap((some) => pathHistory(some, files) ?? []),
-    values: groupBy(
+    values: Map.groupBy(
       tasks.flat().flatMap((task) => valueEdits(task, files)),
       ({ key }) => key,
     ),

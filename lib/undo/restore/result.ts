@@ -1,6 +1,5 @@
 // Tells what a rollback has restored and what remains, from the state of the host after it.
 import { failedError, PlayError } from '../../util/errors.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { isApart } from './actions.ts';
 import { failedCommands } from './commands.ts';
 import type { Current } from './current.ts';
@@ -67,7 +66,7 @@ export function resultOf(host: string, plan: Plan, after?: Current): UndoResult 
 }
 
 function lostHardLinks({ restored }: Plan): readonly string[] {
-  const byInode = groupBy(pathsIn(restored).filter(isApart), ({ original }) => original?.inode ?? '');
+  const byInode = Map.groupBy(pathsIn(restored).filter(isApart), ({ original }) => original?.inode ?? '');
   return [...byInode.values()]
     .flatMap((names) => names.filter(({ original }) => names.length < (original?.links ?? 1)))
     .map(({ path }) => `all hard links of ${path}: it is restored as a separate file`);

@@ -1,5 +1,4 @@
 // A timer protects a rollback only if the disks also have space for the timer's records, and for reverting the rollback.
-import { groupBy } from '../../util/group-by.ts';
 import { actionsOf } from './actions.ts';
 import { type Plan, type PlanOptions, planOf } from './plan.ts';
 import { timerSeconds } from './protection.ts';
@@ -16,7 +15,7 @@ const NO_SPACE =
 export function withSpaceForTimer(plan: Plan, options: PlanOptions): Plan {
   const needsTimer = (some: Plan) => timerSeconds(some, actionsOf(some), options.force) !== undefined;
   if (plan.restored.length === 0 || !needsTimer(plan) || hasSpace(plan)) return plan;
-  const byEntry = groupBy(plan.restored, ({ tasks }) => String(tasks[0]?.at));
+  const byEntry = Map.groupBy(plan.restored, ({ tasks }) => String(tasks[0]?.at));
   const risky = [...byEntry.values()].filter((restored) => needsTimer({ ...plan, restored })).flat();
   // Each call excludes at least one more change, so the recursion ends.
   const excluded = new Map(options.excluded);

@@ -1,5 +1,4 @@
 import { mergeOrders } from '../../model/handler-order.ts';
-import { groupBy } from '../../util/group-by.ts';
 import type { Script } from '../../util/sh.ts';
 import type { StoredHandler } from './format.ts';
 
@@ -17,11 +16,11 @@ export function inRunOrder<T extends AnyHandler>(
     readonly repeats: readonly T[];
   }[],
 ): readonly T[] {
-  const phases = [...groupBy(entries, ({ phase }) => phase).values()].map((some) => [
+  const phases = [...Map.groupBy(entries, ({ phase }) => phase).values()].map((some) => [
     ...some.flatMap(({ repeats }) => repeats),
     ...some.flatMap(({ handlers }) => handlers).sort((a, b) => (a.rank ?? 0) - (b.rank ?? 0)),
   ]);
-  const byId = groupBy(phases.flat(), handlerId);
+  const byId = Map.groupBy(phases.flat(), handlerId);
   const lastMentions = (list: readonly T[]) => [...new Set(list.map(handlerId).reverse())].reverse();
   const { names } = mergeOrders([
     ...lastMentions(phases.flat()).map((id) => [id]),

@@ -81,7 +81,7 @@ describe('a long list that several hosts share', () => {
   });
 
   it('gives each host its own copy, with the defaults of its schema', () => {
-    const [schema, cache] = [schemaWith(1), new WeakMap()];
+    const [schema, cache] = [schemaWith(1), new WeakMap<object, never>()];
     const list = Array.from({ length: 200 }, () => ({}));
     const firstItem = (of: VarsSchema): object => Object(checkValues(of, { list }, cache).values['list'])[0];
     for (let host = 0; host < 3; host += 1) {

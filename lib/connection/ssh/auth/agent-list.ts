@@ -1,5 +1,4 @@
 import { connect } from 'node:net';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { Reader } from './wire.ts';
 
@@ -49,7 +48,7 @@ const ofRun = perRun(() => ({
 
 /** The time of the run's first login, and the keys that the agent had then. Call it before each login. */
 export async function firstLogin(agent: string | undefined) {
-  return { at: ofRun().at, keys: await getOrInsert(ofRun().agents, agent, () => keysOf(agent)) };
+  return { at: ofRun().at, keys: await ofRun().agents.getOrInsertComputed(agent, () => keysOf(agent)) };
 }
 
 function identitiesIn(answer: Buffer): readonly Identity[] {

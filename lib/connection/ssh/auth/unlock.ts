@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
 import type { AskSecret } from '../../definition.ts';
 import type { Wanted } from '../config/settings.ts';
@@ -54,7 +53,7 @@ type KeyState = 'open' | 'locked' | 'unusable';
 
 /** Whether a private key is encrypted, without loading the SSH library. */
 function stateOf(file: string, { keyStates }: SshRun): KeyState {
-  return getOrInsert(keyStates, file, () => readState(file));
+  return keyStates.getOrInsertComputed(file, () => readState(file));
 }
 
 function readState(file: string): KeyState {

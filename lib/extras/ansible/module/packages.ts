@@ -4,7 +4,6 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { deflateSync } from 'node:zlib';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import type { Module } from '../catalog/module.ts';
 import { findAnsible } from '../installation.ts';
@@ -34,7 +33,7 @@ export const corePackage: () => Package = perRun(() => {
 
 /** @throws PlayError `input` if the module needs a collection that is not installed */
 export function modulePackage(module: Module): Package {
-  return getOrInsert(ofModules(), module, () => {
+  return ofModules().getOrInsertComputed(module, () => {
     // A module that starts itself again in another Python passes on only this folder.
     const extend = (path: string) =>
       `import os\n__path__.append(os.path.join(__path__[0], '${'../'.repeat(path.split('/').length + 1)}${corePackage().key}/${path}'))\n`;

@@ -4,7 +4,6 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { inputError } from '../../../util/errors.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { checkYamlLimits } from '../../../util/yaml-limits.ts';
 import type { Module } from '../catalog/module.ts';
@@ -98,7 +97,7 @@ function isInCore(core: string, name: string): boolean {
 }
 
 function redirectsIn(file: string): Redirects {
-  return getOrInsert(routings(), file, () => {
+  return routings().getOrInsertComputed(file, () => {
     // The whole file can have thousands of entries.
     const section = /^( +)module_utils:.*(?:\r?\n(?:\1 .*| *#.*| *$))*/m;
     const [text] = section.exec(existsSync(file) ? readFileSync(file, 'utf8') : '') ?? [];

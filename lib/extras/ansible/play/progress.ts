@@ -1,6 +1,5 @@
 import type { ExternalJob, ExternalTask } from '../../../model/external.ts';
 import { failedError, PlayError } from '../../../util/errors.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import type { ResultMessage, TaskMessage } from './messages.ts';
 import { messagesOf, outcomeOf } from './outcome.ts';
@@ -106,7 +105,7 @@ export class Progress {
   }
 
   #at(host: string): Position {
-    return getOrInsert(this.#positions, host, () => ({
+    return this.#positions.getOrInsertComputed(host, () => ({
       role: 0,
       title: '',
       lastHandlers: [],

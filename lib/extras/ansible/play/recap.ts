@@ -1,6 +1,5 @@
 import type { ExternalResult } from '../../../model/external.ts';
 import type { Status } from '../../../model/results/events.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import type { EndMessage, ResultMessage } from './messages.ts';
 
 /** The results that ts-play's recap has in another column than Ansible's recap. */
@@ -16,14 +15,14 @@ export class Recap {
 
   /** @param reported the status that ts-play has reported for the result */
   note({ host, status, result }: ResultMessage, reported: Status): void {
-    const differences = getOrInsert(this.#differences, host, () => []);
+    const differences = this.#differences.getOrInsertComputed(host, () => []);
     if (status === 'ignored' && result['changed'] === true) differences.push('ignored change');
     if (reported === 'unknown') differences.push(status === 'ok' ? 'unknown ok' : 'unknown skipped');
   }
 
   /** For a reachable host that was reported to Ansible as unreachable, such as a locked host. */
   noteRefusal(host: string): void {
-    getOrInsert(this.#differences, host, () => []).push('refused');
+    this.#differences.getOrInsertComputed(host, () => []).push('refused');
   }
 
   finish({ code, stats }: EndMessage): void {

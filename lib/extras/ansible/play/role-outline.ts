@@ -1,7 +1,6 @@
 import { basename, isAbsolute, join, resolve } from 'node:path';
 import type { Definitions } from '../../../model/external.ts';
 import { inputError, type Place, type PlayError } from '../../../util/errors.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { recall, store } from '../catalog/cache.ts';
@@ -45,15 +44,14 @@ const defined = perRun(() => new Map<RoleSearch, readonly Definitions[]>());
 
 /** Ansible is asked only if a file of the role has changed. @throws PlayError `input` if it can't load the role */
 export function outlineOf(search: RoleSearch, playbookFolder?: string): Outline {
-  return getOrInsert(known(), search, () =>
+  return known().getOrInsertComputed(search, () =>
     read(search, resolve(playbookFolder ?? search.folders[0] ?? '.')),
   );
 }
 
 /** Empty if Ansible can't load the role: its check reports that, unless `--role` leaves it out. */
 export function definitionsOf(search: RoleSearch, playbookFolder?: string): readonly Definitions[] {
-  return getOrInsert(
-    defined(),
+  return defined().getOrInsertComputed(
     search,
     () => orUndefined(() => outlineOf(search, playbookFolder).definitions) ?? [],
   );

@@ -1,6 +1,5 @@
 import type { Item } from '../../../report/record/item.ts';
 import type { Detail, PageStatus } from '../../../report/record/page-data.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 
 export interface Selection {
   /** Words that must all occur, in any text of a task. */
@@ -25,9 +24,9 @@ export function selected(items: readonly Item[], { text, statuses }: Selection):
 function finder(word: string): (item: Item) => boolean {
   const texts = new Map<string, boolean>();
   const details = new Map<Detail, boolean>();
-  const isInText = (text: string) => getOrInsert(texts, text, () => text.toLowerCase().includes(word));
+  const isInText = (text: string) => remembered(texts, text, () => text.toLowerCase().includes(word));
   const isInDetail = (detail: Detail) =>
-    getOrInsert(details, detail, () => textsOf(detail).some((text) => text.toLowerCase().includes(word)));
+    remembered(details, detail, () => textsOf(detail).some((text) => text.toLowerCase().includes(word)));
   return (item) =>
     isInText(item.host) ||
     isInText(item.title) ||
@@ -48,4 +47,11 @@ function textsOf({ changes = [], reason, error, preview, diff, output }: Detail)
     diff,
     output,
   ].filter((text) => text !== undefined);
+}
+
+/** Older browsers lack `getOrInsertComputed`. */
+function remembered<K>(known: Map<K, boolean>, key: K, test: () => boolean): boolean {
+  const result = known.get(key) ?? test();
+  known.set(key, result);
+  return result;
 }

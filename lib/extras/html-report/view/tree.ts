@@ -1,5 +1,4 @@
 import type { Item } from '../../../report/record/item.ts';
-import { groupBy } from '../../../util/group-by.ts';
 
 export const GROUPINGS = ['host', 'role'] as const;
 
@@ -63,7 +62,7 @@ export function rowsOf(
 }
 
 function groupsOf(items: readonly Item[], label: (item: Item) => string, prefix: string): readonly Group[] {
-  return [...groupBy(items, label)].map(([name, members]) => ({
+  return [...Map.groupBy(items, label)].map(([name, members]) => ({
     key: `${prefix}${name}`,
     label: name,
     items: members,

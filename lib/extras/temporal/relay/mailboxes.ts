@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { Client } from '@temporalio/client';
 import { attempts } from '../../../util/attempts.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { decoded, signalsOf } from '../client/history.ts';
 import { VERSION } from '../protocol.ts';
 import { CALL_MS, sdk } from '../sdk.ts';
@@ -48,7 +47,7 @@ export class Mailboxes implements MailServices {
   }
 
   async receive(workflowId: string, reader: Side): Promise<Message | Closing | false> {
-    const signals = getOrInsert(this.#readers, workflowId, () =>
+    const signals = this.#readers.getOrInsertComputed(workflowId, () =>
       signalsOf(this.#client, { workflowId, runId: undefined }, this.#ended.signal),
     );
     for (;;) {

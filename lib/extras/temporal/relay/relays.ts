@@ -4,7 +4,6 @@ import { writtenVar } from '../../../inventory/vars/templates.ts';
 import { orAborted } from '../../../util/abort.ts';
 import { attempts } from '../../../util/attempts.ts';
 import { PlayError, unreachableError } from '../../../util/errors.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { revealValue } from '../../../util/secrets/secret.ts';
 import { noWorker } from '../protocol.ts';
 import { RelayedConnections } from './connections.ts';
@@ -40,7 +39,7 @@ export class Relays {
   async connect(queue: string, host: string, vars: Vars, signal?: AbortSignal): Promise<Connection> {
     for (;;) {
       const relay = await orAborted(
-        getOrInsert(this.#zones, queue, () => this.#waitForRelay(queue)),
+        this.#zones.getOrInsertComputed(queue, () => this.#waitForRelay(queue)),
         signal,
       );
       try {

@@ -7,7 +7,6 @@ import type { Task } from '../../../model/task.ts';
 import { CONTROLLER } from '../../../run/prepare/hosts-of.ts';
 import { Cause } from '../../../util/cause.ts';
 import { failedError } from '../../../util/errors.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { runSources } from '../../../util/run-sources.ts';
 import { digest } from '../fingerprint.ts';
 import type { Checkpoint } from './attempt.ts';
@@ -41,7 +40,7 @@ export class BuildOutput {
       this.#rejectOutdated(step.includes(task) ? step.slice(step.indexOf(task)) : [task], host);
     if (!isUnrepeatedBuild(task, host)) return work();
     const sharedTitle = task.title.replaceAll(host, '');
-    if (getOrInsert(this.#observedOn, sharedTitle, () => host) !== host) return work();
+    if (this.#observedOn.getOrInsertComputed(sharedTitle, () => host) !== host) return work();
     const before = [...runSources()].map((path) => [path, lastChange(path)] as const);
     const outcome = await work();
     for (const [path, earlier] of before) {

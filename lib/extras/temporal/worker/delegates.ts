@@ -5,7 +5,6 @@ import type { Held } from '../../../host/commands.ts';
 import { defineAlive } from '../../../host/lease/apply-record.ts';
 import type { HostSession } from '../../../host/session.ts';
 import { failedError } from '../../../util/errors.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { type Script, sh } from '../../../util/sh.ts';
 import { digest } from '../fingerprint.ts';
 import type { Identity } from './attempt.ts';
@@ -56,7 +55,10 @@ export class Delegates {
 
   /** Calls `work` while no other part runs a task on the host. */
   async inTurn<T>(host: string, session: HostSession, work: () => Promise<T>): Promise<T> {
-    const entry = getOrInsert(this.#held, host, () => ({ users: 0, taking: this.#take(host, session) }));
+    const entry = this.#held.getOrInsertComputed(host, () => ({
+      users: 0,
+      taking: this.#take(host, session),
+    }));
     entry.users += 1;
     let held: Held | undefined;
     try {

@@ -11,7 +11,6 @@ import type { RoleUse } from '../../../model/role.ts';
 import type { Task } from '../../../model/task.ts';
 import { hasTrait } from '../../../model/type-traits.ts';
 import { filePlace, inputError, type PlayError } from '../../../util/errors.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { LIMITS } from '../../../util/limits.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { runSources } from '../../../util/run-sources.ts';
@@ -224,7 +223,7 @@ function sourcesOf(caller: string): string {
 }
 
 function codeOf(caller: string): Code {
-  return getOrInsert(scans(), caller, () => {
+  return scans().getOrInsertComputed(caller, () => {
     const { code, literals } = scan(sourcesOf(caller));
     const holes = literals.flatMap(({ at, raw }, index): Code['holes'] => {
       const rest = code.slice(at + raw.length, at + raw.length + 4);
@@ -241,7 +240,7 @@ function codeOf(caller: string): Code {
 
 /** The text of a local file. Empty if it is too large or unreadable; a task that needs the file reports that. */
 export function sourceOf(file: string): string {
-  return getOrInsert(sources(), file, () => {
+  return sources().getOrInsertComputed(file, () => {
     try {
       const stats = statSync(file);
       return stats.isFile() && stats.size <= LIMITS.editedFile ? readFileSync(file, 'utf8') : '';

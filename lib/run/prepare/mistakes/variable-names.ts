@@ -7,7 +7,6 @@ import { extraVarPlace, noExtraVars } from '../../../inventory/vars/extra-vars.t
 import { writtenVar } from '../../../inventory/vars/templates.ts';
 import { nestedValues } from '../../../model/mistakes/nested-values.ts';
 import type { CodedWarn } from '../../../model/results/warning.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { runSources } from '../../../util/run-sources.ts';
 import { scan } from '../../../util/text/literals.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
@@ -76,16 +75,18 @@ export class VariableUsage {
   isUsed(name: string, mayRender = true): boolean {
     if (RESERVED.test(name) || this.#isInCode(name)) return true;
     const { hosts, playbookFolder = processPath('.') } = this.#inventory;
-    return getOrInsert(this.#inJinja, mayRender, () =>
-      wordsIn([
-        ...[...runSources(), ...(mayRender ? templatesAndVars(playbookFolder) : [])].map(sourceOf),
-        ...[...hosts.values()]
-          .flatMap(({ vars }) => Object.keys(vars).map((each) => writtenVar(vars, each)))
-          .flatMap(({ value, template }) =>
-            template ? nestedValues(value).filter((part) => typeof part === 'string') : [],
-          ),
-      ]),
-    ).has(name);
+    return this.#inJinja
+      .getOrInsertComputed(mayRender, () =>
+        wordsIn([
+          ...[...runSources(), ...(mayRender ? templatesAndVars(playbookFolder) : [])].map(sourceOf),
+          ...[...hosts.values()]
+            .flatMap(({ vars }) => Object.keys(vars).map((each) => writtenVar(vars, each)))
+            .flatMap(({ value, template }) =>
+              template ? nestedValues(value).filter((part) => typeof part === 'string') : [],
+            ),
+        ]),
+      )
+      .has(name);
   }
 }
 

@@ -1,6 +1,5 @@
 // The variables by which Ansible describes a play and its run.
 import type { InventoryHost, Vars } from '../../../inventory/inventory.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import type { RunOptions } from '../../options.ts';
 import type { PlannedPlay } from '../plan.ts';
 
@@ -15,7 +14,7 @@ export function runVars(
   { check = false }: RunOptions,
   failed?: () => readonly string[],
 ): Vars {
-  const all = getOrInsert(hostNames, planned, () => planned.hosts.map(({ name }) => name));
+  const all = hostNames.getOrInsertComputed(planned, () => planned.hosts.map(({ name }) => name));
   const active = (names: readonly string[]) => {
     readers.add(planned);
     const removed = new Set(failed?.());

@@ -5,7 +5,6 @@ import { inferSchema } from '../../../model/vars/infer-schema.ts';
 import type { RoleSource } from '../../../model/vars/role-source.ts';
 import type { Schema } from '../../../model/vars/schema.ts';
 import { mapParts } from '../../../model/vars/schema-parts.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { allFiles } from './role-files.ts';
 
@@ -20,7 +19,7 @@ const known = perRun(() => new WeakMap<RoleSource, ReadonlyMap<string, Schema>>(
 
 /** The schema of each variable in a role's files. */
 export function typesInFiles(source: RoleSource): ReadonlyMap<string, Schema> {
-  return getOrInsert(known(), source, () =>
+  return known().getOrInsertComputed(source, () =>
     typesOf(
       allFiles(source).flatMap(({ entries, mentioned }) => [
         ...mentioned.map((name) => [name, null] as const),

@@ -16,7 +16,6 @@ import type { RoleUse } from '../../../model/role.ts';
 import { maskedHost, valueForCode, varsForCode } from '../../../model/vars/decrypted-vars.ts';
 import type { VarsSchema } from '../../../model/vars/schema.ts';
 import type { Place } from '../../../util/errors.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { revealValue } from '../../../util/secrets/secret.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import { RunSelection } from '../selection.ts';
@@ -70,13 +69,13 @@ export class HostViews {
     const { varsFiles } = play;
     this.#offsets.set(play, new Map(hosts.map(({ name }) => [name, this.#uses.get(name)?.length ?? 0])));
     for (const { name } of varsFiles ? hosts : [])
-      for (const use of roles) getOrInsert(this.#varsFiles, use, () => new Map()).set(name, varsFiles);
+      for (const use of roles) this.#varsFiles.getOrInsertComputed(use, () => new Map()).set(name, varsFiles);
     for (const { name } of hosts) this.#uses.set(name, [...(this.#uses.get(name) ?? []), ...roles]);
     this.#settings.clear();
   }
 
   of(host: InventoryHost): HostView {
-    return getOrInsert(this.#counted, host, () => this.counting(this.#plain(host)));
+    return this.#counted.getOrInsertComputed(host, () => this.counting(this.#plain(host)));
   }
 
   /** Lets a host count {@link reads}. Its variables stay ordinary objects, because `structuredClone` rejects a proxy. */
@@ -101,7 +100,7 @@ export class HostViews {
 
   #addPlain(host: InventoryHost): HostView {
     const vars = this.#withNotedReads(host.vars);
-    return getOrInsert(this.#known, host, () => ({
+    return this.#known.getOrInsertComputed(host, () => ({
       name: host.name,
       // A getter, so that an address with a template is an error only if it is used.
       get address() {
@@ -128,7 +127,7 @@ export class HostViews {
 
   /** A host with its variables for one role. */
   withVars(host: InventoryHost, vars: CheckedVars): RoleHost<CheckedVars> {
-    const copy = getOrInsert(this.#copies, host, () => ({ ...this.#plain(host) }));
+    const copy = this.#copies.getOrInsertComputed(host, () => ({ ...this.#plain(host) }));
     return { ...copy, vars: varsForCode(this.#withNotedReads(vars)) };
   }
 
@@ -194,7 +193,7 @@ export class HostViews {
   #addSettings({ name }: InventoryHost, schema: VarsSchema): Settings {
     const uses = (this.#uses.get(name) ?? []).filter((use) => use.schema === schema);
     const settings = { uses, values: new Map() };
-    getOrInsert(this.#settings, schema, () => new Map()).set(name, settings);
+    this.#settings.getOrInsertComputed(schema, () => new Map()).set(name, settings);
     return settings;
   }
 

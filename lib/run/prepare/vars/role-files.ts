@@ -13,7 +13,6 @@ import { localSources } from '../../../model/validate-task.ts';
 import type { FileChoice, RoleSource } from '../../../model/vars/role-source.ts';
 import { inputError, messageOf, PlayError } from '../../../util/errors.ts';
 import { entriesOf } from '../../../util/files/folders.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { runSources } from '../../../util/run-sources.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
@@ -49,7 +48,7 @@ export function roleFiles(source: RoleSource | undefined): RoleFiles {
   if (source?.files === undefined) return NONE;
   const { defaults, vars } = source.files;
   const layers = (choices: readonly FileChoice[]) => choices.map((choice) => layerOf(choice, source));
-  return getOrInsert(roles(), source, () => ({ defaults: layers(defaults), vars: layers(vars) }));
+  return roles().getOrInsertComputed(source, () => ({ defaults: layers(defaults), vars: layers(vars) }));
 }
 
 /** All files that a role may read. */
@@ -111,7 +110,7 @@ function matching(path: string): readonly string[] {
 
 /** Reads a file or a folder. @param kind with `play`, it may be encrypted */
 export function readFile(path: string, kind: RoleSource['kind']): VarsFile {
-  return getOrInsert(files(), path, () =>
+  return files().getOrInsertComputed(path, () =>
     statSync(path).isDirectory() ? readFolder(path, kind) : parse(path, kind),
   );
 }

@@ -13,7 +13,6 @@ import type { Schema } from '../../../model/vars/schema.ts';
 import { jsonType, membersOf } from '../../../model/vars/schema-parts.ts';
 import { FALSE_WORD, falseTexts } from '../../../template/false-text.ts';
 import { filePlace } from '../../../util/errors.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
 import { isInRun } from '../../../util/run-scope.ts';
 import { isQuantityName } from '../../../util/text/quantity.ts';
@@ -102,7 +101,7 @@ class TextTypes {
 
   /** The values that the playbook and the files of its plays and roles give to a variable. */
   inPlaybook(name: string): readonly unknown[] {
-    return getOrInsert(this.#values, name, () =>
+    return this.#values.getOrInsertComputed(name, () =>
       this.#plays.flatMap((play) => {
         const roles = rolesOf(play);
         const sources = [playFiles(play), ...roles.map(({ source }) => source)];

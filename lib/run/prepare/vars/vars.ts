@@ -18,7 +18,6 @@ import {
   type ValueProblem,
 } from '../../../model/vars/values.ts';
 import { filePlace, inputError, type Place, type PlayError } from '../../../util/errors.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
 import { isInRun, perRun } from '../../../util/run-scope.ts';
 import { decryptedValue, isDecrypted, originOf } from '../../../util/secrets/decrypted-secret.ts';
@@ -320,8 +319,8 @@ const reporters = perRun(() => new WeakMap<InventoryHost, Map<Schema, string>>()
 function reportingRole({ role, host }: Reading, name: string): string {
   const schema = role.schema.properties[name];
   if (schema === undefined || role.given[name] !== undefined || role.source?.files) return role.name;
-  const known = getOrInsert(reporters(), host, () => new Map());
-  return getOrInsert(known, schema, () => role.name);
+  const known = reporters().getOrInsertComputed(host, () => new Map());
+  return known.getOrInsertComputed(schema, () => role.name);
 }
 
 /** The place of the wrong part of a value. */

@@ -3,7 +3,6 @@ import type { ExternalJob, ExternalTask, LoginVars } from '../../../model/extern
 import type { RecordPlace } from '../../../model/resources/undo.ts';
 import type { Task } from '../../../model/task.ts';
 import { asPlayError } from '../../../util/errors.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { sh } from '../../../util/sh.ts';
 import { externalHost } from '../../prepare/hosts-of.ts';
@@ -190,7 +189,7 @@ export class ExternalTasks {
   }
 
   #traceOf(host: string): Trace {
-    return getOrInsert(this.#traces, host, () => ({ begun: new Set(), changed: new Set(), last: 0 }));
+    return this.#traces.getOrInsertComputed(host, () => ({ begun: new Set(), changed: new Set(), last: 0 }));
   }
 
   /** Lets `ts-play undo` name the role among the things that it can't take back. */

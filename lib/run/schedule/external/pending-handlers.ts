@@ -1,7 +1,6 @@
 // Ansible's handlers have no markers on the hosts, so the journal keeps them for `resume`.
 import type { RunEvent } from '../../../model/results/events.ts';
 import { failedError } from '../../../util/errors.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { earlierRuns } from '../../prepare/earlier-runs.ts';
 import type { Running } from '../running.ts';
@@ -10,7 +9,7 @@ const byPlay = perRun(() => new Map<string, Map<string, readonly string[]>>());
 
 /** The pending handlers of a play, by host. */
 export const pendingIn = (play: string) =>
-  getOrInsert(byPlay(), play, () => new Map<string, readonly string[]>());
+  byPlay().getOrInsertComputed(play, () => new Map<string, readonly string[]>());
 
 /** Emits events, and adds the host's pending handlers to those of results. */
 export const withPending = (running: Running) => (event: RunEvent) => {

@@ -1,7 +1,6 @@
 // A play can begin with delegated tasks that create a host or wait for it. That host logs in at its first own task.
 import { isLoss } from '../../../connection/renewable.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { plannedStepsOf } from '../../prepare/steps/planned-step.ts';
 import { type Preview, previewOf } from '../../prepare/steps/preview.ts';
 import type { PlayBatch } from '../play-batch.ts';
@@ -23,7 +22,7 @@ export async function logInOrDefer(host: InventoryHost, batch: PlayBatch): Promi
 export async function canDefer(host: InventoryHost, batch: PlayBatch): Promise<boolean> {
   const { maxFailed, ignoreUnreachable } = batch.planned.play;
   if (maxFailed !== undefined || ignoreUnreachable) return false;
-  const steps = (await getOrInsert(previews, batch, () => stepsOf(batch))).filter(({ plannedStep }) =>
+  const steps = (await previews.getOrInsertComputed(batch, () => stepsOf(batch))).filter(({ plannedStep }) =>
     plannedStep.includes(host),
   );
   const [first = host.name] = steps.flatMap(({ plannedStep, firstTargets }) => {

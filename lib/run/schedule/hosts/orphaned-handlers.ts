@@ -8,8 +8,6 @@ import type { FailedTurns } from '../../../model/handler-turns.ts';
 import { inMarkerFolders } from '../../../model/host-state.ts';
 import type { Listener, RunEvent } from '../../../model/results/events.ts';
 import type { Task } from '../../../model/task.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
-import { groupBy } from '../../../util/group-by.ts';
 import { lines, sh } from '../../../util/sh.ts';
 import { sha256Of } from '../../../util/sha256.ts';
 import { type Named, originOf } from './block-origin.ts';
@@ -62,9 +60,9 @@ export class OrphanedHandlers {
       script: lines(reportMarkers, others.script),
       onNotice: (text) => {
         if (!text.startsWith('marker ')) return others.onNotice(text);
-        const known = getOrInsert(this.#pending, host, () => new Map<string, Pending>());
+        const known = this.#pending.getOrInsertComputed(host, () => new Map<string, Pending>());
         for (const marker of readMarkers(text.slice('marker '.length))) {
-          getOrInsert(known, marker.path, () => marker);
+          known.getOrInsertComputed(marker.path, () => marker);
           turns.add(host, marker);
         }
       },
@@ -73,10 +71,10 @@ export class OrphanedHandlers {
 
   /** Compares the markers of a host with the tasks and handlers of a step that has run. */
   addStep(step: StepOfHost, tasks: readonly Task[], selected: readonly Task[], isOk: boolean): void {
-    getOrInsert(this.#roles, step.host, () => new Set<string>()).add(step.role);
+    this.#roles.getOrInsertComputed(step.host, () => new Set<string>()).add(step.role);
     if (!isOk) this.#failed.add(step.host);
     if (this.#pending.size === 0) return;
-    for (const [host, own] of groupBy(tasks, ({ options }) => options.on ?? step.host))
+    for (const [host, own] of Map.groupBy(tasks, ({ options }) => options.on ?? step.host))
       this.#compare({ ...step, host }, own, selected);
   }
 

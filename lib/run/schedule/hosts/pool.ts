@@ -14,7 +14,6 @@ import type { Listener } from '../../../model/results/events.ts';
 import { pendingTimers } from '../../../undo/confirmed/pending.ts';
 import { customStore } from '../../../undo/store/location.ts';
 import { asPlayError, type PlayError, unreachableError } from '../../../util/errors.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { recordPrintedOutput } from '../../../util/secrets/printed-output.ts';
 import type { Redactor } from '../../../util/secrets/redact.ts';
 import { revealValue, type Secret } from '../../../util/secrets/secret.ts';
@@ -112,7 +111,7 @@ export class Pool {
     // A change through another login may have created the user.
     if (this.#failed.get(loginKey(host)) !== this.changes(host.name)) this.allowRetry(host);
     const key = `${loginKey(host)}${become?.user ?? ''}\n${branch && this.#shellNumber(host, branch)}`;
-    return getOrInsert(this.#sessions, key, () => this.#open(host, become, onOpening));
+    return this.#sessions.getOrInsertComputed(key, () => this.#open(host, become, onOpening));
   }
 
   /** If this login has failed, makes the next session try it again. */
@@ -228,7 +227,7 @@ export class Pool {
   }
 
   #shellNumber({ name }: InventoryHost, branch: string): number {
-    const known = getOrInsert(this.#branches, name, () => []);
+    const known = this.#branches.getOrInsertComputed(name, () => []);
     if (!known.includes(branch)) known.push(branch);
     return known.indexOf(branch) % BRANCH_SHELLS;
   }
@@ -241,7 +240,7 @@ export class Pool {
   ): Promise<HostSession> {
     const { emit, redactor, author, sudoPassword, run, onSession, beforeChange } = this.#options;
     const first = !this.#used.has(host.name);
-    const shared = getOrInsert(this.#used, host.name, newShared);
+    const shared = this.#used.getOrInsertComputed(host.name, newShared);
     const started = performance.now();
     if (first) emit({ type: 'connecting', host: host.name });
     const connection = await this.#connection(host);
@@ -324,7 +323,7 @@ export class Pool {
         const opened = new RenewableConnection(first, renewal);
         this.attempts.succeeded += 1;
         this.#deferred.delete(host.name);
-        getOrInsert(this.#logins, host.name, () => []).push(opened);
+        this.#logins.getOrInsertComputed(host.name, () => []).push(opened);
         return opened;
       })
       .finally(() => {

@@ -10,7 +10,6 @@ import type { Listener } from '../../../model/results/events.ts';
 import type { WarningCode } from '../../../model/results/warning-codes.ts';
 import type { Task } from '../../../model/task.ts';
 import { failedError } from '../../../util/errors.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { inventoryOption } from '../../../util/inventory-option.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
 import { lines, quote, sh } from '../../../util/sh.ts';
@@ -57,7 +56,7 @@ export class PrunedBlocks {
   readonly #hosts = new Map<string, HostBlocks>();
 
   of(host: string): HostBlocks {
-    return getOrInsert(this.#hosts, host, () => new HostBlocks());
+    return this.#hosts.getOrInsertComputed(host, () => new HostBlocks());
   }
 
   /** Adds the search for blocks to the notices of a session, so that it costs no round trip. */

@@ -9,7 +9,6 @@ import type { RoleUse } from '../../../model/role.ts';
 import type { Task } from '../../../model/task.ts';
 import type { StepRecords } from '../../../undo/record/step-records.ts';
 import { inputError } from '../../../util/errors.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import type { Target } from '../../predict/basis.ts';
 import { becomeUser, canBecome } from '../../prepare/become.ts';
 import { namedHost } from '../../prepare/hosts-of.ts';
@@ -21,7 +20,7 @@ const indexes = new WeakMap<PlannedPlay['hosts'], ReadonlyMap<string, InventoryH
 
 /** The hosts of a play. All batches share the map. */
 export function hostsByName({ hosts }: PlannedPlay): ReadonlyMap<string, InventoryHost> {
-  return getOrInsert(indexes, hosts, () => new Map(hosts.map((host) => [host.name, host])));
+  return indexes.getOrInsertComputed(hosts, () => new Map(hosts.map((host) => [host.name, host])));
 }
 
 /** The shells of the hosts, as one play uses them. */

@@ -1,5 +1,4 @@
 // Reads the labels of Traefik's Docker provider. Their keys are not case-sensitive.
-import { groupBy } from '../../../util/group-by.ts';
 import { type ByName, type Inspected, labelOf } from '../rows.ts';
 
 export type Labels = ByName<string>;
@@ -13,7 +12,7 @@ function objectsOf(labels: Labels): ReadonlyMap<string, Labels> {
     return object && setting ? { object, entry: [setting, value] as const } : [];
   });
   return new Map(
-    [...groupBy(settings, ({ object }) => object)].map(([object, all]) => [
+    [...Map.groupBy(settings, ({ object }) => object)].map(([object, all]) => [
       object,
       Object.fromEntries(all.map(({ entry }) => entry).sort()),
     ]),

@@ -1,5 +1,4 @@
 // What a rolling release does before it reports an error.
-import { groupBy } from '../../../util/group-by.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import { readRow } from '../docker.ts';
 import { EXPLAINED } from '../failure.ts';
@@ -85,7 +84,7 @@ export function defineWayBack({ services, details }: Project): Script {
   const tags = services
     .filter(({ name }) => details.rolling?.some((each) => each.name === name))
     .map(({ image, imageId }) => imageId !== undefined && sh`docker tag ${imageId} ${image}`);
-  const mounts = [...groupBy(details.staleMounts, ({ service }) => service)].map(([service, all]) => {
+  const mounts = [...Map.groupBy(details.staleMounts, ({ service }) => service)].map(([service, all]) => {
     const files = [...new Set(all.map(({ source }) => source))].join(', ');
     return sh`! has "$again" ${service} || printf %s ${`; until undo, the old containers of ${service} read the changed files ${files}`}`;
   });

@@ -1,7 +1,6 @@
 // Writes many small files with a few programs. Like `replaceFile`, it checks and syncs each new file before it renames it.
 import { posix } from 'node:path';
 import type { JointApply } from '../../../model/task.ts';
-import { groupBy } from '../../../util/group-by.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import { escapeBytes } from '../../../util/text/bytes.ts';
 import { besideName } from '../../support/paths.ts';
@@ -43,7 +42,7 @@ export function jointWrite(
 /** Ends before its first change if anything is unusual, such as a link, or a file that has changed since its probe. */
 function script(items: readonly unknown[], around: (index: number, change: Script) => Script): Script {
   const writes = items as readonly Write[];
-  const folders = [...groupBy(writes, ({ path }) => posix.dirname(path))];
+  const folders = [...Map.groupBy(writes, ({ path }) => posix.dirname(path))];
   const stages = new Map(folders.map(([folder], i) => [folder, sh`"\${stage${i}}"`]));
   const stageOf = ({ path }: Write) => stages.get(posix.dirname(path)) ?? sh``;
   const candidate = (write: Write) => sh`${stageOf(write)}/${posix.basename(write.path)}`;
@@ -82,7 +81,7 @@ rm -rf -- ${words(writes.map(({ path }) => sh`${beside(path)}??????`))}`,
       return kept.length > 0 && sh`cp --attributes-only --preserve=mode,ownership,xattr -- ${kept} ${into}`;
     }),
     olds.length > 0 && areAsFound(candidates(olds)),
-    ...[...groupBy(writes, (write) => JSON.stringify(attributesOf(write))).values()].map(
+    ...[...Map.groupBy(writes, (write) => JSON.stringify(attributesOf(write))).values()].map(
       (some) => some[0] && setAttributes(candidates(some), attributesOf(some[0])),
     ),
     have(

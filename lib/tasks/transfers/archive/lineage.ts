@@ -1,6 +1,5 @@
 // Decides which of the archives in a shared directory may be earlier releases of a task's archive.
 import type { TaskOrigin } from '../../../model/task-origin.ts';
-import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { sha256Of } from '../../files/support/checksum.ts';
 import { hostPath } from '../../support/paths.ts';
@@ -59,7 +58,7 @@ export function lineageOf(
   { target, list, others }: TaskOrigin,
 ): Lineage {
   const directory = hostPath(want.to);
-  const inUse = getOrInsert(currentStamps(), `${target} ${directory}`, () => new Set<string>());
+  const inUse = currentStamps().getOrInsertComputed(`${target} ${directory}`, () => new Set<string>());
   if (current !== undefined) inUse.add(current);
   const neighbors = others
     .filter(({ type }) => type === 'archive')

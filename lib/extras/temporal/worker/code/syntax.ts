@@ -1,6 +1,5 @@
 // The syntax trees of a project, with enough scope analysis to follow a name to its declaration.
 import { readFileSync } from 'node:fs';
-import { getOrInsert } from '../../../../util/get-or-insert.ts';
 import { withBabel } from '../../../../util/tsconfig/transpile.ts';
 
 /** A node of Babel's syntax tree. */
@@ -70,7 +69,7 @@ export class Sources {
       const declaration = isDeclared && !isParameter ? parent : node;
       const [scope = node] = scopesOf(declaration);
       for (const name of isDeclared ? targetsOf(node).map(({ text }) => text) : ['default'])
-        getOrInsert(this.#bindings, name, () => []).push({ scope, declaration, isParameter });
+        this.#bindings.getOrInsertComputed(name, () => []).push({ scope, declaration, isParameter });
     }
   }
 
