@@ -10,7 +10,7 @@ import PQueue from 'p-queue';
 import type { PlayError } from '../../util/errors.ts';
 import { workingDirectory } from '../../util/working-directory.ts';
 import { orAborted } from '../abort.ts';
-import type { Connection, Exit } from '../connection.ts';
+import type { CommandOptions, Connection, Exit } from '../connection.ts';
 import { exitOf, shellLine } from '../remote-shell.ts';
 import { connectSpawned } from '../spawned.ts';
 import { firstLogin } from '../ssh/auth/agent-list.ts';
@@ -19,7 +19,6 @@ import { lostError } from '../ssh/loss.ts';
 import { withRetries } from '../ssh/retry.ts';
 import { type Askpass, makeAskpass } from './askpass.ts';
 import { isDropped, opensshError } from './errors.ts';
-import { withoutOwnMessage } from './own-message.ts';
 import { configuredValues, type OpensshTarget } from './target.ts';
 
 /** How many commands start at once: less than sshd's default MaxSessions, 10, of which the login uses one. */
@@ -218,4 +217,23 @@ function sharing(
       return closing;
     },
   };
+}
+
+/** What `ssh` prints on the command's stderr when it loses a connection, at any log level. */
+const LOSS =
+  /(?:(?:Connection to \S+ closed by remote host\.|(?:Read from remote host \S+|client_loop): [^\n]*)\r\n)+$/;
+
+/** A receiver for stderr that holds such a message back. `flush` passes it on: it was the command's own after all. */
+function withoutOwnMessage(receiver: CommandOptions['onStderr']) {
+  let held: Buffer = Buffer.alloc(0);
+  const flush = () => {
+    if (held.length > 0) receiver?.(held);
+  };
+  const onStderr = (chunk: Buffer) => {
+    const all = Buffer.concat([held, chunk]);
+    const at = LOSS.exec(all.toString('latin1'))?.index ?? all.length;
+    held = all.subarray(at);
+    if (at > 0) receiver?.(all.subarray(0, at));
+  };
+  return { onStderr, flush };
 }

@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { NodeSSH } from 'node-ssh';
 import type { Algorithms, Client } from 'ssh2';
@@ -6,7 +8,6 @@ import { orAborted } from '../abort.ts';
 import { algorithmsOf } from './algorithms.ts';
 import { parseCertificate } from './auth/certificate.ts';
 import type { Login } from './auth/login.ts';
-import { dial } from './dial.ts';
 import type { HostKeyCheck } from './host-keys/host-key.ts';
 import { certificateExchange } from './ssh2-internals/certificate-exchange.ts';
 import { tune } from './ssh2-internals/tuning.ts';
@@ -103,5 +104,35 @@ export async function attempt(
     throw new ConnectFailure(stage, error, limit.signal.aborted);
   } finally {
     clearTimeout(timer);
+  }
+}
+
+/**
+ * Opens the byte stream to the target's sshd. When the signal aborts first, a stream that opens later is closed.
+ */
+function dial(target: SshTarget, signal: AbortSignal): Promise<Duplex> {
+  if (!target.dial) return dialTcp(target, signal);
+  const dialled = target.dial(target.address, target.port);
+  return orAborted(dialled, signal).catch((error: unknown) => {
+    dialled.then(
+      (late) => late.destroy(),
+      () => {},
+    );
+    throw error;
+  });
+}
+
+/** TCP with TCP_NODELAY: with Nagle's algorithm every command would wait 40 ms for a delayed ACK. */
+async function dialTcp(
+  { address: host, port, addressFamily }: SshTarget,
+  signal: AbortSignal,
+): Promise<Duplex> {
+  const socket = connect({ host, port, family: addressFamily ?? 0, noDelay: true });
+  try {
+    await orAborted(once(socket, 'connect'), signal);
+    return socket;
+  } catch (error) {
+    socket.destroy();
+    throw error;
   }
 }

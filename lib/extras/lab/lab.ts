@@ -1,25 +1,26 @@
 import { existsSync } from 'node:fs';
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir, readdir, rm } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
+import { requireLabAccess } from '../../connection/lab/access.ts';
 import { hostNames } from '../../connection/lab/names.ts';
 import { type LabPaths, labPaths } from '../../connection/lab/paths.ts';
 import { relayDelay } from '../../connection/lab/relay-client.ts';
 import { inputError } from '../../util/errors.ts';
 import { type Description, readDescription, systemOf, writeDescription } from './description.ts';
 import { ensureDisk, writeKnownHosts } from './disk.ts';
-import { bootHost, isOn, nameNewHosts } from './host.ts';
+import { bootHost, isOn, killHost, nameNewHosts } from './host.ts';
 import { ensureImage } from './image/image.ts';
 import { bare, type Profile } from './image/profile.ts';
 import { DEFAULT_RELEASE, type Release } from './image/recipe.ts';
 import { ensureSources } from './image/sources.ts';
 import { ensureLoginKey } from './keys.ts';
-import { startDetached } from './machine/command.ts';
+import { endCgroup, labCgroup, removeCgroup } from './machine/cgroup.ts';
+import { removeTree, startDetached } from './machine/command.ts';
 import { withLock } from './machine/lock.ts';
-import { allowManyWatches, prepareMachine } from './machine/machine.ts';
-import { probeMachine } from './machine/probe.ts';
-import { until } from './machine/process.ts';
-import { makeLabNetwork, setLeg } from './network/network.ts';
+import { allowManyWatches, prepareMachine, probeMachine } from './machine/machine.ts';
+import { isRunning, killNow, readRecord, until } from './machine/process.ts';
+import { makeLabNetwork, removeLabNetwork, setLeg } from './network/network.ts';
 import type { Say } from './say.ts';
 import { waitForSsh } from './ssh-wait.ts';
 
@@ -141,4 +142,34 @@ async function ensureRelay(lab: LabPaths): Promise<void> {
   const env = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' };
   await startDetached('ip', [...argv, lab.relaySocket, lab.relayPid], lab.relayLog, env);
   await until(answers, 20, "the start of the lab's relay");
+}
+
+/**
+ * Stops a lab in any state and deletes its disks, also after an incomplete `up`. It looks at the lab's files and not at
+ * its description, which may be missing. Returns false when there was no lab.
+ */
+export async function labDown(name: string): Promise<boolean> {
+  requireLabAccess();
+  const lab = labPaths(name);
+  const existed = existsSync(lab.state) || existsSync(lab.run);
+  await withLock(lab.lock, 300, async () => {
+    const hosts = await readdir(lab.hostsFolder).catch(() => []);
+    // The hosts need no clean shutdown, because their disks are deleted too.
+    await Promise.all(hosts.map((host) => killHost(lab, host)));
+    await endRelay(lab);
+    await removeLabNetwork(lab);
+    const group = await labCgroup(lab);
+    await endCgroup(group);
+    await removeCgroup(group);
+    for (const folder of [lab.state, lab.run]) await removeTree(folder);
+  });
+  await rm(lab.lock, { force: true });
+  return existed;
+}
+
+async function endRelay(lab: LabPaths): Promise<void> {
+  const record = await readRecord(lab.relayPid);
+  if (record === undefined || !(await isRunning(record, lab.relaySocket))) return;
+  killNow(record.pid);
+  await until(async () => !(await isRunning(record, lab.relaySocket)), 10, 'the relay to stop');
 }

@@ -9,10 +9,10 @@ import { openForWorkers } from './client/open.ts';
 import { attachedJob, detach, executorOn, type Records } from './client/runs.ts';
 import { FLEET_OPTIONS, type FleetOptions, TEMPORAL_OPTIONS, type TemporalOptions } from './options.ts';
 
+export type { PlaybookSummary } from './summary.ts';
 export type { ActivityOptions, PlaybookActivities } from './worker/run-playbook.ts';
 export { createActivities } from './worker/run-playbook.ts';
 export { runWorker, type WorkerOptions } from './worker/serve.ts';
-export type { PlaybookSummary } from './worker/summary.ts';
 export type { FleetOptions, TemporalOptions };
 
 /** What stays in this process. `signal` cancels the run, and `vault` is for the checks before it is sent. */

@@ -5,9 +5,8 @@ import { dirname, join } from 'node:path';
 import { imagesFolder } from '../../../lib/connection/lab/paths.ts';
 import { ensureImage } from '../../../lib/extras/lab/image/image.ts';
 import { readProfile } from '../../../lib/extras/lab/image/profile.ts';
-import { command } from '../../../lib/extras/lab/machine/command.ts';
+import { command, removeTree } from '../../../lib/extras/lab/machine/command.ts';
 import { prepareMachine } from '../../../lib/extras/lab/machine/machine.ts';
-import { removeTree } from '../../../lib/extras/lab/machine/remove-tree.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 
 /** The machine has the name and the address of a lab's first host, in a network that exists only inside QEMU. */

@@ -8,8 +8,10 @@ import ssh2, {
 import { orUndefined } from '../../../util/or-undefined.ts';
 import { keyType } from '../host-keys/known-hosts.ts';
 import { certifiedKey, RSA_HASH } from '../ssh2-internals/user-certificate.ts';
+import type { SshTarget } from '../target.ts';
 import { type Identity, listIdentities } from './agent-list.ts';
 import { parseCertificate } from './certificate.ts';
+import { readKeyFile } from './keys.ts';
 
 /** One key of an agent, wrapped in an agent that lists only this key, so that keys can be offered one by one. */
 export interface AgentKey {
@@ -103,4 +105,16 @@ class SingleKeyAgent extends ssh2.BaseAgent {
       finish?.(error, signature);
     });
   }
+}
+
+/** Whether the ssh-agent probably has the key of a target: one of its key files, or any key if it has no own ones. */
+export async function agentHas({ agent, privateKeyFiles, hasOwnKeys }: SshTarget): Promise<boolean> {
+  if (agent === undefined) return false;
+  const held = await agentKeys(agent).then(
+    ({ keys }) => keys,
+    () => [],
+  );
+  if (held.length === 0 || !hasOwnKeys) return held.length > 0;
+  const files = await Promise.all(privateKeyFiles.map((file) => readKeyFile(file, undefined)));
+  return files.some(({ publicKey }) => held.some((key) => publicKey?.equals(key.publicKey)));
 }

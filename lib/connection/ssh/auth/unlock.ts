@@ -33,7 +33,7 @@ async function unlock(target: SshTarget, run: SshRun, ask: AskSecret): Promise<v
   const states = files.map((file) => ({ file, state: stateOf(file, run) }));
   if (passphrase || password || !states.some(({ state }) => state === 'locked')) return;
   if (states.some(({ file, state }) => state === 'open' || run.passphrases.has(file))) return;
-  const { agentHas } = await import('./agent-has.ts');
+  const { agentHas } = await import('./agent.ts');
   if (await agentHas(target)) return;
   const { opens } = await import('./keys.ts');
   for (const { file, state } of states) {

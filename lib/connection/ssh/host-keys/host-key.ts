@@ -1,11 +1,15 @@
 import type { ServerHostKeyAlgorithm } from 'ssh2';
 import { type PlayError, unreachableError } from '../../../util/errors.ts';
 import { isAllowed, shortKeyError } from '../algorithms.ts';
-import { certificateAlgorithm } from '../auth/certificate.ts';
+import {
+  type Certificate,
+  certificateAlgorithm,
+  certificateProblem,
+  parseCertificate,
+} from '../auth/certificate.ts';
 import { keyOwner, type SshTarget } from '../target.ts';
-import { evaluate } from './evaluate-key.ts';
-import { changedKey, rememberError, revokedKey, unknownKey } from './host-key-errors.ts';
-import { type KnownKey, lookup, type Verdict } from './known-hosts.ts';
+import { badCertificate, changedKey, rememberError, revokedKey, unknownKey } from './host-key-errors.ts';
+import { compareKey, type KnownKey, lookup, type Verdict } from './known-hosts.ts';
 import { rememberHostKey } from './known-hosts-append.ts';
 
 /** The signature algorithms of each known_hosts key type. `ssh-rsa` (SHA-1) is left out, as in OpenSSH since 8.8. */
@@ -120,4 +124,36 @@ function twoKeysError(target: SshTarget): PlayError {
     why: 'the address belongs to several machines, or this is a man-in-the-middle attack',
     next: 'set ansible_host to an address that belongs to a single machine',
   });
+}
+
+/** The result for a host key. The key of a certificate counts without it, too. */
+interface Evaluated {
+  readonly key: Buffer;
+  readonly verdict: Verdict;
+  /** Why a certificate does not count. */
+  readonly problem?: PlayError;
+}
+
+/** Compares a host key or a host certificate with the known keys and authorities. */
+function evaluate(target: SshTarget, known: readonly KnownKey[], presented: Buffer): Evaluated {
+  let certificate: Certificate | undefined;
+  try {
+    certificate = parseCertificate(presented);
+  } catch (error) {
+    const problem = badCertificate(target, undefined, (error as Error).message);
+    return { key: presented, verdict: { verdict: 'unknown', others: [] }, problem };
+  }
+  if (!certificate) return { key: presented, verdict: compareKey(known, presented) };
+  const { key, authority } = certificate;
+  const plain = compareKey(known, key);
+  const revoked = known.find((each) => each.revoked && each.key.equals(authority));
+  if (revoked) return { key, verdict: { verdict: 'revoked', known: revoked } };
+  if (plain.verdict === 'revoked' || plain.verdict === 'match') return { key, verdict: plain };
+  const trusted = known.find((each) => each.isAuthority && each.key.equals(authority));
+  const why = trusted
+    ? certificateProblem(certificate, target.hostKeyAlias ?? target.address)
+    : 'no @cert-authority line for this host has the key that signed it';
+  return trusted && why === undefined
+    ? { key, verdict: { verdict: 'match', known: trusted } }
+    : { key, verdict: plain, problem: badCertificate(target, certificate, why ?? '') };
 }

@@ -4,10 +4,9 @@ import { resolve } from 'node:path';
 import type { ExternalJob } from '../../../model/external.ts';
 import type { Reply } from '../../../model/fact.ts';
 import { asPlayError, causeOf, PlayError } from '../../../util/errors.ts';
-import { type Script, sh } from '../../../util/sh.ts';
+import { lines, type Script, sh } from '../../../util/sh.ts';
 import type { CopyMessage, ExecMessage, LoginMessage } from './messages.ts';
 import type { Progress } from './progress.ts';
-import { entering, onTerminal } from './surroundings.ts';
 
 /** Larger files are uploaded on a channel of their own, which costs more round trips. In bytes. */
 const INLINE = 512 * 1024;
@@ -124,4 +123,34 @@ function printing(bytes: Buffer): Script {
   return isUtf8(bytes) && !bytes.includes(0)
     ? sh`printf %s ${bytes.toString()}`
     : sh`printf %s ${bytes.toString('base64')} | base64 -d`;
+}
+
+// The next two functions give a command the directory and the terminal that Ansible's own connections would.
+
+/**
+ * Goes to the folder in which Ansible starts a command: become does not change it. A user who can't enter it stays at home.
+ * @param folder set if the host is the controller
+ */
+export function entering(user: string | null, login: string | undefined, folder: string | undefined): Script {
+  const home = user !== null && login !== undefined && /^\w[\w.-]*$/.test(login) && `cd ~${login}`;
+  return lines(
+    sh`unset LC_ALL; cd 2>/dev/null || :`,
+    home !== false && sh`eval ${home} 2>/dev/null || :`,
+    folder !== undefined && sh`cd ${folder} 2>/dev/null || :`,
+  );
+}
+
+/**
+ * Runs a command as `ssh -tt` does, so that its standard error is part of its standard output. Without a usable `script`
+ * program, the streams are only merged. Nobody could operate a pager. Job control keeps the final SIGHUP from background processes.
+ */
+export function onTerminal(command: string): Script {
+  const restoreShell = sh`SHELL=$ts_play_shell; unset ts_play_shell`;
+  const leader = sh`set -m; ( ${restoreShell}; eval "$(cat <&3)" ) ; exit $?`;
+  return sh`SHELL=/bin/sh script -qec 'exit 7' /dev/null >/dev/null 2>&1
+if [ $? = 7 ]; then
+  export ts_play_shell="\${SHELL:-/bin/sh}"
+  printf %s ${`exec 3<&-\n${command}`} |
+    SHELL=/bin/sh TERM=${process.env['TERM'] || 'dumb'} PAGER=cat script -qec ${leader.quoted()} /dev/null 3<&0 </dev/null
+else ( eval ${command} ) 2>&1; fi`;
 }

@@ -5,12 +5,11 @@ import { print } from '../../../cli/process/terminal.ts';
 import { labEndpoint } from '../../../connection/lab/endpoint.ts';
 import { nameOption, parseHostCount } from '../../../connection/lab/names.ts';
 import { existingLab } from '../description.ts';
-import { labDown } from '../down.ts';
 import { cutHost, delayLab, healHost, killLabHost, parseDelay, startLabHost } from '../faults.ts';
 import { bare, type Profile, packagesOnly, profileFiles, profileIn, readProfile } from '../image/profile.ts';
 import { type Release, releases } from '../image/recipe.ts';
 import { checkHost, enterLab, execInHost } from '../inside.ts';
-import { labUp } from '../lab.ts';
+import { labDown, labUp } from '../lab.ts';
 import { forwardPorts, parseForwarding } from '../network/forward.ts';
 import { formatStatus, labStatus } from '../status.ts';
 

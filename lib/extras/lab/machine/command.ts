@@ -60,3 +60,8 @@ export async function startDetached(
   spawn(program, args, { detached: true, stdio: ['ignore', log.fd, log.fd], cwd: '/', env }).unref();
   await log.close();
 }
+
+/** Removes a folder with its content, but nothing on other file systems that are mounted in it. */
+export async function removeTree(folder: string): Promise<void> {
+  await command(['rm', '-rf', '--one-file-system', '--', folder]);
+}

@@ -1,8 +1,10 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { packagesLock } from '../../../connection/lab/paths.ts';
 import { inputError } from '../../../util/errors.ts';
+import { packageRoot } from '../../../util/package.ts';
 import type { Say } from '../say.ts';
 import { command } from './command.ts';
 import { withLock } from './lock.ts';
@@ -69,4 +71,22 @@ function isProgram(name: string): boolean {
   // A user's PATH may lack the sbin folders.
   const folders = [...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin', '/sbin'];
   return folders.some((folder) => folder !== '' && existsSync(join(folder, name)));
+}
+
+/** The probe gets its own process, because the bundled command line cannot import ES modules. */
+const PRINT_REASON = "import(process.argv[1]).then(({ whyNoLab }) => process.stdout.write(whyNoLab() ?? ''))";
+
+/** @throws PlayError if this machine cannot boot lab hosts */
+export async function probeMachine(): Promise<void> {
+  const probe = pathToFileURL(join(packageRoot, 'lib/launch/lab-probe.mjs')).href;
+  const why = await command([process.execPath, '-e', PRINT_REASON, probe], {
+    // A module that the caller preloads could write to stdout.
+    env: { ...process.env, NODE_OPTIONS: '' },
+    failing: 'could not check whether this machine can run a lab',
+  });
+  if (why === '') return;
+  throw inputError('the lab cannot start its containers on this machine', {
+    why,
+    next: 'run the command as root on Debian 12 (a virtual machine works), or use your own hosts with -i',
+  });
 }

@@ -3,11 +3,11 @@ import { someOf } from '../../../util/text/some-of.ts';
 import type { WithUndefined } from '../../../util/with-undefined.ts';
 import type { VaultOptions } from '../../../vault/identities.ts';
 import { publicKeyOf, unpack, userKey } from '../sealed.ts';
+import type { PlaybookSummary } from '../summary.ts';
 import type { Checkpoint } from './attempt.ts';
 import { attempted, endingIn, refusal } from './calls.ts';
 import { snapshotOfActivity } from './kept/snapshot.ts';
 import { RunProcess } from './process/run-process.ts';
-import type { PlaybookSummary } from './summary.ts';
 
 /** So often a request that has begun is offered to workers with other code: for about ten minutes. */
 const OFFERS = 170;

@@ -1,15 +1,20 @@
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
 import type { WorkerOptions as SdkOptions } from '@temporalio/worker';
+import { codeCache } from '../../../load/code-cache.ts';
+import { defaultCacheDir } from '../../../run/options.ts';
 import { callback, checkKinds, count, having, object } from '../../../util/kinds.ts';
+import { packageRoot } from '../../../util/package.ts';
 import type { WithUndefined } from '../../../util/with-undefined.ts';
 import { reach } from '../client/reach.ts';
-import { programPrint } from '../fingerprint.ts';
+import { digest, programPrint } from '../fingerprint.ts';
 import { TEMPORAL_OPTIONS, type TemporalOptions } from '../options.ts';
 import { controlQueue, DEFAULT_QUEUE } from '../protocol.ts';
 import { sdk, unusable } from '../sdk.ts';
 import { fleetActivities } from './activities.ts';
 import { workerName } from './process/run-process.ts';
 import { type ActivityOptions, createActivities } from './run-playbook.ts';
-import { workflowBundle } from './workflow-bundle.ts';
 
 /** With two slices, the last hosts of one don't leave the forks idle. */
 const SLOTS = 2;
@@ -102,4 +107,27 @@ export function installRuntime(): void {
   } catch (thrown) {
     if (!(thrown instanceof IllegalStateError)) throw thrown;
   }
+}
+
+/** The workflow together with the installed SDK, for its sandbox. It is cached, because bundling takes most of a worker's start. */
+export async function workflowBundle(): Promise<{ readonly code: string }> {
+  const { bundleWorkflowCode, DefaultLogger } = sdk('worker');
+  const require = createRequire(import.meta.url);
+  const workflowsPath = join(packageRoot, 'dist/bundle/temporal-workflow.js');
+  const versions = ['worker', 'workflow'].map((name) => require(`@temporalio/${name}/package.json`).version);
+  const folder = codeCache(defaultCacheDir());
+  const file = folder && join(folder, `temporal-${digest(`${versions}${readFileSync(workflowsPath)}`)}.js`);
+  try {
+    if (file) return { code: readFileSync(file, 'utf8') };
+  } catch {
+    // This is the first start.
+  }
+  const { code } = await bundleWorkflowCode({ workflowsPath, logger: new DefaultLogger('ERROR') });
+  try {
+    if (file) writeFileSync(`${file}.${process.pid}`, code, { mode: 0o600 });
+    if (file) renameSync(`${file}.${process.pid}`, file);
+  } catch {
+    // The next start bundles it again.
+  }
+  return { code };
 }

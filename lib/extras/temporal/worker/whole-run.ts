@@ -16,6 +16,7 @@ import { runRedactor } from '../../../util/secrets/redact.ts';
 import { codeOf } from '../fingerprint.ts';
 import { own } from '../project-files.ts';
 import type { CodeTraits } from '../protocol.ts';
+import type { PlaybookSummary } from '../summary.ts';
 import { storedSummary } from '../summary.ts';
 import { packValues } from '../values.ts';
 import type { Attempt } from './attempt.ts';
@@ -23,7 +24,6 @@ import { attemptPart } from './attempt-part.ts';
 import { traitsOf } from './code/traits.ts';
 import { snapshotOfActivity } from './kept/snapshot.ts';
 import type { OwnRun } from './project.ts';
-import type { PlaybookSummary } from './summary.ts';
 
 /** How many characters of each text a summary has. */
 const MAX_CHARACTERS = 1000;

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, readFileSync } from 'node:fs';
 import { connectLocal } from '../../../../lib/connection/local.ts';
 import { ansiblePlaybook } from '../../../../lib/extras/ansible/api.ts';
-import { onTerminal } from '../../../../lib/extras/ansible/play/surroundings.ts';
+import { onTerminal } from '../../../../lib/extras/ansible/play/transport.ts';
 import { applyName } from '../../../../lib/host/lease/apply-record.ts';
 import { parseInventory, type RunEvent, type RunOptions, run } from '../../../../lib/index.ts';
 import { type ErrorCode, PlayError } from '../../../../lib/util/errors.ts';
