@@ -52,6 +52,10 @@ const sudoFlags: Unsupported = {
   next: 'sudo is run with -H',
   same: ['-H -S -n', '-H -n', '-H', '-n'],
 };
+const inlineKey: Unsupported = {
+  is: 'error',
+  next: 'write the key to a file, and set ansible_ssh_private_key_file to its path',
+};
 const insteadOf = (name: string, is: Unsupported['is'] = 'error'): Unsupported => ({
   is,
   next: `write ${name}`,
@@ -73,14 +77,8 @@ const UNSUPPORTED: Readonly<Record<string, Unsupported>> = {
   ansible_key_file: insteadOf('ansible_ssh_private_key_file'),
   ansible_ssh_key: insteadOf('ansible_ssh_private_key_file'),
   ansible_ssh_key_file: insteadOf('ansible_ssh_private_key_file'),
-  ansible_private_key: {
-    is: 'error',
-    next: 'write the key to a file, and set ansible_ssh_private_key_file to its path',
-  },
-  ansible_ssh_private_key: {
-    is: 'error',
-    next: 'write the key to a file, and set ansible_ssh_private_key_file to its path',
-  },
+  ansible_private_key: inlineKey,
+  ansible_ssh_private_key: inlineKey,
   ansible_paramiko_private_key_file: insteadOf('ansible_ssh_private_key_file'),
   ansible_paramiko_proxy_command: {
     is: 'error',
@@ -122,7 +120,7 @@ const verdicts = new Map<string, Verdict>();
  */
 export function evaluateNames(host: InventoryHost, used: readonly string[] = []): readonly string[] {
   return Object.keys(host.vars).flatMap((name) => {
-    const verdict = verdictOf(name);
+    const verdict = verdicts.getOrInsertComputed(name, verdictOf);
     if (verdict === undefined || used.includes(name)) return [];
     if ('meant' in verdict) {
       if (!isPlain(host, name)) return [];
@@ -145,11 +143,6 @@ export function evaluateBecomeNames(host: InventoryHost): void {
 }
 
 function verdictOf(name: string): Verdict {
-  if (!verdicts.has(name)) verdicts.set(name, computeVerdict(name));
-  return verdicts.get(name);
-}
-
-function computeVerdict(name: string): Verdict {
   const unsupported = Object.hasOwn(UNSUPPORTED, name) ? UNSUPPORTED[name] : undefined;
   if (unsupported) return { unsupported };
   if (CANDIDATES.has(name)) return undefined;

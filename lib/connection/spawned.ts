@@ -1,9 +1,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { onAbort } from '../util/abort.ts';
 import { PlayError, unreachableError } from '../util/errors.ts';
 import { orUndefined } from '../util/or-undefined.ts';
-import { guardedListener, onAbort } from './abort.ts';
 import type { CommandOptions, Connection, Exit } from './connection.ts';
-import { feed } from './feed.ts';
+import { feed, guardedListener } from './feed.ts';
 
 /** Milliseconds between SIGTERM and SIGKILL. */
 const KILL_AFTER_MS = 2000;
@@ -51,10 +51,7 @@ function start(launcher: Launcher, command: string, options: CommandOptions, clo
   const { stdin = [], onOpen, onStdout, onStderr, signal } = options;
   const [program, ...args] = launcher.argv(command);
   const stopped = new AbortController();
-  let processEnded = () => {};
-  const ended = new Promise<void>((resolve) => {
-    processEnded = resolve;
-  });
+  const { promise: ended, resolve: processEnded } = Promise.withResolvers<void>();
   const exit = new Promise<Exit>((resolve, reject) => {
     const child = spawn(program, args, {
       cwd: launcher.cwd,

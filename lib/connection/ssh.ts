@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { orAborted } from '../util/abort.ts';
 import { PlayError } from '../util/errors.ts';
-import { orAborted } from './abort.ts';
 import type { CommandOptions, Connection, Exit } from './connection.ts';
 import type { LoggedIn } from './ssh/attempt.ts';
 import { ChannelRefused, exec, ForwardingRefused } from './ssh/exec.ts';

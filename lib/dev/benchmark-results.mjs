@@ -111,13 +111,11 @@ function quantityOf(cell) {
 
 /** @param {Part[]} parts */
 function versionTable(parts) {
-  /** @type {Map<string, string[]>} */
-  const names = new Map();
-  for (const { name, version, machine } of parts) {
-    const key = `${version}\n${machine}`;
-    names.set(key, [...(names.get(key) ?? []), `\`${name}\``]);
-  }
-  const rows = [...names].map(([key, some]) => [some.join(', '), ...key.split('\n')]);
+  const groups = Map.groupBy(parts, ({ version, machine }) => `${version}\n${machine}`);
+  const rows = [...groups].map(([key, some]) => [
+    some.map(({ name }) => `\`${name}\``).join(', '),
+    ...key.split('\n'),
+  ]);
   return table(['benchmarks', 'version', 'machine'], rows);
 }
 

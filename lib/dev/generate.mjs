@@ -7,14 +7,12 @@ import { fileURLToPath } from 'node:url';
 import { prepareClone } from '../launch/setup.mjs';
 import { apiReference } from './api-reference.mjs';
 import { benchmarkTable, publishedResults, speedSentence } from './benchmark-results.mjs';
-import { defaultsTable } from './defaults-table.mjs';
+import { defaultsTable, supportTable, warningTables } from './compiled-tables.mjs';
 import { factReference, flowReference, playReference } from './flow-reference.mjs';
 import { withRecordedFigures, withRecordedRuns } from './recorded-runs.mjs';
 import { allVariables, MAIN_ROLES, roleIndex, roleReadme, shippedFolders } from './role-index.mjs';
 import { argumentShapes, optionShapes } from './shapes.mjs';
-import { supportTable } from './support-table.mjs';
 import { postgresReference, taskReference } from './task-reference.mjs';
-import { warningTables } from './warning-tables.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const checkOnly = process.argv.includes('--check');

@@ -1,7 +1,7 @@
 // Generated from the folders in roles: the index of the shipped modules, their READMEs, and the reference of their variables.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { importCompiled } from './compiled-tables.mjs';
 
 /** The page in docs/rabbitmq, where it is not `configuration` for a role or `runbook` for an operation. */
 const GUIDES = {
@@ -67,7 +67,7 @@ ${entries.join('\n')}
 
 /** The compiled roles and operations of a directory. The one that is named after the directory comes first. */
 async function definitions(root, { name, path }) {
-  const module = await import(pathToFileURL(join(root, 'dist', path, 'index.js')).href);
+  const module = await importCompiled(root, `${path}/index.js`);
   return Object.entries(module)
     .filter(([, value]) => typeof value === 'function' && 'definition' in value)
     .map(([exported, value]) => ({ ...value.definition, params: value.params, exported }))
@@ -104,7 +104,7 @@ ${usage}`;
 
 /** The variables of all roles and the parameters of all operations. A shared variable is listed under the first role. */
 export async function allVariables(root) {
-  const { varsTable } = await import(pathToFileURL(join(root, 'dist/spec/support/vars-table.js')).href);
+  const { varsTable } = await importCompiled(root, 'spec/support/vars-table.js');
   const parts = [];
   const seen = new Set();
   for (const folder of shippedFolders(root)) {
@@ -137,8 +137,8 @@ async function playbookOptions(root, varsTable, listed) {
   const rows = new Set(listed.flatMap((table) => table.split('\n')));
   const tables = [];
   for (const file of playbookFiles(root)) {
-    const compiled = pathToFileURL(join(root, 'dist/playbooks', file.replace(/ts$/, 'js')));
-    const { params = { properties: {} } } = (await import(compiled.href)).default;
+    const compiled = await importCompiled(root, `playbooks/${file.replace(/ts$/, 'js')}`);
+    const { params = { properties: {} } } = compiled.default;
     const [heading, rule, ...all] = varsTable(params, `option of \`${file}\``).split('\n');
     const own = all
       .filter((row) => !rows.has(row))

@@ -1,7 +1,7 @@
 import PQueue from 'p-queue';
-import { orAborted } from '../connection/abort.ts';
 import { isLoss } from '../connection/renewable.ts';
 import type { Reply } from '../model/fact.ts';
+import { orAborted } from '../util/abort.ts';
 import { Cause } from '../util/cause.ts';
 import { failedError, type PlayError, unreachableError } from '../util/errors.ts';
 import type { Redactor } from '../util/secrets/redact.ts';

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
-import { orAborted } from '../connection/abort.ts';
 import type { Connection } from '../connection/connection.ts';
+import { orAborted } from '../util/abort.ts';
 import { asPlayError, PlayError } from '../util/errors.ts';
 
 /** A command that the in-memory host received. */

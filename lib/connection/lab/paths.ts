@@ -12,46 +12,11 @@ export const sourcesFolder = `${cache}/sources`;
 /** Held while packages are installed on this machine. */
 export const packagesLock = '/run/ts-play/packages.lock';
 
-/** The paths of one host's files. */
-export interface HostPaths {
-  readonly folder: string;
-  /** The host's disk: its changes to the image. */
-  readonly upper: string;
-  readonly work: string;
-  /** Where its root is mounted, in a mount namespace of its own; outside of it, this folder is empty. */
-  readonly root: string;
-  readonly console: string;
-  /** The public host key; exists when the disk is complete. */
-  readonly hostKey: string;
-  /** Exists while the host is cut off the network. */
-  readonly cut: string;
-  /** Process id and start time of the running host. */
-  readonly pid: string;
-}
-
 /** The paths of one lab's files. `state` is persistent; `run` is invalid after the machine restarts. */
-export interface LabPaths {
-  readonly name: string;
-  readonly state: string;
-  readonly run: string;
-  readonly lock: string;
-  readonly description: string;
-  readonly privateKey: string;
-  readonly publicKey: string;
-  readonly knownHosts: string;
-  readonly sshConfig: string;
-  readonly hostsFolder: string;
-  readonly relaySocket: string;
-  readonly relayPid: string;
-  readonly relayLog: string;
-  /** Network namespaces: one for the bridge, one for the controller's commands. */
-  readonly bridgeNamespace: string;
-  readonly controllerNamespace: string;
-  host(name: string): HostPaths;
-}
+export type LabPaths = Readonly<ReturnType<typeof labPaths>>;
 
 /** @throws PlayError when the name is not a valid lab name. */
-export function labPaths(labName: string): LabPaths {
+export function labPaths(labName: string) {
   const name = checkLabName(labName);
   const state = join(labsFolder, name);
   const run = `/run/ts-play/labs/${name}`;
@@ -69,18 +34,25 @@ export function labPaths(labName: string): LabPaths {
     relaySocket: join(run, 'relay.sock'),
     relayPid: join(run, 'relay.pid'),
     relayLog: join(state, 'relay.log'),
+    /** Network namespaces: one for the bridge, one for the controller's commands. */
     bridgeNamespace: `ts-play-${name}-bridge`,
     controllerNamespace: `ts-play-${name}`,
-    host(host) {
+    /** The paths of one host's files. */
+    host(host: string) {
       const folder = join(state, 'hosts', host);
       return {
         folder,
+        /** The host's disk: its changes to the image. */
         upper: join(folder, 'upper'),
         work: join(folder, 'work'),
+        /** Where its root is mounted, in a mount namespace of its own; outside of it, this folder is empty. */
         root: join(folder, 'root'),
         console: join(folder, 'console.log'),
+        /** The public host key; exists when the disk is complete. */
         hostKey: join(folder, 'host_key.pub'),
+        /** Exists while the host is cut off the network. */
         cut: join(folder, 'cut'),
+        /** Process id and start time of the running host. */
         pid: join(run, `${host}.pid`),
       };
     },

@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import PQueue from 'p-queue';
+import { orAborted } from '../../util/abort.ts';
 import type { PlayError } from '../../util/errors.ts';
 import { workingDirectory } from '../../util/working-directory.ts';
-import { orAborted } from '../abort.ts';
 import type { CommandOptions, Connection, Exit } from '../connection.ts';
 import { exitOf, shellLine } from '../remote-shell.ts';
 import { connectSpawned } from '../spawned.ts';
@@ -104,7 +104,7 @@ async function logIn(
 ): Promise<Login> {
   const { host, loginTimeoutMs } = target;
   const lost = new AbortController();
-  const ready = new AbortController();
+  const ready = Promise.withResolvers<void>();
   const mark = randomBytes(9).toString('hex');
   const options = ['-o', 'ControlMaster=yes', '-o', 'ControlPersist=no', ...baseOptions(target, folder, env)];
   const client = connectSpawned({
@@ -116,7 +116,7 @@ async function logIn(
   let output = '';
   const keep = (chunk: Buffer) => {
     output = (output + chunk.toString()).slice(-10_000);
-    if (output.includes(mark)) ready.abort();
+    if (output.includes(mark)) ready.resolve();
   };
   const limit = AbortSignal.timeout(loginTimeoutMs);
   // `cat` ends when this process dies. Then ssh ends, too.
@@ -128,7 +128,7 @@ async function logIn(
     );
   void ended.then(() => lost.abort(lostError(host, new Error(lastLine(output, mark)))));
   try {
-    const failure = await orAborted(Promise.race([ended, aborted(ready.signal)]), signal, limit);
+    const failure = await orAborted(Promise.race([ended, ready.promise]), signal, limit);
     if (failure !== undefined) throw failure;
     return { lost: lost.signal, close: () => client.close() };
   } catch (error) {
@@ -137,13 +137,6 @@ async function logIn(
     if (limit.aborted) throw new LoginFailure(`${output}\nno login within ${loginTimeoutMs / 1000} s`);
     throw error;
   }
-}
-
-function aborted(signal: AbortSignal): Promise<undefined> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve(undefined);
-    signal.addEventListener('abort', () => resolve(undefined), { once: true });
-  });
 }
 
 function lastLine(output: string, mark: string): string {
@@ -207,7 +200,7 @@ function sharing(
         return exitOf(exit);
       }
       // ssh may have ended before the login that it used.
-      await Promise.race([sleep(LOSS_MS), aborted(lost)]);
+      await sleep(LOSS_MS, undefined, { signal: lost }).catch(() => {});
       if (closing === undefined) lost.throwIfAborted();
       return exit;
     },

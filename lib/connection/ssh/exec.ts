@@ -1,7 +1,7 @@
 import type { Client, ClientChannel, ExecOptions } from 'ssh2';
-import { guardedListener, onAbort } from '../abort.ts';
+import { onAbort } from '../../util/abort.ts';
 import type { CommandOptions, Exit } from '../connection.ts';
-import { feed } from '../feed.ts';
+import { feed, guardedListener } from '../feed.ts';
 import { noExitError, startError } from './loss.ts';
 
 /** The host refused to open another channel, perhaps because MaxSessions is reached. */

@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
+import { orAborted } from '../../util/abort.ts';
 import { type PlayError, unreachableError } from '../../util/errors.ts';
 import { perRun } from '../../util/run-scope.ts';
-import { orAborted } from '../abort.ts';
 import type { LoggedIn } from './attempt.ts';
 import type { Hop, Via } from './hop.ts';
 import { closeClient, logIn } from './log-in.ts';

@@ -3,34 +3,28 @@ import type { ConnectionDefaults } from '../definition.ts';
 import { SshConfig } from './config/config.ts';
 
 /** What the SSH connections of one run share. */
-export interface SshRun {
-  readonly defaults: ConnectionDefaults;
+export type SshRun = ReturnType<typeof newRun>;
+
+const newRun = (defaults: ConnectionDefaults) => ({
+  defaults,
   /** The ssh_config files that were read, by the value of `-F`. */
-  readonly configs: Map<string | undefined, SshConfig>;
+  configs: new Map<string | undefined, SshConfig>(),
   /** What OpenSSH's client answered, by its arguments. */
-  readonly answers: Map<string, Promise<string>>;
+  answers: new Map<string, Promise<string>>(),
   /** Passphrases that were asked for, by key file. */
-  readonly passphrases: Map<string, Secret>;
+  passphrases: new Map<string, Secret>(),
   /** Ends when no passphrase is being asked for. */
-  asking: Promise<void>;
+  asking: Promise.resolve(),
   /** Key files whose passphrase was not given. */
-  readonly refused: Set<string>;
-  readonly keyStates: Map<string, 'open' | 'locked' | 'unusable'>;
-}
+  refused: new Set<string>(),
+  keyStates: new Map<string, 'open' | 'locked' | 'unusable'>(),
+});
 
 const runs = new WeakMap<ConnectionDefaults, SshRun>();
 
 /** The context of the run that has these defaults. */
 export function sshRun(defaults: ConnectionDefaults): SshRun {
-  return runs.getOrInsertComputed(defaults, () => ({
-    defaults,
-    configs: new Map(),
-    answers: new Map(),
-    passphrases: new Map(),
-    asking: Promise.resolve(),
-    refused: new Set(),
-    keyStates: new Map(),
-  }));
+  return runs.getOrInsertComputed(defaults, newRun);
 }
 
 /** Reads an ssh_config file once in a run. @throws Error, or PlayError `input` with the place of an invalid line */

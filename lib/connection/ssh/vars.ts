@@ -1,6 +1,5 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { filePlace, inputError } from '../../util/errors.ts';
-import type { Secret } from '../../util/secrets/secret.ts';
 import type { ConnectionDefaults } from '../definition.ts';
 import { NAMES } from '../known-vars.ts';
 import type { VarReader } from '../var-reader.ts';
@@ -10,22 +9,10 @@ import { parseSshArgs } from './config/ssh-args.ts';
 import type { HostKeyChecking } from './target.ts';
 
 /** The SSH settings of a host in the inventory. Settings that are missing there are `undefined`. */
-export interface SshVars {
-  readonly reader: VarReader;
-  readonly address: string | undefined;
-  readonly port: number | undefined;
-  readonly user: string | undefined;
-  /** Absolute. */
-  readonly privateKeyFiles: readonly string[] | undefined;
-  readonly passphrase: Secret | undefined;
-  readonly password: Secret | undefined;
-  readonly hostKeyChecking: HostKeyChecking | undefined;
-  readonly connectTimeoutMs: number | undefined;
-  readonly args: SshOptions;
-}
+export type SshVars = ReturnType<typeof readSshVars>;
 
 /** Reads the SSH variables of a host. @throws PlayError `input` with the place of an invalid variable */
-export function readSshVars(vars: VarReader): SshVars {
+export function readSshVars(vars: VarReader) {
   const args = sshArgs(vars);
   const keyFile = vars.text(NAMES.keyFile);
   const privateKeyFiles = keyFile === undefined ? args.identityFiles : [keyFile];
@@ -35,6 +22,7 @@ export function readSshVars(vars: VarReader): SshVars {
     address: vars.text(NAMES.address),
     port: vars.whole(NAMES.port, 1, 65_535) ?? args.port,
     user: vars.text(NAMES.user) ?? args.user,
+    /** Absolute. */
     privateKeyFiles: privateKeyFiles?.map((file) => (file === 'none' ? file : absolute(file))),
     passphrase: vars.secret(NAMES.passphrase),
     password: vars.secret(NAMES.password),

@@ -4,15 +4,8 @@ import ssh2 from 'ssh2';
 import { hostAddress } from '../../connection/lab/names.ts';
 import type { LabPaths } from '../../connection/lab/paths.ts';
 
-export interface KeyPair {
-  /** The content of a private key file in OpenSSH's format. */
-  readonly private: string;
-  /** One line: type, key, comment. */
-  readonly public: string;
-}
-
-/** Creates an ed25519 key. */
-export function newKey(comment: string): KeyPair {
+/** Creates an ed25519 key: the content of a private key file in OpenSSH's format, and one line of type, key and comment. */
+export function newKey(comment: string): { readonly private: string; readonly public: string } {
   const pair = ssh2.utils.generateKeyPairSync('ed25519', { comment });
   // ssh2 creates a wrong key in one case of 256: it drops a leading zero byte of the public key.
   if (ssh2.utils.parseKey(pair.private) instanceof Error) return newKey(comment);

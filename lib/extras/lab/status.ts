@@ -4,43 +4,26 @@ import { relayDelay } from '../../connection/lab/relay-client.ts';
 import { plural } from '../../util/text/plural.ts';
 import { existingLab } from './description.ts';
 import { initOf, isOn } from './host.ts';
-import type { Release } from './image/recipe.ts';
-import { listSources, type SourceArchive } from './image/sources.ts';
+import { listSources } from './image/sources.ts';
 
-export interface HostStatus {
-  readonly host: string;
-  readonly address: string;
-  /** `cut`: on, but cut off the network. */
-  readonly state: 'on' | 'off' | 'cut';
-  /** The process id of its init on this machine. */
-  readonly init: number | undefined;
-  /** Only if it is not the release of the lab. */
-  readonly release?: Release;
-}
-
-export interface LabStatus {
-  readonly name: string;
-  readonly release: Release;
-  readonly hosts: readonly HostStatus[];
-  readonly controller: string;
-  /** Milliseconds that are added to each round trip; `undefined` when the relay does not answer. */
-  readonly delay: number | undefined;
-  readonly sshConfig: string;
-  readonly sources: readonly SourceArchive[];
-}
+/** What `lab status --json` prints. */
+export type LabStatus = Awaited<ReturnType<typeof labStatus>>;
 
 /** The state of a lab. @throws PlayError when the lab is not up. */
-export async function labStatus(name: string): Promise<LabStatus> {
+export async function labStatus(name: string) {
   const { paths, names, release, others } = await existingLab(name);
   const hosts = await Promise.all(
-    names.map(async (host): Promise<HostStatus> => {
+    names.map(async (host) => {
       const on = await isOn(paths, host);
       const cut = existsSync(paths.host(host).cut);
       return {
         host,
         address: hostAddress(host) ?? '',
+        /** `cut`: on, but cut off the network. */
         state: on ? (cut ? 'cut' : 'on') : 'off',
+        /** The process id of its init on this machine. */
         init: await initOf(paths, host),
+        // Only if it is not the release of the lab.
         ...(others?.[host] && { release: others[host].release }),
       };
     }),
@@ -50,6 +33,7 @@ export async function labStatus(name: string): Promise<LabStatus> {
     release,
     hosts,
     controller: controllerAddress,
+    /** Milliseconds that are added to each round trip; `undefined` when the relay does not answer. */
     delay: await relayDelay(paths.relaySocket).catch(() => undefined),
     sshConfig: paths.sshConfig,
     sources: await listSources(),

@@ -10,6 +10,7 @@ import { Cause } from '../../util/cause.ts';
 import { inputError, type PlayError } from '../../util/errors.ts';
 import { packageRoot, version } from '../../util/package.ts';
 import { runSources } from '../../util/run-sources.ts';
+import { sha256Of } from '../../util/sha256.ts';
 import { someOf } from '../../util/text/some-of.ts';
 import { withoutOutput } from './builds.ts';
 import { inProject, varsFiles } from './project-files.ts';
@@ -30,7 +31,7 @@ export function programPrint(): string {
 }
 
 export function digest(content: string | Buffer): string {
-  return createHash('sha256').update(content).digest('hex').slice(0, 16);
+  return sha256Of(content, 16);
 }
 
 /** Says that this worker has another version of the project or of ts-play. Another worker may have the right one. */

@@ -374,9 +374,7 @@ export function unslicedWarning(plays: readonly Pick<PlayOutline, 'name'>[], why
 
 /** The queue for a span: with the queue of most of its hosts, the fewest connections are relayed. */
 export function commonestQueue(queues: readonly string[]): string | undefined {
-  const counts = new Map<string, number>();
-  for (const queue of queues) counts.set(queue, (counts.get(queue) ?? 0) + 1);
-  return [...counts].sort((one, other) => other[1] - one[1])[0]?.[0];
+  return [...Map.groupBy(queues, String)].sort((one, other) => other[1].length - one[1].length)[0]?.[0];
 }
 
 /** The error for a span across zones, in a run of a release without relays. */

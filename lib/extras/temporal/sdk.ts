@@ -1,4 +1,5 @@
 import { createRequire } from 'node:module';
+import type { Client } from '@temporalio/client';
 import type { NativeConnectionOptions } from '@temporalio/worker';
 import { codeOf, inputError, messageOf, type PlayError } from '../../util/errors.ts';
 import type { TemporalOptions } from './options.ts';
@@ -14,7 +15,16 @@ const INSTALL = ['activity', 'client', 'envconfig', 'worker', 'workflow'].map(
   (name) => `@temporalio/${name}`,
 );
 /** How long the server may take to answer a call, in milliseconds. */
-export const CALL_MS = 10_000;
+const CALL_MS = 10_000;
+
+/** Calls the server with a time limit in milliseconds. */
+export function inTime<T>(
+  on: Pick<Client, 'withDeadline'>,
+  call: () => Promise<T>,
+  ms = CALL_MS,
+): Promise<T> {
+  return on.withDeadline(Date.now() + ms, call);
+}
 
 /** Loads a package of Temporal's SDK, which is optional. @throws PlayError `input` if it is not installed */
 export function sdk<Name extends keyof Packages>(name: Name): Packages[Name] {

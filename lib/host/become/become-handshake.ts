@@ -2,8 +2,8 @@
 // engine need not know the prompts of sudo or su, and a password is never run as a command. It is written once: a wrong one is
 // one failed login.
 import { PassThrough } from 'node:stream';
-import { onAbort } from '../../connection/abort.ts';
 import type { CommandOptions, Connection, Exit } from '../../connection/connection.ts';
+import { onAbort } from '../../util/abort.ts';
 import { PlayError } from '../../util/errors.ts';
 import { type Framing, runFramed } from '../shell/channel.ts';
 import { becomeError, isWrongPassword, wantsPassword } from './become-error.ts';

@@ -1,5 +1,5 @@
-import { onAbort } from '../../connection/abort.ts';
 import type { CommandOptions, Connection, Exit } from '../../connection/connection.ts';
+import { onAbort } from '../../util/abort.ts';
 import { failedError, type PlayError, unreachableError } from '../../util/errors.ts';
 import { randomHex } from '../../util/random-hex.ts';
 import { expiredLogin } from '../become/become-error.ts';

@@ -1,9 +1,9 @@
-import { orAborted } from '../../connection/abort.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { Fact } from '../../model/fact.ts';
 import { type AllowOption, strictly } from '../../model/results/strict.ts';
 import { type CodedWarn, withCode } from '../../model/results/warning.ts';
 import type { Task } from '../../model/task.ts';
+import { orAborted } from '../../util/abort.ts';
 import { asPlayError, type PlayError } from '../../util/errors.ts';
 import { defaultCacheDir } from '../options.ts';
 import { ResourceBook } from '../predict/resource-book.ts';

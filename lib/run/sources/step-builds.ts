@@ -1,4 +1,4 @@
-import { orAborted } from '../../connection/abort.ts';
+import { orAborted } from '../../util/abort.ts';
 
 type Access = 'read' | 'write';
 

@@ -25,11 +25,7 @@ export function listIdentities(path: string): Promise<readonly Identity[]> {
     socket.on('data', (chunk: Buffer) => {
       received = Buffer.concat([received, chunk]);
       if (received.length < 4 || received.length < 4 + received.readUInt32BE(0)) return;
-      try {
-        resolve(identitiesIn(received.subarray(4)));
-      } catch (error) {
-        reject(error);
-      }
+      resolve(Promise.try(identitiesIn, received.subarray(4)));
       socket.destroy();
     });
     socket.write(REQUEST);

@@ -110,10 +110,7 @@ class SingleKeyAgent extends ssh2.BaseAgent {
 /** Whether the ssh-agent probably has the key of a target: one of its key files, or any key if it has no own ones. */
 export async function agentHas({ agent, privateKeyFiles, hasOwnKeys }: SshTarget): Promise<boolean> {
   if (agent === undefined) return false;
-  const held = await agentKeys(agent).then(
-    ({ keys }) => keys,
-    () => [],
-  );
+  const { keys: held } = await agentKeys(agent).catch(() => ({ keys: [] }));
   if (held.length === 0 || !hasOwnKeys) return held.length > 0;
   const files = await Promise.all(privateKeyFiles.map((file) => readKeyFile(file, undefined)));
   return files.some(({ publicKey }) => held.some((key) => publicKey?.equals(key.publicKey)));

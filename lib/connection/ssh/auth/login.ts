@@ -26,27 +26,10 @@ interface Offer {
 export type NextMethod = (left: AuthenticationType[] | null) => AnyAuthMethod | false;
 
 /** All credentials for one host. */
-export interface Login {
-  /** Whether there are no credentials. */
-  readonly empty: boolean;
-  /** Whether keys are offered with certificates. */
-  readonly hasCertificates: boolean;
-  /** Starts a new connection attempt; the result is ssh2's `authHandler`. */
-  methods(mayOfferPassword: () => boolean): NextMethod;
-  /** What was tried and what could not be used, as lines of text. */
-  report(): string[];
-  /** The authentication methods that the host accepts; empty until it has sent them. */
-  accepted(): readonly string[];
-  /** Whether the last attempt sent the password. */
-  hasSentPassword(): boolean;
-  /** An encrypted key without a passphrase, if there is one. */
-  lockedKey(): string | undefined;
-  /** Whether there are keys that only OpenSSH's client can use. */
-  needsOpenSsh(): boolean;
-}
+export type Login = Awaited<ReturnType<typeof prepareLogin>>;
 
-/** Reads the keys, from files and from the agent. Problems with them are kept for {@link Login.report}. */
-export async function prepareLogin(target: SshTarget): Promise<Login> {
+/** Reads the keys, from files and from the agent. Problems with them are kept for `report`. */
+export async function prepareLogin(target: SshTarget) {
   const problems: string[] = [];
   const { privateKeyFiles, certificateFiles = [], passphrase, passphrases } = target;
   const [files, certificates, { keys: held, unsupported }] = await Promise.all([
@@ -68,10 +51,13 @@ export async function prepareLogin(target: SshTarget): Promise<Login> {
   let accepted: readonly string[] = [];
   let withheld: string | undefined;
   return {
+    /** Whether there are no credentials. */
     empty: offers.length === 0,
+    /** Whether keys are offered with certificates. */
     hasCertificates:
       certificates.some(({ problem }) => problem === undefined) || held.some((key) => key.isCertificate),
-    methods(mayOfferPassword) {
+    /** Starts a new connection attempt; the result is ssh2's `authHandler`. */
+    methods(mayOfferPassword: () => boolean): NextMethod {
       const queue = offers.filter(({ unusable, isRedundant }) => !unusable?.() && !isRedundant?.());
       tried.clear();
       return (left) => {
@@ -88,6 +74,7 @@ export async function prepareLogin(target: SshTarget): Promise<Login> {
         return false;
       };
     },
+    /** What was tried and what could not be used, as lines of text. */
     report: () => [
       ...[...tried].map((label) => `tried ${label}`),
       ...offers.flatMap(({ label, unusable }) =>
@@ -96,9 +83,13 @@ export async function prepareLogin(target: SshTarget): Promise<Login> {
       ...(withheld ? [withheld] : []),
       ...problems,
     ],
+    /** The authentication methods that the host accepts; empty until it has sent them. */
     accepted: () => accepted,
+    /** Whether the last attempt sent the password. */
     hasSentPassword: () => offers.some(({ kind, label }) => kind !== 'publickey' && tried.has(label)),
+    /** An encrypted key without a passphrase, if there is one. */
     lockedKey: () => files.find((file) => file.key === undefined && file.isLocked)?.file,
+    /** Whether there are keys that only OpenSSH's client can use. */
     needsOpenSsh: () =>
       unsupported.length > 0 || files.some((file) => file.key === undefined && file.isForOpenSsh),
   };

@@ -49,8 +49,7 @@ export async function askOpenSsh(
   const key = args.join('\0');
   // The queue serves all runs of the process.
   const signal = runSignal();
-  const answer = known.get(key) ?? processes.add(() => print(args, question, signal));
-  known.set(key, answer);
+  const answer = known.getOrInsertComputed(key, () => processes.add(() => print(args, question, signal)));
   return read(await answer, given);
 }
 

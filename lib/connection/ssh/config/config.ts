@@ -29,12 +29,9 @@ export interface Configured {
 /** What ssh_config says about hosts. Files without `Match` are evaluated here, which costs no process. */
 export class SshConfig {
   readonly #directives: readonly Directive[];
-  /** The value of `-F`; undefined for the standard files. */
-  readonly file: string | undefined;
 
-  /** @param file the value of `-F` @throws PlayError `input` with the place of an invalid line */
+  /** @param file the value of `-F`; undefined for the standard files @throws PlayError `input` with the place of an invalid line */
   constructor(file?: string) {
-    this.file = file;
     this.#directives =
       file === undefined
         ? standardFiles()

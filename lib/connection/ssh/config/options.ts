@@ -1,4 +1,4 @@
-import type { AlgorithmLists, AlgorithmOption, HostKeyChecking } from '../target.ts';
+import type { AlgorithmOption, HostKeyChecking, SharedSettings } from '../target.ts';
 import { splitWords } from './words.ts';
 
 /** What a host is reached through: the value of ProxyJump or of ProxyCommand. */
@@ -23,14 +23,12 @@ const ALGORITHMS: Readonly<Record<string, AlgorithmOption>> = {
 };
 
 /** Settings in the words of OpenSSH, from an inventory's options or from ssh_config. Missing ones are not set. */
-export interface SshOptions {
+export interface SshOptions extends SharedSettings {
   /** The address to connect to, perhaps with the token `%h`. */
   readonly hostName?: string | undefined;
   readonly port?: number | undefined;
   readonly user?: string | undefined;
   readonly identityFiles?: readonly string[] | undefined;
-  readonly certificateFiles?: readonly string[] | undefined;
-  readonly identitiesOnly?: boolean | undefined;
   /** The path of an agent's socket, `none`, or the name of a variable of the environment. */
   readonly identityAgent?: string | undefined;
   /** `yes`, `no`, the path of an agent's socket, or the name of an environment variable. */
@@ -38,19 +36,11 @@ export interface SshOptions {
   readonly userKnownHostsFiles?: readonly string[] | undefined;
   readonly globalKnownHostsFiles?: readonly string[] | undefined;
   readonly hostKeyChecking?: HostKeyChecking | undefined;
-  readonly hostKeyAlias?: string | undefined;
   /** The names of authentication methods, in order. */
   readonly preferredAuthentications?: readonly string[] | undefined;
   /** Which authentication methods are allowed, by name; missing ones are. */
   readonly authentications?: Readonly<Record<string, boolean>> | undefined;
   readonly hashKnownHosts?: boolean | undefined;
-  readonly connectTimeoutMs?: number | undefined;
-  readonly connectionAttempts?: number | undefined;
-  readonly algorithms?: AlgorithmLists | undefined;
-  readonly requiredRsaBits?: number | undefined;
-  readonly keepaliveIntervalMs?: number | undefined;
-  readonly keepaliveCountMax?: number | undefined;
-  readonly addressFamily?: 4 | 6 | undefined;
   readonly proxy?: ProxyOption | undefined;
   /** `-F`: read this file instead of the user's and the system's ssh_config; `none` reads no file. */
   readonly configFile?: string | undefined;

@@ -76,6 +76,16 @@ export function badCertificate(
   });
 }
 
+/** A second key exchange on one connection has presented another key. */
+export function twoKeysError(target: SshTarget): PlayError {
+  return hostKeyError(target, {
+    code: 'host-key-changed',
+    what: `${target.host} presented two different host keys`,
+    why: 'the address belongs to several machines, or this is a man-in-the-middle attack',
+    next: 'set ansible_host to an address that belongs to a single machine',
+  });
+}
+
 export function rememberError(target: SshTarget, file: string, cause: Error): PlayError {
   return hostKeyError(target, {
     code: 'connection-settings',

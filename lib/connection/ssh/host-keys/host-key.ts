@@ -8,7 +8,14 @@ import {
   parseCertificate,
 } from '../auth/certificate.ts';
 import { keyOwner, type SshTarget } from '../target.ts';
-import { badCertificate, changedKey, rememberError, revokedKey, unknownKey } from './host-key-errors.ts';
+import {
+  badCertificate,
+  changedKey,
+  rememberError,
+  revokedKey,
+  twoKeysError,
+  unknownKey,
+} from './host-key-errors.ts';
 import { compareKey, type KnownKey, lookup, type Verdict } from './known-hosts.ts';
 import { rememberHostKey } from './known-hosts-append.ts';
 
@@ -22,36 +29,26 @@ const SIGNATURES: Readonly<Record<string, readonly ServerHostKeyAlgorithm[]>> = 
 };
 
 /** Checks the key of one host, for all attempts to connect to it. */
-export interface HostKeyCheck {
-  /** In order of preference: algorithms of the key types that are known for the host come first. */
-  readonly algorithms: ServerHostKeyAlgorithm[];
-  /** Algorithms for certificates. Empty unless an authority is known for the host. */
-  readonly certificateAlgorithms: readonly string[];
-  /** Whether the key is accepted; if not, {@link HostKeyCheck.error} returns why. */
-  verify(presented: Buffer): boolean;
-  error(): PlayError | undefined;
-  /** False when checking is off and the key differs from the known one: the server may be an attacker's. */
-  maySendPassword(): boolean;
-  /** The key that was accepted although it is not known. */
-  newKey(): Buffer | undefined;
-  /** With `accept-new`, adds a new host's key to known_hosts. Call it only after the login: the host then owns the key. */
-  remember(): Promise<void>;
-}
+export type HostKeyCheck = Awaited<ReturnType<typeof checkHostKey>>;
 
-export async function checkHostKey(target: SshTarget): Promise<HostKeyCheck> {
+/** Reads the known keys of a host. */
+export async function checkHostKey(target: SshTarget) {
   const known = await knownKeys(target);
   // As in OpenSSH: without a key for this port, the host's key for port 22 is accepted. A different key is unknown, not changed.
   const hasKeys = target.port === 22 || known.some(({ isAuthority }) => !isAuthority);
   const ofDefaultPort = hasKeys ? [] : await knownKeys({ ...target, port: 22 });
-  let accepted: { readonly key: Buffer; readonly verdict: Verdict } | undefined;
+  let accepted: Evaluated | undefined;
   let error: PlayError | undefined;
   const isOffered = (name: string) => isAllowed(target, 'HostKeyAlgorithms', name);
   return {
+    /** In order of preference: algorithms of the key types that are known for the host come first. */
     algorithms: inOrder([...known, ...ofDefaultPort]).filter(isOffered),
+    /** Algorithms for certificates. Empty unless an authority is known for the host. */
     certificateAlgorithms: known.some(({ isAuthority }) => isAuthority)
       ? Object.values(SIGNATURES).flat().map(certificateAlgorithm).filter(isOffered)
       : [],
-    verify(presented) {
+    /** Whether the key is accepted; if not, `error` returns why. */
+    verify(presented: Buffer): boolean {
       const same = ofDefaultPort.filter((each) => each.key.equals(presented));
       const { key, verdict, problem } = evaluate(target, [...known, ...same], presented);
       const refused = refusal(target, verdict, key);
@@ -63,8 +60,11 @@ export async function checkHostKey(target: SshTarget): Promise<HostKeyCheck> {
       return !error;
     },
     error: () => error,
+    /** False when checking is off and the key differs from the known one: the server may be an attacker's. */
     maySendPassword: () => accepted?.verdict.verdict !== 'changed',
+    /** The key that was accepted although it is not known. */
     newKey: () => (accepted?.verdict.verdict === 'unknown' ? accepted.key : undefined),
+    /** With `accept-new`, adds a new host's key to known_hosts. Call it only after the login: the host then owns the key. */
     async remember() {
       const file = target.knownHostsFiles[0];
       if (accepted?.verdict.verdict !== 'unknown') return;
@@ -115,15 +115,6 @@ async function knownKeys(target: SshTarget): Promise<KnownKey[]> {
       cause: error,
     });
   }
-}
-
-function twoKeysError(target: SshTarget): PlayError {
-  return unreachableError(`${target.host} presented two different host keys`, {
-    code: 'host-key-changed',
-    where: { host: target.host },
-    why: 'the address belongs to several machines, or this is a man-in-the-middle attack',
-    next: 'set ansible_host to an address that belongs to a single machine',
-  });
 }
 
 /** The result for a host key. The key of a certificate counts without it, too. */

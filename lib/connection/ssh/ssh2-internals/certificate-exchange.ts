@@ -7,19 +7,13 @@ import { type Directions, type KeyExchange, type Offer, protocolOf } from './pro
 // ssh2; its spec connects to a real sshd with a certificate.
 
 /** Lets a client accept host certificates. */
-export interface CertificateExchange {
-  /** Adds the algorithms to the client's offer, before all others. Call it in the same tick as the client's `connect`. */
-  offer(client: Client, algorithms: readonly string[]): void;
-  /** Call it when the host's certificate is accepted, with the key in it, before `hostVerifier` returns. */
-  accept(key: Buffer): void;
-}
-
-export function certificateExchange(): CertificateExchange {
+export function certificateExchange() {
   let current: KeyExchange | undefined;
   /** What was negotiated, such as `rsa-sha2-512-cert-v01@openssh.com`. */
   let negotiated = '';
   return {
-    offer(client, algorithms) {
+    /** Adds the algorithms to the client's offer, before all others. Call it in the same tick as the client's `connect`. */
+    offer(client: Client, algorithms: readonly string[]): void {
       const protocol = protocolOf(client);
       protocol._offer = withHostKeys(protocol._offer, algorithms);
       Object.defineProperty(protocol, '_kex', {
@@ -31,7 +25,8 @@ export function certificateExchange(): CertificateExchange {
         },
       });
     },
-    accept(key) {
+    /** Call it when the host's certificate is accepted, with the key in it, before `hostVerifier` returns. */
+    accept(key: Buffer): void {
       const certificate = current?._hostKey;
       if (current === undefined || certificate === undefined) return;
       current.negotiated.serverHostKey = plainAlgorithm(negotiated) ?? negotiated;

@@ -1,10 +1,11 @@
 // Starting Ansible takes longer than a converged run, so its answers are kept until a file that they depend on changes.
-import { createHash, randomBytes } from 'node:crypto';
 import { readFileSync, renameSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { defaultCacheDir } from '../../../run/options.ts';
 import { privateFolder, writePrivate } from '../../../util/files/private-file.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
+import { randomHex } from '../../../util/random-hex.ts';
+import { sha256Of } from '../../../util/sha256.ts';
 
 /** Raise it when the shape or the meaning of an entry changes. */
 const FORMAT = 1;
@@ -42,7 +43,7 @@ export function store<T>(key: unknown, { value, watched }: Computed<T>): T {
   const file = fileOf(key);
   const stamps = Object.fromEntries(watched.map((path) => [path, stampOf(path)]));
   const entry: Entry<T> = { format: FORMAT, stamps, value };
-  const temporary = `${file}.${randomBytes(6).toString('hex')}`;
+  const temporary = `${file}.${randomHex(6)}`;
   try {
     privateFolder(dirname(file));
     writePrivate(temporary, JSON.stringify(entry));
@@ -54,8 +55,7 @@ export function store<T>(key: unknown, { value, watched }: Computed<T>): T {
 }
 
 function fileOf(key: unknown): string {
-  const hash = createHash('sha256').update(JSON.stringify([FORMAT, key]));
-  return join(defaultCacheDir(), 'ansible', `${hash.digest('hex')}.json`);
+  return join(defaultCacheDir(), 'ansible', `${sha256Of(JSON.stringify([FORMAT, key]))}.json`);
 }
 
 /** An installer can keep a file's time of modification, but not that of its inode. */

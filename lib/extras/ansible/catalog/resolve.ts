@@ -21,8 +21,7 @@ const foldersOfFiles = perRun(() => new Map<string | undefined, readonly string[
  * @throws PlayError `input` if there is none, or if it can't run on a host by itself
  */
 export function resolveModule(name: string, callerFile?: string): Module {
-  const folders = foldersOfFiles().get(callerFile) ?? projectFolders(callerFile);
-  foldersOfFiles().set(callerFile, folders);
+  const folders = foldersOfFiles().getOrInsertComputed(callerFile, projectFolders);
   return resolveIn(folders, name, () => namesIn(callerFile));
 }
 

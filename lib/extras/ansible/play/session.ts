@@ -113,10 +113,9 @@ export class AnsibleSession {
   }
 
   #nextStop(): Promise<Stop> {
-    const paused = new Promise<Stop>((resolve) => {
-      this.#onPause = resolve;
-    });
-    return Promise.race([paused, this.#exited]);
+    const paused = Promise.withResolvers<Stop>();
+    this.#onPause = paused.resolve;
+    return Promise.race([paused.promise, this.#exited]);
   }
 
   async #answer(message: Message, gone: AbortSignal): Promise<object> {
@@ -148,11 +147,10 @@ export class AnsibleSession {
         return { value };
       }
       case 'pause': {
-        const order = new Promise<object>((resolve) => {
-          this.#resume = resolve;
-        });
+        const order = Promise.withResolvers<object>();
+        this.#resume = order.resolve;
         this.#onPause(message);
-        return Promise.race([order, once(gone, 'abort')]);
+        return Promise.race([order.promise, once(gone, 'abort')]);
       }
       case 'end':
         this.#end = message;

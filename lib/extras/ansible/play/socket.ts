@@ -17,10 +17,12 @@ export async function serve(path: string, answer: Answer): Promise<() => Promise
   const working = new Set<Promise<void>>();
   // Secrets belong to the run of the caller.
   const respond = AsyncResource.bind(async (socket: Socket, line: string, gone: AbortSignal) => {
-    const reply = await (async () => answer(JSON.parse(line) as Message, gone))().catch((thrown: unknown) => {
-      const { what, why, next } = asPlayError(thrown, 'failed');
-      return { error: [what, why, next].filter(Boolean).join('; ') };
-    });
+    const reply = await Promise.try(() => answer(JSON.parse(line) as Message, gone)).catch(
+      (thrown: unknown) => {
+        const { what, why, next } = asPlayError(thrown, 'failed');
+        return { error: [what, why, next].filter(Boolean).join('; ') };
+      },
+    );
     socket.end(`${JSON.stringify(reply)}\n`);
   });
   const server = createServer((socket) => {

@@ -125,13 +125,11 @@ function printing(bytes: Buffer): Script {
     : sh`printf %s ${bytes.toString('base64')} | base64 -d`;
 }
 
-// The next two functions give a command the directory and the terminal that Ansible's own connections would.
-
 /**
  * Goes to the folder in which Ansible starts a command: become does not change it. A user who can't enter it stays at home.
  * @param folder set if the host is the controller
  */
-export function entering(user: string | null, login: string | undefined, folder: string | undefined): Script {
+function entering(user: string | null, login: string | undefined, folder: string | undefined): Script {
   const home = user !== null && login !== undefined && /^\w[\w.-]*$/.test(login) && `cd ~${login}`;
   return lines(
     sh`unset LC_ALL; cd 2>/dev/null || :`,

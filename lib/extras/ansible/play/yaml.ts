@@ -18,8 +18,8 @@ export class YamlWriter {
 
   /** The template that reads a secret. */
   lookup(secret: Secret): string {
-    if (!this.#numbers.has(secret)) this.#numbers.set(secret, this.#numbers.size);
-    return `{{ lookup('ts_play_secret', ${this.#numbers.get(secret)}) | string }}`;
+    const number = this.#numbers.getOrInsert(secret, this.#numbers.size);
+    return `{{ lookup('ts_play_secret', ${number}) | string }}`;
   }
 
   /** The marker keeps Ansible from reading it as JSON. */

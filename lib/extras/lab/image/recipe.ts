@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { sha256Of } from '../../../util/sha256.ts';
 import type { Profile } from './profile.ts';
 
 /** Debian's next release, which still changes. */
@@ -118,5 +118,5 @@ export function imageRecipe(release: Release, profile: Profile): Recipe {
 
 /** Twelve hex digits that change with the recipe. */
 export function recipeKey(recipe: Recipe): string {
-  return createHash('sha256').update(JSON.stringify(recipe)).digest('hex').slice(0, 12);
+  return sha256Of(JSON.stringify(recipe), 12);
 }

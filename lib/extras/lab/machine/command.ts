@@ -1,5 +1,7 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { open } from 'node:fs/promises';
+import { text } from 'node:stream/consumers';
 import { inputError } from '../../../util/errors.ts';
 
 export interface ProcessOptions {
@@ -16,25 +18,16 @@ export interface ProcessResult {
 }
 
 /** Runs a program on this machine and waits for its end. Rejects only when it can't be started. */
-export function attempt(argv: readonly string[], options: ProcessOptions = {}): Promise<ProcessResult> {
+export async function attempt(argv: readonly string[], options: ProcessOptions = {}): Promise<ProcessResult> {
   const [program = '', ...args] = argv;
-  return new Promise((resolve, reject) => {
-    const child = spawn(program, args, { stdio: 'pipe', env: options.env ?? process.env });
-    const stdout: Buffer[] = [];
-    const stderr: Buffer[] = [];
-    child.stdout.on('data', (chunk: Buffer) => stdout.push(chunk));
-    child.stderr.on('data', (chunk: Buffer) => stderr.push(chunk));
-    // It is no error when a program does not read its stdin.
-    child.stdin.on('error', () => {});
-    child.stdin.end('');
-    child.on('error', (cause) =>
-      reject(inputError(options.failing ?? `can't run ${program}`, { why: cause.message })),
-    );
-    child.on('close', (code) => {
-      const text = (chunks: Buffer[]) => Buffer.concat(chunks).toString().trimEnd();
-      resolve({ code: code ?? 128, stdout: text(stdout), stderr: text(stderr) });
-    });
+  const child = spawn(program, args, { stdio: 'pipe', env: options.env ?? process.env });
+  // It is no error when a program does not read its stdin.
+  child.stdin.on('error', () => {}).end();
+  const ended = once(child, 'close').catch((cause: Error) => {
+    throw inputError(options.failing ?? `can't run ${program}`, { why: cause.message });
   });
+  const [[code], stdout, stderr] = await Promise.all([ended, text(child.stdout), text(child.stderr)]);
+  return { code: code ?? 128, stdout: stdout.trimEnd(), stderr: stderr.trimEnd() };
 }
 
 /**

@@ -21,17 +21,11 @@ import { decoded, type Execution, type HistoryEvent, historyOf } from './history
 import { Merge } from './merge.ts';
 import type { Reached } from './reach.ts';
 import { UnsentRecords } from './unsent-records.ts';
-import { Watch } from './watch.ts';
+import { Watch, type Watching } from './watch.ts';
 
 /** How to follow a run. */
-export interface Following {
+export interface Following extends Watching {
   readonly onEvent?: Listener | undefined;
-  /** Cancels the run. */
-  readonly signal?: AbortSignal | undefined;
-  /** Stops following; the run continues. */
-  readonly leave?: AbortSignal | undefined;
-  /** Whether this process has started the run. Then it ends the run if no worker takes it. */
-  readonly isOwn?: boolean;
   /** Whether to return as soon as the workers have accepted the run. */
   readonly isDetached?: boolean;
 }

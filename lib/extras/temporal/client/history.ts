@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '@temporalio/client';
 import { inputError } from '../../../util/errors.ts';
 import { WORKFLOW } from '../protocol.ts';
-import { CALL_MS, STATUS, statusOf, unusable } from '../sdk.ts';
+import { inTime, STATUS, statusOf, unusable } from '../sdk.ts';
 import type { Reached } from './reach.ts';
 
 type Page = Awaited<ReturnType<Client['workflowService']['getWorkflowExecutionHistory']>>;
@@ -28,12 +28,12 @@ export interface Execution {
 
 /** @throws PlayError `input` if there is no such run */
 export async function executionOf({ client, server }: Reached, id: string): Promise<Execution> {
-  const found = await client
-    .withDeadline(Date.now() + CALL_MS, () => client.workflow.getHandle(id).describe())
-    .catch((thrown: unknown) => {
+  const found = await inTime(client, () => client.workflow.getHandle(id).describe()).catch(
+    (thrown: unknown) => {
       if (!(thrown instanceof Error && thrown.name === 'WorkflowNotFoundError'))
         throw unusable(server, thrown);
-    });
+    },
+  );
   if (found?.type === WORKFLOW)
     return { workflowId: id, runId: found.raw.workflowExecutionInfo?.firstRunId ?? undefined };
   throw inputError(`Temporal at ${server.address} has no run "${id}" in the namespace ${server.namespace}`, {
@@ -65,9 +65,7 @@ export async function* historyOf(
     let page: Page;
     try {
       // The SDK never removes its listener from a signal.
-      page = await client.withAbortSignal(AbortSignal.any([signal]), () =>
-        client.withDeadline(Date.now() + POLL_MS, poll),
-      );
+      page = await client.withAbortSignal(AbortSignal.any([signal]), () => inTime(client, poll, POLL_MS));
     } catch (thrown) {
       if (signal.aborted) return;
       const status = statusOf(thrown);

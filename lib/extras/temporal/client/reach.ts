@@ -1,6 +1,7 @@
 import type { Client } from '@temporalio/client';
+import { PlayError } from '../../../util/errors.ts';
 import type { TemporalOptions } from '../options.ts';
-import { CALL_MS, type Server, STATUS, sdk, serverOf, statusOf, unusable } from '../sdk.ts';
+import { inTime, type Server, STATUS, sdk, serverOf, statusOf, unusable } from '../sdk.ts';
 
 /** A server that has answered. */
 export interface Reached {
@@ -25,9 +26,7 @@ export async function reach(options: TemporalOptions): Promise<Reached> {
     channelArgs: { 'grpc.max_reconnect_backoff_ms': 2000, 'grpc.max_receive_message_length': -1 },
   });
   try {
-    await connection.withDeadline(Date.now() + CALL_MS, () =>
-      connection.workflowService.describeNamespace({ namespace }),
-    );
+    await inTime(connection, () => connection.workflowService.describeNamespace({ namespace }));
   } catch (thrown) {
     // An account may be allowed to run workflows, but not to read the namespace.
     if (statusOf(thrown) !== STATUS.denied) {
@@ -49,4 +48,9 @@ export async function withServer<T>(
   } finally {
     await reached.close();
   }
+}
+
+/** Puts the server's address into the advice of an error. */
+export function withAddress(error: PlayError, address: string): PlayError {
+  return new PlayError({ ...error.toTrouble(), next: error.next?.replace('ADDRESS', address) });
 }

@@ -16,10 +16,10 @@ import { TEMPORAL_OPTIONS } from '../options.ts';
 import { DEFAULT_QUEUE, noWorker, type Ticket, WORKER_WAIT } from '../protocol.ts';
 import { Mailboxes } from '../relay/mailboxes.ts';
 import { loginOverrides, Relays } from '../relay/relays.ts';
-import { CALL_MS } from '../sdk.ts';
+import { inTime } from '../sdk.ts';
 import { pack, publicKeyOf, userKey } from '../sealed.ts';
 import { isController, queueOf } from '../zones.ts';
-import { type Reached, withServer } from './reach.ts';
+import { type Reached, withAddress, withServer } from './reach.ts';
 import { requestForWorkers } from './submit.ts';
 
 /** How to reach the hosts of a run on Temporal. */
@@ -90,14 +90,10 @@ async function requireWorker({ client, server }: Reached, name: string): Promise
     client.workflowService.describeTaskQueue({ namespace: server.namespace, taskQueue: { name } });
   for await (const _ of attempts({ pause: 1, within: WORKER_WAIT })) {
     // An account may lack the permission for this call. The relay then times out instead.
-    const found = await client.withDeadline(Date.now() + CALL_MS, describe).catch(() => undefined);
+    const found = await inTime(client, describe).catch(() => undefined);
     if (found?.pollers.length !== 0) return;
   }
   throw withAddress(new PlayError(noWorker(name)), server.address);
-}
-
-function withAddress(error: PlayError, address: string): PlayError {
-  return new PlayError({ ...error.toTrouble(), next: error.next?.replace('ADDRESS', address) });
 }
 
 interface Routing {

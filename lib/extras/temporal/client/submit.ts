@@ -23,7 +23,7 @@ import {
   VERSION,
   WORKFLOW,
 } from '../protocol.ts';
-import { CALL_MS, unusable } from '../sdk.ts';
+import { inTime, unusable } from '../sdk.ts';
 import { pack, publicKeyOf, userKey } from '../sealed.ts';
 import { packValues, valuesOf } from '../values.ts';
 import { isController, queueOf } from '../zones.ts';
@@ -106,11 +106,11 @@ export async function submit(
   const name = basename(request.playbook, extname(request.playbook)).replaceAll(/\W+/g, '-');
   const workflowId = `${name.replace(/^-/, '')}-${randomBytes(5).toString('hex')}`;
   const how = { workflowId, taskQueue: queue ?? firstQueue(plays), args: [submission] };
-  const { firstExecutionRunId: runId } = await client
-    .withDeadline(Date.now() + CALL_MS, () => client.workflow.start(WORKFLOW, how))
-    .catch((thrown: unknown) => {
-      throw unusable(server, thrown);
-    });
+  const { firstExecutionRunId: runId } = await inTime(client, () =>
+    client.workflow.start(WORKFLOW, how),
+  ).catch((thrown: unknown) => {
+    throw unusable(server, thrown);
+  });
   return { workflowId, runId };
 }
 

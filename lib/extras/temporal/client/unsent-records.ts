@@ -3,6 +3,7 @@ import type { WorkflowHandle } from '@temporalio/client';
 import type { RecordPlace } from '../../../model/resources/undo.ts';
 import type { RunEvent } from '../../../model/results/events.ts';
 import { RECORDS, recoveryEvents, type UnsentRecord } from '../protocol.ts';
+import { inTime } from '../sdk.ts';
 import { pack, unpack } from '../sealed.ts';
 import { decoded, type HistoryEvent } from './history.ts';
 import type { Reached } from './reach.ts';
@@ -62,7 +63,7 @@ export class UnsentRecords {
 
   #call<T>(work: (handle: WorkflowHandle) => Promise<T>): Promise<T | undefined> {
     const call = () => work(this.#client.workflow.getHandle(this.#id));
-    return this.#client.withDeadline(Date.now() + TIMEOUT_MS, call).catch(() => undefined);
+    return inTime(this.#client, call, TIMEOUT_MS).catch(() => undefined);
   }
 }
 

@@ -1,11 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { WorkflowHandle } from '@temporalio/client';
 import { FOLLOW_ADVICE, markRecorded } from '../../../journal/temporal-runs.ts';
 import { attempts } from '../../../util/attempts.ts';
 import { failedError, messageOf, PlayError } from '../../../util/errors.ts';
 import { noWorker, OTHER_CODE, WORKER_WAIT } from '../protocol.ts';
-import { CALL_MS } from '../sdk.ts';
+import { inTime } from '../sdk.ts';
 import type { HistoryEvent } from './history.ts';
 import type { Reached } from './reach.ts';
+import { withAddress } from './reach.ts';
 
 /** How long a task of the workflow may stay with a worker that was lost, in seconds. */
 const TASK_SECONDS = 12;
@@ -14,6 +16,16 @@ const SILENT_SECONDS = 15;
 const CANCEL_TRIES = 8;
 /** The state of an activity that no worker has. */
 const SCHEDULED = 1;
+
+/** Who follows a run, and when that ends. */
+export interface Watching {
+  /** Cancels the run. */
+  readonly signal?: AbortSignal | undefined;
+  /** Stops following; the run continues. */
+  readonly leave?: AbortSignal | undefined;
+  /** Whether this process has started the run. Then it ends the run if no worker takes it. */
+  readonly isOwn?: boolean;
+}
 
 /** What a client does beside reading the history: it cancels the run, and notices that workers are missing. */
 export class Watch {
@@ -32,11 +44,7 @@ export class Watch {
   constructor(
     reached: Reached,
     id: string,
-    {
-      signal,
-      leave,
-      isOwn = false,
-    }: { signal?: AbortSignal | undefined; leave?: AbortSignal | undefined; isOwn?: boolean },
+    { signal, leave, isOwn = false }: Watching,
     warn: (text: string) => void,
     beforeCancel: () => Promise<void>,
   ) {
@@ -84,9 +92,9 @@ export class Watch {
     if (!this.signal.aborted) this.#timer = setTimeout(() => void act(), seconds * 1000);
   }
 
-  #call<T>(work: (handle: ReturnType<Reached['client']['workflow']['getHandle']>) => Promise<T>): Promise<T> {
+  #call<T>(work: (handle: WorkflowHandle) => Promise<T>): Promise<T> {
     const { client } = this.#reached;
-    return client.withDeadline(Date.now() + CALL_MS, () => work(client.workflow.getHandle(this.#id)));
+    return inTime(client, () => work(client.workflow.getHandle(this.#id)));
   }
 
   /** A worker that starts tomorrow must not find the run. */
@@ -141,8 +149,7 @@ export class Watch {
   }
 
   #noWorker(queue: string): PlayError {
-    const error = noWorker(queue);
-    return new PlayError({ ...error, next: error.next?.replace('ADDRESS', this.#reached.server.address) });
+    return withAddress(new PlayError(noWorker(queue)), this.#reached.server.address);
   }
 
   #giveUp(what: string): void {

@@ -3,7 +3,7 @@ import type { Client } from '@temporalio/client';
 import { attempts } from '../../../util/attempts.ts';
 import { decoded, signalsOf } from '../client/history.ts';
 import { VERSION } from '../protocol.ts';
-import { CALL_MS, sdk } from '../sdk.ts';
+import { inTime, sdk } from '../sdk.ts';
 import {
   CLOSE,
   type Closing,
@@ -76,7 +76,7 @@ export class Mailboxes implements MailServices {
   async #call(call: () => Promise<unknown>): Promise<boolean> {
     for await (const _ of attempts(RETRY))
       try {
-        await this.#client.withDeadline(Date.now() + CALL_MS, call);
+        await inTime(this.#client, call);
         return true;
       } catch (thrown) {
         if (this.#ended.signal.aborted || thrown instanceof sdk('client').WorkflowNotFoundError) break;

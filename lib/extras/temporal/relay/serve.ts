@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
-import { onAbort } from '../../../connection/abort.ts';
 import type { Connection, Exit } from '../../../connection/connection.ts';
 import type { Vars } from '../../../inventory/inventory.ts';
+import { onAbort } from '../../../util/abort.ts';
 import { asPlayError, PlayError } from '../../../util/errors.ts';
 import { type Frame, Link } from './link.ts';
 import type { MailServices, RelayRequest } from './messages.ts';

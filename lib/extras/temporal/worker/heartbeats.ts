@@ -3,11 +3,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Context } from '@temporalio/activity';
 import type { WorkflowHandle } from '@temporalio/client';
-import { onAbort } from '../../../connection/abort.ts';
+import { onAbort } from '../../../util/abort.ts';
 import { attempts } from '../../../util/attempts.ts';
 import { type Chunk, EVENTS, LATE, type Outcomes } from '../protocol.ts';
 import { Mailboxes } from '../relay/mailboxes.ts';
-import { CALL_MS, sdk } from '../sdk.ts';
+import { inTime, sdk } from '../sdk.ts';
 import type { AttemptInfo, AttemptServices } from './process/messages.ts';
 
 /** The time between two heartbeats, and between two tries of one, in milliseconds. A cancellation comes as their answer. */
@@ -152,7 +152,7 @@ export class Heartbeats implements AttemptServices {
   }
 
   #once<T>(call: () => Promise<T>): Promise<T> {
-    return this.context.client.withDeadline(Date.now() + CALL_MS, call);
+    return inTime(this.context.client, call);
   }
 
   /** The server tells all other causes itself, and the SDK's clock of heartbeats does not see ours. */

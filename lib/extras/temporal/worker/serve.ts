@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import type { WorkerOptions as SdkOptions } from '@temporalio/worker';
 import { codeCache } from '../../../load/code-cache.ts';
 import { defaultCacheDir } from '../../../run/options.ts';
+import { onAbort } from '../../../util/abort.ts';
 import { callback, checkKinds, count, having, object } from '../../../util/kinds.ts';
+import { orUndefined } from '../../../util/or-undefined.ts';
 import { packageRoot } from '../../../util/package.ts';
 import type { WithUndefined } from '../../../util/with-undefined.ts';
 import { reach } from '../client/reach.ts';
@@ -81,13 +83,12 @@ export async function runWorker(settings: WithUndefined<WorkerOptions> = {}): Pr
     for (const worker of workers) if (worker.getState() === 'RUNNING') worker.shutdown();
   };
   const running = workers.map((worker) => worker.run().finally(stop));
-  signal.addEventListener('abort', stop);
-  if (signal.aborted) stop();
+  const release = onAbort([signal], stop);
   options.onReady?.(
     `worker ${workerName()} is ready: task queue ${queue}, namespace ${server.namespace} at ${server.address}, project ${process.cwd()}`,
   );
   const results = await Promise.allSettled(running);
-  signal.removeEventListener('abort', stop);
+  release();
   await end();
   await connection.close();
   for (const result of results) if (result.status === 'rejected') throw result.reason;
@@ -117,11 +118,8 @@ export async function workflowBundle(): Promise<{ readonly code: string }> {
   const versions = ['worker', 'workflow'].map((name) => require(`@temporalio/${name}/package.json`).version);
   const folder = codeCache(defaultCacheDir());
   const file = folder && join(folder, `temporal-${digest(`${versions}${readFileSync(workflowsPath)}`)}.js`);
-  try {
-    if (file) return { code: readFileSync(file, 'utf8') };
-  } catch {
-    // This is the first start.
-  }
+  const cached = file && orUndefined(() => readFileSync(file, 'utf8'));
+  if (cached) return { code: cached };
   const { code } = await bundleWorkflowCode({ workflowsPath, logger: new DefaultLogger('ERROR') });
   try {
     if (file) writeFileSync(`${file}.${process.pid}`, code, { mode: 0o600 });

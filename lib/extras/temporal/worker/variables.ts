@@ -61,7 +61,7 @@ export class VariableCheck {
     const withClient = client && compareVariable(name, value, client);
     // A variable that the user has not set is the worker's configuration.
     if (withClient !== 'different' && withClient !== 'unknown') return undefined;
-    return `${describe(name, withClient, 'your machine and the worker')}`;
+    return describe(name, withClient, 'your machine and the worker');
   }
 }
 

@@ -1,4 +1,3 @@
-import { orAborted } from '../../../connection/abort.ts';
 import type { LoginWait } from '../../../connection/definition.ts';
 import { RENEW_SECONDS, RenewableConnection } from '../../../connection/renewable.ts';
 import { localConnection } from '../../../connection/types/local.ts';
@@ -13,6 +12,7 @@ import { FailedTurns } from '../../../model/handler-turns.ts';
 import type { Listener } from '../../../model/results/events.ts';
 import { pendingTimers } from '../../../undo/confirmed/pending.ts';
 import { customStore } from '../../../undo/store/location.ts';
+import { orAborted } from '../../../util/abort.ts';
 import { asPlayError, type PlayError, unreachableError } from '../../../util/errors.ts';
 import { recordPrintedOutput } from '../../../util/secrets/printed-output.ts';
 import type { Redactor } from '../../../util/secrets/redact.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { onAbort } from '../../../../connection/abort.ts';
+import { onAbort } from '../../../../util/abort.ts';
 import { Cause } from '../../../../util/cause.ts';
 import { failedError, messageOf, type PlayError } from '../../../../util/errors.ts';
 import { packageRoot } from '../../../../util/package.ts';

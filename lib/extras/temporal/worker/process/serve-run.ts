@@ -1,8 +1,8 @@
 // The process of a run: it does what its worker sends.
 
 import { rmSync } from 'node:fs';
-import { orAborted } from '../../../../connection/abort.ts';
 import { stopOf } from '../../../../run/stop.ts';
+import { orAborted } from '../../../../util/abort.ts';
 import { Cause } from '../../../../util/cause.ts';
 import { inputError, type PlayError } from '../../../../util/errors.ts';
 import { interruptible } from '../../../../util/interrupt.ts';
