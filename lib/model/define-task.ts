@@ -31,7 +31,7 @@ import { type Validated, validateTask } from './validate-task.ts';
 /** By the arguments with which a task is created again: where its missing sources are searched. */
 const unreadTasks = new WeakMap<object, Validated<unknown>>();
 
-/** The public `defineTask` without its deprecated form. @param isCustom whether the type is from outside the library */
+/** Turns a task type into the function that creates its tasks. @param isCustom whether the type is from outside the library */
 export function defineTask<Want, State>(
   declared: BuiltInType<Want, State>,
   isCustom = false,

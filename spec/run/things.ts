@@ -160,6 +160,7 @@ export async function convergeOn(
       pendingChanges: () => pendingChanges,
       selected,
       isConfirmed: () => true,
+      isFatal: () => true,
       warn: (text) => void warnings.push(text),
       progressOf: ({ title }) => ({
         applying: () => void applying.push(title),

@@ -32,14 +32,14 @@ export function strictFailure(text: string, code: StrictCode): PlayError {
 }
 
 /** Drops the rules and warnings that their owner allows. */
-export function unlessAllowed(warn: CodedWarn, { allow }: AllowOption = {}): CodedWarn {
+export function unlessAllowed(warn: CodedWarn, { allow }: AllowOption): CodedWarn {
   return (text, code) => {
     if (!allow?.some((allowed) => allowed === code)) warn(text, code);
   };
 }
 
 /** Like {@link unlessAllowed}, but the result throws PlayError `input` for a rule. */
-export function strictly(warn: CodedWarn, owner?: AllowOption): CodedWarn {
+export function strictly(warn: CodedWarn, owner: AllowOption): CodedWarn {
   return unlessAllowed((text, code) => {
     if (isStrictCode(code)) throw strictError(text, code);
     warn(text, code);

@@ -10,7 +10,7 @@ import { mapParts } from './schema-parts.ts';
 
 const unsetSecrets = perRun(() => ({ exist: false }));
 
-/** The empty default of a secret variable. Reading its value causes the warning `unset-secret`. */
+/** The empty default of a secret variable. Reading its value breaks the rule `unset-secret`. */
 export class UnsetSecret extends Secret {
   readonly #raise = ruleOnRead('unset-secret');
   readonly #path: string;

@@ -2,13 +2,14 @@ import type { Answer } from '../../host/probe-set.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Resource } from '../../model/resources/resource.ts';
 import { strictFailure } from '../../model/results/strict.ts';
-import { isStrictCode, withDeclaration } from '../../model/results/warning-codes.ts';
+import { isStrictCode } from '../../model/results/warning-codes.ts';
 import type { Assessment, Predicted } from '../../model/task.ts';
-import { hasTrait } from '../../model/type-traits.ts';
+import { CUSTOM_TYPE, hasTrait } from '../../model/type-traits.ts';
+import { quotingWarningsOf } from '../../util/late-warnings.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 import { resourcesBeside } from '../predict/resource-book.ts';
-import { refuseWithoutUser, unanswered } from './failures.ts';
+import { failed, refuseWithoutUser, unanswered } from './failures.ts';
 import { checkGuard } from './guards.ts';
-import { checkChange } from './refusals.ts';
 import type { HostStep } from './step.ts';
 import type { Entry } from './task-list.ts';
 
@@ -18,11 +19,7 @@ export async function assess(entry: Entry, step: HostStep): Promise<Assessment> 
   checkRules(assessment, step);
   checkChange(entry, assessment, step);
   checkGuard(entry, step);
-  for (const text of assessment.warnings ?? []) {
-    const code = assessment.rules?.get(text) ?? 'task';
-    if (code === 'failed-probe') step.warn(withDeclaration(text, code), code);
-    else step.warn(text, code);
-  }
+  for (const text of assessment.warnings ?? []) step.warn(text, assessment.rules?.get(text) ?? 'task');
   for (const each of entry.task.resources ?? [])
     if (each.id.startsWith('/etc/sudoers.d/')) checkSudoersName(each, step);
   return assessment;
@@ -30,7 +27,7 @@ export async function assess(entry: Entry, step: HostStep): Promise<Assessment> 
 
 function checkSudoersName({ kind, id, state }: Resource, step: HostStep): void {
   const isRemoved = typeof state === 'string' ? state === 'absent' : state['exists'] === false;
-  if (kind === 'file' && !isRemoved && /(?:\.[^/]*|~)$/.test(id) && step.isFatal?.('ignored-sudoers'))
+  if (kind === 'file' && !isRemoved && /(?:\.[^/]*|~)$/.test(id) && step.isFatal('ignored-sudoers'))
     throw strictFailure(
       `sudo ignores ${id}, because its name contains a dot or ends with ~`,
       'ignored-sudoers',
@@ -38,9 +35,9 @@ function checkSudoersName({ kind, id, state }: Resource, step: HostStep): void {
 }
 
 /** @throws PlayError `failed` if the task breaks a rule */
-export function checkRules({ rules }: Assessment, step: Pick<HostStep, 'isFatal'>): void {
+export function checkRules({ rules }: Assessment, step: HostStep): void {
   for (const [text, code] of rules ?? [])
-    if (isStrictCode(code) && step.isFatal?.(code)) throw strictFailure(text, code);
+    if (isStrictCode(code) && step.isFatal(code)) throw strictFailure(text, code);
 }
 
 /** If this fails, the task is probed once more, alone: the other probes may have used up the time, or the answer may be outdated. */
@@ -86,4 +83,22 @@ export function assessAnswer(
     refuseWithoutUser(answer, task, false);
     throw thrown;
   }
+}
+
+/** @throws PlayError `failed` if the task's change would succeed with a wrong result */
+export function checkChange({ task, index }: Entry, assessment: Assessment, step: HostStep): void {
+  if (assessment.changes.length === 0) return;
+  const later = () =>
+    step.list.entries.slice(index + 1).flatMap((each) => (each.isSelected ? each.task : []));
+  const late = step.lateAttribute?.(task, assessment.changes, later);
+  if (late)
+    throw failed(
+      `${late.path} would get its ${late.key} from the earlier task "${late.title}" only in the next run`,
+      { next: `swap the tasks, or set ${late.key} in both` },
+    );
+  // The other scripts of the user exist before their step begins.
+  if (step.check || !(CUSTOM_TYPE in task) || !step.isFatal('script-quoting')) return;
+  // A wait has no script. An error of any other `apply` is reported when its change begins.
+  const [text] = task.wait ? [] : quotingWarningsOf(() => orUndefined(() => assessment.apply()));
+  if (text !== undefined) throw strictFailure(text, 'script-quoting');
 }

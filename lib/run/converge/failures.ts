@@ -23,7 +23,6 @@ export function failureOf(thrown: unknown, { title }: Task): Outcome {
   return { status: 'failed', changes: [], error: new PlayError({ ...error.toTrouble(), kind: 'failed' }) };
 }
 
-/** The error with one more line of explanation. @param next the advice, unless it has one */
 /** Adds a line to the reason of an error, and advice if it has none. */
 export function explained(error: PlayError, line: string, next?: string): PlayError {
   const why = error.why ? `${error.why}\n${line}` : line;

@@ -12,7 +12,7 @@ import type { LateAttribute } from '../predict/task-history.ts';
 import type { HostSources } from '../sources/host-sources.ts';
 import type { AroundStep, Outcome } from './outcome.ts';
 import type { Progress } from './progress.ts';
-import type { EarlierTurns, TurnRule, Turns } from './turns.ts';
+import type { EarlierTurns, Turns } from './turns.ts';
 
 /** Stops a step because another host has failed. */
 export interface Halt {
@@ -78,7 +78,8 @@ export interface ConvergeOptions {
     around(task: Task, work: (outcome?: Outcome) => Promise<Outcome>): Promise<Outcome>;
   };
   readonly earlierTurns?: EarlierTurns;
-  readonly turnRule?: TurnRule;
+  /** For the rule `failed-turn`, only failures in the same scope count, so that a play that cleans up can start. */
+  readonly turnScope?: string;
   readonly halt?: Halt | undefined;
   /** The tasks that `withResult` makes of a task's result, followed by their new handlers. */
   readonly after?: (task: Task, result: ScriptResult, all: readonly Task[]) => Promise<readonly Task[]>;
@@ -86,6 +87,6 @@ export interface ConvergeOptions {
   readonly progressOf: (task: Task) => Progress;
   readonly warn: CodedWarn;
   /** Whether this rule fails the task that raises it. */
-  isFatal?(code: StrictCode): boolean;
+  isFatal(code: StrictCode): boolean;
   readonly signal?: AbortSignal | undefined;
 }

@@ -15,19 +15,13 @@ export interface EarlierTurns {
   repair(turn: Turn): void;
 }
 
-/** The rule `failed-turn` in one step. */
-export interface TurnRule {
-  /** Only failures in the same scope count, so that a play that cleans up can start. */
-  readonly scope: string;
-  readonly isAllowed: boolean;
-}
-
 type Failure = Pick<Turn, 'host' | 'title'>;
 
 interface TurnStep {
   readonly host: string;
   readonly earlierTurns?: EarlierTurns;
-  readonly turnRule?: TurnRule;
+  readonly turnScope?: string;
+  isFatal(code: 'failed-turn'): boolean;
   shell(on: string | undefined): Shell;
 }
 
@@ -47,7 +41,7 @@ export class Turns {
   /** Runs all attempts of a task. Other hosts wait for the last attempt, because only that one can be a failure. */
   around(task: Task, step: TurnStep, work: () => Promise<Outcome>): Promise<Outcome> {
     const { oneAtATime, retry } = task.options;
-    if (oneAtATime === undefined || !retry || step.turnRule?.isAllowed) return work();
+    if (oneAtATime === undefined || !retry || !step.isFatal('failed-turn')) return work();
     return this.#queue(`retry\n${oneAtATime}`).add(async () => {
       const outcome = await work();
       // The last attempt may have needed no change, and so no turn.
@@ -92,7 +86,7 @@ export class Turns {
     if (task.blocks?.some(({ part }) => part !== 'tasks')) return change();
     const key = failureKey(task, step);
     const cause = this.#failures.get(key);
-    if (cause && cause.host !== step.host && !step.turnRule?.isAllowed)
+    if (cause && cause.host !== step.host && step.isFatal('failed-turn'))
       throw strictFailure(
         `not started, because "${cause.title}" failed on ${cause.host} with the same oneAtATime`,
         'failed-turn',
@@ -120,6 +114,6 @@ export class Turns {
   }
 }
 
-function failureKey({ options }: Task, { turnRule }: TurnStep): string {
-  return `${turnRule?.scope}\n${options.oneAtATime}`;
+function failureKey({ options }: Task, { turnScope }: TurnStep): string {
+  return `${turnScope}\n${options.oneAtATime}`;
 }

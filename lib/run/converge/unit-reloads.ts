@@ -40,7 +40,7 @@ export function unitReload(entries: readonly Entry[], step: HostStep): ApplyOpti
       sh`is_pending=
 reload() { error=$("$@" daemon-reload 2>&1) || { is_pending=1; printf '%s%s\n' ${FAILED} "$error"; }; }`,
       all,
-      step.isFatal?.('daemon-reload-failed') &&
+      step.isFatal('daemon-reload-failed') &&
         sh`if [ -n "$is_pending" ]; then
 ${pending.mark(first.task, 'reload', step.playbook)}
 fi`,
@@ -54,7 +54,7 @@ fi`,
 /** Call it at the end of a step. @throws PlayError `failed` if systemd still has the old version of a unit */
 export function requireReloaded({ list: { reloadError }, isFatal }: HostStep): void {
   const code = 'daemon-reload-failed';
-  if (reloadError !== undefined && isFatal?.(code))
+  if (reloadError !== undefined && isFatal(code))
     throw strictFailure(`systemd could not be reloaded after a unit file changed (${reloadError})`, code);
 }
 

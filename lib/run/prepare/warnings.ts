@@ -1,5 +1,5 @@
 import type { RunEvent } from '../../model/results/events.ts';
-import { strictly } from '../../model/results/strict.ts';
+import { strictError } from '../../model/results/strict.ts';
 import { isStrictCode, type WarningCode } from '../../model/results/warning-codes.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 
@@ -17,8 +17,8 @@ export class Warnings {
   /** @throws PlayError `input` with all broken rules */
   refuseRules(): void {
     const mistakes = new Mistakes();
-    const raise = strictly(() => {});
-    for (const [text, { code }] of this.#byText) mistakes.attempt(() => raise(text, code));
+    for (const [text, { code }] of this.#byText)
+      if (isStrictCode(code)) mistakes.add(strictError(text, code));
     mistakes.refuse();
   }
 

@@ -6,11 +6,10 @@ import { isHandlerTask } from '../../model/handler.ts';
 import { type Turn, turnLine } from '../../model/handler-turns.ts';
 import type { Task } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
-import type { EarlierTurns, TurnRule } from '../converge/turns.ts';
+import type { EarlierTurns } from '../converge/turns.ts';
 import { failedFirst, keepsOrder, reportOrder } from '../prepare/earlier-runs.ts';
 import { paceOf } from '../prepare/pace.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
-import type { PlannedStep } from '../prepare/steps/planned-step.ts';
 import type { StepBuilds } from '../sources/step-builds.ts';
 import { type LaidOutStep, PlayBatch } from './play-batch.ts';
 import type { Running } from './running.ts';
@@ -56,15 +55,6 @@ export async function putFailedTurnsFirst(planned: PlannedPlay, running: Running
   );
   // The play is updated in place, because its steps identify it by reference, and must see its batches.
   Object.assign(planned, paceOf(hosts, planned.play));
-}
-
-/** What a failure in this run means for the tasks of a step that have the same lock. */
-export function turnRule(plannedStep: PlannedStep, running: Running): TurnRule {
-  const { planned, allow } = plannedStep;
-  return {
-    scope: planned.play.always || !running.plays.includes(planned) ? planned.name : '',
-    isAllowed: allow?.includes('failed-turn') ?? false,
-  };
 }
 
 /** The markers arrive with a shell's first answer. A host that fails to answer reports that in its own step. */

@@ -10,7 +10,7 @@ import type { ConvergeOptions, Halt } from '../converge/options.ts';
 import type { AroundStep } from '../converge/outcome.ts';
 import { type BasisOf, basisOfChange } from '../predict/basis.ts';
 import { continuationsOf, followedTitles } from './continuations.ts';
-import { earlierTurns, turnRule } from './failed-turns.ts';
+import { earlierTurns } from './failed-turns.ts';
 import { markingPlaybook } from './hosts/orphaned-handlers.ts';
 import type { StepOnHost, StepSelection } from './step-selection.ts';
 import { shownTitle } from './task-events.ts';
@@ -42,7 +42,7 @@ export function hostOptions({ host, laid: { plannedStep }, shells, batch, builds
     },
     originOf: (task, all) => originOf(task, all, host.name, plannedStep, running),
     earlierTurns: earlierTurns(batch, builds),
-    turnRule: turnRule(plannedStep, running),
+    turnScope: planned.play.always || !running.plays.includes(planned) ? planned.name : '',
     isFatal: (code) => isFatal(code, plannedStep),
     signal: options.signal,
   } satisfies Partial<ConvergeOptions>;

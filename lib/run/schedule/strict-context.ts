@@ -12,7 +12,7 @@ import type { Running } from './running.ts';
 const MOST_NAMES = 10;
 
 /** The function that reports the warnings of a step or a gate, each once in a run. */
-export function strictWarn(running: Running, owner?: AllowOption): CodedWarn {
+export function strictWarn(running: Running, owner: AllowOption): CodedWarn {
   return strictly((text, code) => warnOnce(running, text, code), owner);
 }
 

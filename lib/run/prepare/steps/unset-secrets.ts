@@ -3,7 +3,7 @@ import type { Task } from '../../../model/task.ts';
 import { isTemplatedTask } from '../../../model/vars/templated-task.ts';
 import { hasUnsetSecrets, UnsetSecret } from '../../../model/vars/unset-secret.ts';
 
-/** Causes the warning `unset-secret` for the arguments and options of the selected tasks, also if only a change would read them. */
+/** Raises the rule `unset-secret` for the arguments and options of the selected tasks, also if only a change would read them. */
 export function checkUnsetSecrets(tasks: readonly Task[], isSelected: (task: Task) => boolean): void {
   if (!hasUnsetSecrets()) return;
   // A template uses only the variables that it reads.
