@@ -39,7 +39,7 @@ export interface ApplyOptions {
   /** A script that runs as the task's user when the payload ends, also after a failure. `onNotice` gets the lines that it prints. */
   readonly atExit?: { readonly script: Script; onNotice(line: string): void } | undefined;
   readonly onTransfer?: (transfer: Transfer) => void;
-  readonly onLine: (stream: 'stdout' | 'stderr', line: string) => void;
+  readonly onLine?: (stream: 'stdout' | 'stderr', line: string) => void;
 }
 
 /** The scripts that record the changes of a payload. They run as the play's user, and can't fail it. */

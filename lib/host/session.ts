@@ -326,7 +326,7 @@ export class HostSession {
     return (id, stream, line) => {
       if (!id.startsWith('apply')) return;
       const clean = this.#redactor.clean(line);
-      if (!sequence?.take(id, stream, clean, line)) onLine(stream, clean);
+      if (!sequence?.take(id, stream, clean, line)) onLine?.(stream, clean);
     };
   }
 
@@ -353,7 +353,7 @@ export class HostSession {
   }
 
   /** See {@link HostChanges.follow}. */
-  follow(other: Underway, onLine: ApplyOptions['onLine']): Promise<void> {
+  follow(other: Underway, onLine: ExecOptions['onLine']): Promise<void> {
     return this.#changes.follow(other, { onLine: this.#linesOfApply({ onLine }) });
   }
 

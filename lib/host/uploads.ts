@@ -9,9 +9,7 @@ export function pathIn(folder: string, { sha256 }: Upload): string {
 }
 
 /** Defines the shell function `since`: it prints the start time of a process, in clock ticks since boot. A zombie has none. */
-function defineSince(): Script {
-  return sh`since() { { read -r stat <"/proc/$1/stat" && stat=\${stat##*) } && set -- $stat && [ "$1" != Z ] && printf %s "\${20}"; } 2>/dev/null; }`;
-}
+const defineSince = sh`since() { { read -r stat <"/proc/$1/stat" && stat=\${stat##*) } && set -- $stat && [ "$1" != Z ] && printf %s "\${20}"; } 2>/dev/null; }`;
 
 /**
  * Creates a folder for the uploads of one apply, and prints its path. The name has the process id and the start time of the
@@ -21,7 +19,7 @@ function defineSince(): Script {
  */
 export function claimScript(run: string, isForOther = false): Script {
   return lines(
-    defineSince(),
+    defineSince,
     sh`umask 077; name=$owner-$(since "$owner" || :).${run}.XXXXXX
 folder=$(mktemp -d ${UPLOADS[0]}"$name" || mktemp -d ${UPLOADS[1]}"$name")
 echo "$folder"`,
@@ -71,7 +69,7 @@ export function sweepScript(run: string): Script {
       *) false ;;
     esac`;
   return lines(
-    defineSince(),
+    defineSince,
     ...UPLOADS.map((prefix) => sweep(prefix, isLeftOver)),
     sh`for left in ${UPLOADS[0]}*; do
   name=\${left##*/ts-play-}

@@ -30,7 +30,7 @@ export class FailedTurns {
   add(owner: string, { notifiers }: Marker): void {
     for (const line of notifiers.filter((each) => each.startsWith(`${VERSION}:`))) {
       const [, lock = '', host = '', role = '', title = ''] = line.split(':').map(decodedName);
-      if (!this.#turns.has(line)) this.#turns.set(line, { lock, host, role, title });
+      this.#turns.getOrInsert(line, { lock, host, role, title });
       if (host === owner) this.#onOwnHost.add(line);
     }
   }

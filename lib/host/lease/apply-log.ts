@@ -39,7 +39,7 @@ export function relayed(code: Script, log: string, graceSeconds = 0): Script {
   const relay = (stream: Script) =>
     sh`{ trap '' PIPE XFSZ; ulimit -f ${MAX_BLOCKS} 2>/dev/null; exec tee ${stream} 2>/dev/null; }`;
   return sh`{ log=${log} out=/dev/null err=/dev/null
-${defineChain()}
+${defineChain}
 ${defineOwn}
 if mkdir -m 700 "$log" 2>/dev/null; then
   out=$log/out err=$log/err; : >"$out"; : >"$err"
@@ -90,7 +90,7 @@ export interface Logged {
 /** Prints the rest of a log on both streams, up to the end of the payload. If the payload has not begun, it never will. */
 export function followScript({ log, mark, received, boot, follower }: Logged): Script {
   const claim = sh`if mkdir -m 700 "$log" 2>/dev/null || { own "$log" && (set -C; : >"$log"/${mark}) 2>/dev/null; }; then exit ${FOLLOW.notBegun}; fi`;
-  return sh`${lines(defineBoot(), defineOwn, defineAlive)}
+  return sh`${lines(defineBoot, defineOwn, defineAlive)}
 log=${log}
 boot; was=${boot ?? ''}
 [ -z "$was" ] || [ "$boot" = "$was" ] || exit ${FOLLOW.restarted}
@@ -112,7 +112,7 @@ exit "$code"`;
  * the relay of the output would block when its buffers are full, and the shell would keep its lease.
  */
 export function endConnection(log: string): Script {
-  return sh`${defineChain()}
+  return sh`${defineChain}
 ${defineOwn}
 chain $$; own=" $chain" parents=
 own ${log} && { read -r shell parents <${`${log}/shell`}; } 2>/dev/null

@@ -108,22 +108,18 @@ export function leaseShell(author: Author): string {
  * subshells inherit the name, but have other ids. Must run before the shell looks for others, so that of two applies
  * that begin at once at least one sees the other.
  */
-export function markShell(): Script {
-  return sh`{ printf %s "ts-play-$$" >/proc/$$/comm; } 2>/dev/null`;
-}
+export const markShell = sh`{ printf %s "ts-play-$$" >/proc/$$/comm; } 2>/dev/null`;
 
 /**
  * Defines the shell function `chain PID`: it sets `$chain` to the process and all its parents. When a process between a
  * shell and its connection has ended, the shell has another parent.
  */
-export function defineChain(): Script {
-  return sh`chain() {
+export const defineChain = sh`chain() {
   chain= at=$1
   while [ "$at" -gt 1 ] && read -r stat <"/proc/$at/stat"; do
     chain="$chain$at "; stat=\${stat##*) }; set -- $stat; at=$2
   done 2>/dev/null
 }`;
-}
 
 /** Defines the shell function `alive PID`. A process that only waits for its parent has ended. */
 export const defineAlive = sh`alive() {
@@ -138,7 +134,7 @@ export const defineAlive = sh`alive() {
  */
 export function defineUnderway(): Script {
   const name = applyName();
-  return sh`${defineChain()}
+  return sh`${defineChain}
 ${defineOwn}
 underway() {
   all= locks=

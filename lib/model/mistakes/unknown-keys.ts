@@ -4,7 +4,7 @@ import { currentStack } from '../../util/caller.ts';
 import { filePlace, inputError, type Place, PlayError } from '../../util/errors.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { ownPlace } from '../../util/stack.ts';
-import { isCloseTypo } from '../../util/text/nearest.ts';
+import { isAnagram, isCloseTypo } from '../../util/text/nearest.ts';
 import type { Keys } from '../keys.ts';
 import { forKey } from './ansible-names.ts';
 
@@ -74,7 +74,7 @@ export function isPlainObject(value: unknown): value is Readonly<Record<string, 
 function isMisspelt(key: string, known: string, hasBoth: boolean): boolean {
   const [given, meant] = [key.toLowerCase().replaceAll(/[_-]/g, ''), known.toLowerCase()];
   if (!isCloseTypo(given, meant)) return false;
-  return [...given].sort().join() === [...meant].sort().join() || (!hasBoth && given.length > 2);
+  return isAnagram(given, meant) || (!hasBoth && given.length > 2);
 }
 
 /** The first place of the key from the line of the call on, or else the last one before it, or else the call. */

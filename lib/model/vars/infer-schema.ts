@@ -4,22 +4,19 @@ import { Secret } from '../../util/secrets/secret.ts';
 import type { Schema } from './schema.ts';
 import { jsonType } from './schema-parts.ts';
 
-/** How the samples are read. */
-export interface Inference {
-  /** The samples that a text stands for, if it is a template. `undefined` among them is a value of any type. */
-  readonly resolve?: (text: string) => readonly unknown[];
-}
+/** Returns the samples that a text stands for, if it is a template. `undefined` among them is a value of any type. */
+type Resolve = (text: string) => readonly unknown[];
 
 /** The schema of all values that are like these. Nothing is known of an empty list, an empty map or null. */
-export function inferSchema(given: readonly unknown[], how: Inference = {}): Schema {
+export function inferSchema(given: readonly unknown[], resolve?: Resolve): Schema {
   const samples = given
     .map(sampleOf)
-    .flatMap((each) => (typeof each === 'string' && how.resolve?.(each)) || [each]);
+    .flatMap((each) => (typeof each === 'string' && resolve?.(each)) || [each]);
   if (samples.includes(undefined) || samples.every((each) => each === null)) return {};
   const groups = Map.groupBy(samples, (each) =>
     each instanceof Secret && !isDecrypted(each) ? 'secret' : jsonType(each),
   );
-  const members = [...groups].map(([type, own]) => memberOf(type, own, how));
+  const members = [...groups].map(([type, own]) => memberOf(type, own, resolve));
   const [only, second] = members;
   return only !== undefined && second === undefined ? only : { anyOf: members };
 }
@@ -30,18 +27,18 @@ function sampleOf(value: unknown): unknown {
   return value.matches(/\{[{%]/) ? value.reveal() : '';
 }
 
-function memberOf(type: string, samples: readonly unknown[], how: Inference): Schema {
+function memberOf(type: string, samples: readonly unknown[], resolve?: Resolve): Schema {
   if (type === 'secret') return { type: 'string', format: 'secret' };
-  if (type === 'array') return { type, items: inferSchema(samples.flat(), how) };
-  if (type === 'object') return mapOf(samples.filter(isMap), how);
+  if (type === 'array') return { type, items: inferSchema(samples.flat(), resolve) };
+  if (type === 'object') return mapOf(samples.filter(isMap), resolve);
   return type === 'string' || type === 'number' || type === 'boolean' || type === 'null' ? { type } : {};
 }
 
 /** A map may lack keys of the samples, and have others. */
-function mapOf(samples: readonly Readonly<Record<string, unknown>>[], how: Inference): Schema {
+function mapOf(samples: readonly Readonly<Record<string, unknown>>[], resolve?: Resolve): Schema {
   const keys = [...new Set(samples.flatMap(Object.keys))];
   if (keys.length === 0) return { type: 'object' };
   const valuesOf = (key: string) => samples.flatMap((each) => (key in each ? [each[key]] : []));
-  const properties = Object.fromEntries(keys.map((key) => [key, inferSchema(valuesOf(key), how)]));
+  const properties = Object.fromEntries(keys.map((key) => [key, inferSchema(valuesOf(key), resolve)]));
   return { type: 'object', properties };
 }

@@ -123,8 +123,7 @@ async function change(entry: Entry, step: HostStep, finish?: Finish, found?: Ass
   if (hasChanged !== false && hasChanged(reply))
     return { status: 'changed', changes: [...made, ...(report?.changes ?? [])], ...note };
   const script = step.markers.withdraw(task);
-  if (script)
-    await step.answers.send(entry, { title: task.title, apply: { script }, onLine() {} }, entry.index + 1);
+  if (script) await step.answers.send(entry, { title: task.title, apply: { script } }, entry.index + 1);
   return OK;
 }
 

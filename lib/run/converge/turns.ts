@@ -65,7 +65,7 @@ export class Turns {
       const cause = this.#failed.get(key) ?? earlier;
       if (cause !== undefined && cause.host !== turn.host) {
         const apply = { script: task.markTurn(cause) };
-        await step.shell(task.options.on).apply({ title: task.title, apply, onLine() {} }, []);
+        await step.shell(task.options.on).apply({ title: task.title, apply }, []);
         throw failed(`not started, because "${cause.title}" failed on ${cause.host}`, {
           why: 'these handlers run on one host at a time, and a failure stops them, so that it affects only one host',
           next: `resolve the error that ${cause.host} has reported, and run the playbook again; the handler stays pending until it has succeeded there, unless --limit excludes that host`,

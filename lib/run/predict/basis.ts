@@ -1,4 +1,4 @@
-import { createHash, createHmac } from 'node:crypto';
+import { createHmac } from 'node:crypto';
 import { inspect } from 'node:util';
 import type { InventoryHost, Vars } from '../../inventory/inventory.ts';
 import { writtenVar } from '../../inventory/vars/templates.ts';
@@ -7,6 +7,7 @@ import type { Basis } from '../../model/results/events.ts';
 import type { Apply, Assessment, Task } from '../../model/task.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { sh } from '../../util/sh.ts';
+import { sha256Of } from '../../util/sha256.ts';
 
 /** Hashes what a predicted change rests on. */
 export type BasisOf = (assessment: Assessment, task: Task) => Basis;
@@ -75,7 +76,7 @@ const COMPLETE = {
 };
 
 export function hashOf(value: unknown): string {
-  return createHash('sha256').update(inspect(value, COMPLETE)).digest('hex').slice(0, 16);
+  return sha256Of(inspect(value, COMPLETE), 16);
 }
 
 /** The variables for a hash. No template is evaluated, because an unused one may be invalid. */

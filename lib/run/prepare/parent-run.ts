@@ -1,7 +1,7 @@
 import { noExtraVars } from '../../inventory/vars/extra-vars.ts';
 import type { RunRequest } from '../../model/results/run-request.ts';
-import { isMap } from '../../util/kinds.ts';
-import { revealValue, Secret, secretsIn } from '../../util/secrets/secret.ts';
+import { mapParts } from '../../model/vars/schema-parts.ts';
+import { Secret, secretsIn } from '../../util/secrets/secret.ts';
 import { loadSecrets } from '../../util/secrets/slow-secrets.ts';
 import { workingDirectory } from '../../util/working-directory.ts';
 import { readablePasswords } from '../../vault/current.ts';
@@ -44,7 +44,5 @@ export async function describeRun(options: RunOptions): Promise<Secret> {
 }
 
 function revealed(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(revealed);
-  if (value instanceof Secret || !isMap(value)) return revealValue(value);
-  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, revealed(each)]));
+  return value instanceof Secret ? value.reveal() : mapParts(value, revealed);
 }

@@ -87,8 +87,7 @@ class ProbeQueue {
 
   async read<T>(host: string, fact: Fact<T>): Promise<T> {
     if (fact.fresh || this.isClosed) return never();
-    const known = this.#answers.get(fact.script) ?? new Map<string, Answer>();
-    this.#answers.set(fact.script, known);
+    const known = this.#answers.getOrInsert(fact.script, new Map());
     const key = `${fact.as ?? ''} ${host}`;
     if (known.has(key) && this.#reuses < REUSES) this.#reuses += 1;
     else known.set(key, await this.add(host, fact));

@@ -5,6 +5,7 @@ import { type AllowOption, strictFailure } from '../../model/results/strict.ts';
 import { isFatal } from '../../model/results/warning-codes.ts';
 import type { Task } from '../../model/task.ts';
 import { asPlayError } from '../../util/errors.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 import { unanswered } from '../converge/failures.ts';
 import type { StepMode } from '../prepare/steps/step-context.ts';
 import type { Shells } from './hosts/shells.ts';
@@ -24,12 +25,8 @@ export async function differingTasks(
 }
 
 function isDiffering(task: Task, reply: Reply): boolean {
-  try {
-    return task.assess(reply, []).changes.length > 0;
-  } catch {
-    // The task reports the error when it runs, unless an earlier task removes the cause.
-    return true;
-  }
+  // The task reports an error when it runs, unless an earlier task removes the cause.
+  return orUndefined(() => task.assess(reply, []))?.changes.length !== 0;
 }
 
 /** @throws if the fact can't be read or parsed */
@@ -38,7 +35,7 @@ export async function readFact<T>(
   host: string,
   fact: Fact<T>,
   running: Running,
-  owner?: AllowOption,
+  owner: AllowOption,
 ): Promise<T> {
   try {
     const shell = await shells.of(host);

@@ -39,6 +39,10 @@ function maxEdits(word: string): number {
 export function isCloseTypo(word: string, known: string): boolean {
   const edits = distance(word, known);
   if (edits < 2) return true;
-  const letters = (text: string) => [...text].sort().join('');
-  return edits === 2 && (word.length > 6 || letters(word) === letters(known));
+  return edits === 2 && (word.length > 6 || isAnagram(word, known));
+}
+
+/** Whether two words have the same letters, in any order. */
+export function isAnagram(one: string, other: string): boolean {
+  return [...one].sort().join('') === [...other].sort().join('');
 }

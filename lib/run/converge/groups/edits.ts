@@ -72,7 +72,7 @@ async function writeEdits(
     for (const each of edits) each.entry.failedWrite = { ...reply, stderr };
     const script = lines(...tasks.map((each) => step.markers.withdraw(each)));
     if (marks.length > 0)
-      await step.answers.send(entry, { title: task.title, apply: { script }, onLine() {} }, entry.index);
+      await step.answers.send(entry, { title: task.title, apply: { script } }, entry.index);
     return { ...reply, stderr };
   }
   const converged = { state: undefined, changes: [], apply: () => apply };

@@ -69,9 +69,8 @@ export class TaskGroup {
 
   /** Undefined if the task group has ended without this reply. @throws the error of the task group in that case */
   async #reply(key: string): Promise<Reply | undefined> {
-    const arrived = new Promise<void>((resolve) => {
-      this.#wake = () => void (this.#replies.has(key) && resolve());
-    });
+    const { promise: arrived, resolve } = Promise.withResolvers<void>();
+    this.#wake = () => void (this.#replies.has(key) && resolve());
     this.#wake();
     await Promise.race([arrived, this.ended]);
     return this.#replies.get(key);

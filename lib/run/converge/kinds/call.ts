@@ -110,7 +110,7 @@ async function settle(entry: CallEntry, group: TaskGroup, step: HostStep): Promi
   group.release();
   const idle = group.members.filter((each) => !group.applied.has(each) && notified(each.task).length > 0);
   const script = lines(sh`:`, ...idle.map(({ task }) => step.markers.withdraw(task)));
-  const plain: ApplyOptions = { title: entry.task.title, apply: { script }, onLine() {} };
+  const plain: ApplyOptions = { title: entry.task.title, apply: { script } };
   const changed = [...group.applied].map(sentOf);
   if (changed.length > 0) step.recorder ??= await step.records?.();
   const options = (changed.length > 0 && step.recorder?.around(changed, plain)) || plain;

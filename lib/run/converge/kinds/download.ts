@@ -20,8 +20,7 @@ export const download: Runner<'download'> = {
 function reserve({ task, kind }: Entry<'download'>, { host, turns }: HostStep): void {
   const { path, to } = kind.download;
   const source = `${task.options.on ?? host}:${path}`;
-  const first = turns.downloads.get(to) ?? source;
-  turns.downloads.set(to, first);
+  const first = turns.downloads.getOrInsert(to, source);
   if (first === source) return;
   throw failed(`${first} and ${source} would both be saved as ${to}`, {
     next: "put the host's name into the path, or give the task once: true",

@@ -46,12 +46,7 @@ const BINDINGS: typeof TEXT_USES = [
 
 /** The false texts of the hosts that the code names and may test. It finds them also in code that only the run calls. */
 export function namedFalseTexts(hosts: readonly InventoryHost[], code: () => string): readonly FalseText[] {
-  const texts = hosts.flatMap(({ vars }) =>
-    Object.keys(vars).flatMap((name) => {
-      const { value } = writtenVar(vars, name);
-      return typeof value === 'string' ? falseTextsIn(name, value) : [];
-    }),
-  );
+  const texts = writtenTexts(hosts).flatMap(([name, text]) => falseTextsIn(name, text));
   return [...new Map(texts.map((text) => [text.path.join(), text])).values()].filter(({ path }) =>
     mayTestTruth(code(), code(), String.raw`\w*[vV]ars`, path.join()),
   );
@@ -59,12 +54,7 @@ export function namedFalseTexts(hosts: readonly InventoryHost[], code: () => str
 
 /** The texts of the hosts that mean true, and that the code compares only with the boolean. */
 export function comparedTrueTexts(hosts: readonly InventoryHost[], code: () => string): readonly FalseText[] {
-  const words = hosts.flatMap(({ vars }) =>
-    Object.keys(vars).flatMap((name) => {
-      const { value } = writtenVar(vars, name);
-      return typeof value === 'string' && TRUE_WORD.test(value) ? [[name, value] as const] : [];
-    }),
-  );
+  const words = writtenTexts(hosts).filter(([, text]) => TRUE_WORD.test(text));
   return [...new Map(words)].flatMap(([key, word]) => {
     const name = RegExp.escape(key);
     const read = String.raw`${OWNER}\w*[vV]ars\??\.${name}\b`;
@@ -75,6 +65,16 @@ export function comparedTrueTexts(hosts: readonly InventoryHost[], code: () => s
     const has = (kind: typeof TEXT_USES) => uses.some((use) => isUse(kind, use));
     return has(TRUE_COMPARISONS) && !has(TEXT_TESTS) ? { path: [key], word } : [];
   });
+}
+
+/** The variables of the hosts that are written as strings. */
+function writtenTexts(hosts: readonly InventoryHost[]): readonly (readonly [name: string, text: string])[] {
+  return hosts.flatMap(({ vars }) =>
+    Object.keys(vars).flatMap((name) => {
+      const { value } = writtenVar(vars, name);
+      return typeof value === 'string' ? [[name, value] as const] : [];
+    }),
+  );
 }
 
 /** The line of a read, without comments and the content of strings. */

@@ -9,7 +9,7 @@ import { nestedValues } from '../../../model/mistakes/nested-values.ts';
 import type { CodedWarn } from '../../../model/results/warning.ts';
 import { runSources } from '../../../util/run-sources.ts';
 import { scan } from '../../../util/text/literals.ts';
-import { didYouMean } from '../../../util/text/nearest.ts';
+import { didYouMean, isAnagram } from '../../../util/text/nearest.ts';
 import { processPath } from '../../../util/working-directory.ts';
 import type { RunOptions } from '../../options.ts';
 import { RESERVED } from '../vars/text-types.ts';
@@ -137,7 +137,6 @@ export function checkOmittedNames(
   const scopes = [extraVars, ...inventory.hosts.values()];
   const known = new Set([...declared, ...scopes.flatMap(({ vars }) => Object.keys(vars))]);
   const count = (pattern: string) => usage.syntax.split(new RegExp(`${pattern}\\b`)).length - 1;
-  const letters = (text: string) => [...text].sort().join('');
   for (const name of new Set(omitted).difference(known)) {
     // Other code may set or test it.
     if (count(`\\b${name}`) > omitted.filter((each) => each === name).length) continue;
@@ -145,7 +144,7 @@ export function checkOmittedNames(
       (each) =>
         isNear(name, each) &&
         isTypo(name, each) &&
-        (name.length !== each.length || letters(name) === letters(each)) &&
+        (name.length !== each.length || isAnagram(name, each)) &&
         count(`\\.${RegExp.escape(each)}`) === 0,
     );
     if (meant !== undefined)

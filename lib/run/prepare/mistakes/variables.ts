@@ -41,8 +41,8 @@ export function checkVariables(
     ...plays.flatMap(({ vars }) => vars ?? []),
     ...('params' in requested ? [requested.params] : []),
   ];
-  const inFiles = uses.flatMap(({ source }) => [...namesInFiles(source)]);
-  const declared = new Set([...schemas.flatMap(acceptedNames), ...inFiles]);
+  const accepted = new Set(schemas.flatMap(acceptedNames));
+  const declared = new Set([...accepted, ...uses.flatMap(({ source }) => namesInFiles(source))]);
   const files = playbookFiles.get(requested);
   const { inventory, extraVars = noExtraVars } = run.options;
   const report = unlessAllowed(warn, allowedAnywhere(run.playbook));
@@ -58,7 +58,6 @@ export function checkVariables(
       ),
   ]);
   const hosts = [...new Set(typed.flatMap((play) => play.hosts))];
-  const accepted = new Set(schemas.flatMap(acceptedNames));
   const usageOf = (reads: readonly CodeRead[]) =>
     new VariableUsage(inventory, () => codeOf(plays, files, reads));
   const doubtsOf = (reads: readonly CodeRead[], usage: VariableUsage): readonly Doubt[] => {

@@ -131,10 +131,7 @@ async function callStep(
   visitor: Visitor,
 ): Promise<Pick<StepCall, 'layout' | 'step'> | undefined> {
   const { plannedStep } = found;
-  let stop = () => {};
-  const stopped = new Promise<void>((resolve) => {
-    stop = resolve;
-  });
+  const { promise: stopped, resolve: stop } = Promise.withResolvers<void>();
   const context = offlineContext(batch, found, rule.lists ? undefined : stop, visitor);
   const step = { context, reads: plannedStep.planned.views.reads };
   const { reads } = factBook();

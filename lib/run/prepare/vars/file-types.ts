@@ -50,8 +50,8 @@ export function typesOf(
     const [, filter = ''] = /^[\w.]+(?:\s*\|\s*(\w+)(?:\([^()]*\))?)+$/.exec(name) ?? [];
     return [FILTERS.find(([names]) => names.test(filter))?.[1]];
   };
-  const how = { resolve: withoutLoops(resolve) };
-  return new Map([...samples].map(([name, values]) => [name, inferSchema([...values], how)]));
+  const finite = withoutLoops(resolve);
+  return new Map([...samples].map(([name, values]) => [name, inferSchema([...values], finite)]));
 }
 
 /** A list or a map may contain a template that names it. Only plain values are certain to end. */

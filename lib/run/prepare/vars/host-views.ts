@@ -89,16 +89,12 @@ export class HostViews {
   }
 
   #withNotedReads(vars: CheckedVars): Vars {
-    const noted = this.#noted.get(vars) ?? withNotedReads(vars as Vars, this.#doubtful);
-    this.#noted.set(vars, noted);
-    return noted;
+    return this.#noted.getOrInsertComputed(vars, () => withNotedReads(vars as Vars, this.#doubtful));
   }
 
   #plain(host: InventoryHost): HostView {
-    return this.#known.get(host) ?? this.#addPlain(host);
-  }
-
-  #addPlain(host: InventoryHost): HostView {
+    const known = this.#known.get(host);
+    if (known) return known;
     const vars = this.#withNotedReads(host.vars);
     return this.#known.getOrInsertComputed(host, () => ({
       name: host.name,

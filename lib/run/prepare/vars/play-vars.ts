@@ -14,6 +14,7 @@ import { didYouMean } from '../../../util/text/nearest.ts';
 import type { HostViews } from './host-views.ts';
 import { playFiles } from './play-files.ts';
 import { namesInFiles } from './role-files.ts';
+import { RESERVED } from './text-types.ts';
 import { acceptedNames, roleVars } from './vars.ts';
 
 /**
@@ -88,7 +89,7 @@ export function refuseUnknownExtraVars(
   const hosts = [...inventory.hosts.values()];
   const mistakes = new Mistakes();
   for (const name of Object.keys(extra.vars)) {
-    if (declared.has(name) || /^(ansible|lab|ts_play)_/.test(name)) continue;
+    if (declared.has(name) || RESERVED.test(name)) continue;
     if (hosts.some((host) => Object.hasOwn(host.vars, name))) continue;
     mistakes.add(
       inputError(`unknown variable ${name}`, {

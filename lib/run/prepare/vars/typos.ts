@@ -4,15 +4,15 @@ import type { RoleUse } from '../../../model/role.ts';
 import type { RoleSource } from '../../../model/vars/role-source.ts';
 import { filePlace, inputError, type Place } from '../../../util/errors.ts';
 import { hasWord } from '../../../util/has-word.ts';
+import { isAnagram } from '../../../util/text/nearest.ts';
 
 /** Whether two names differ in one letter, or in the order of two. `web_host` is no typo of `web_port`, nor is `web_port2`. */
 export function isNear(name: string, meant: string): boolean {
-  const letters = (text: string) => [...text].sort().join('');
   const words = (text: string) => text.replaceAll(/\d|^_+/g, '');
   if (name.length < 5 || Math.abs(name.length - meant.length) > 1 || words(name) === words(meant))
     return false;
   const edits = distance(name, meant);
-  return edits === 1 || (edits === 2 && letters(name) === letters(meant));
+  return edits === 1 || (edits === 2 && isAnagram(name, meant));
 }
 
 /** Short names must have the same letters, and a plural is a different variable. */
@@ -25,8 +25,7 @@ export function isTypo(name: string, meant: string): boolean {
     name.replaceAll('https', 'http') === meant.replaceAll('https', 'http')
   )
     return false;
-  const letters = (text: string) => [...text].sort().join('');
-  return name.length < 5 ? name.length > 2 && letters(name) === letters(meant) : isNear(name, meant);
+  return name.length < 5 ? name.length > 2 && isAnagram(name, meant) : isNear(name, meant);
 }
 
 /** Suggests the shortest name with all words of a shortened one, unless that is only a typo of another name. */

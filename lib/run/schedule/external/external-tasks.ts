@@ -203,7 +203,7 @@ export class ExternalTasks {
     if (place === undefined) return undefined;
     const apply = { script: sh`:` };
     const assessment = { state: undefined, changes: [], apply: () => apply };
-    const options = { title: task.title, apply, onLine() {} };
+    const options = { title: task.title, apply };
     await shell.apply(records.around([{ task, assessment, apply }], options), []);
     return place;
   }

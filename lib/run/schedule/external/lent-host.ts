@@ -65,7 +65,7 @@ export function lentHost(
       const apply = { script: sh`cat <${uploadedPath(upload)} >${to}`, uploads: [upload] };
       const { session } = await shells.forUser(host, undefined);
       for (;;) {
-        const { reply } = await session.apply({ title, apply, onLine() {} }, []);
+        const { reply } = await session.apply({ title, apply }, []);
         if (typeof reply === 'object') return reply;
         if (reply !== 'outdated') throw cut(reply);
       }

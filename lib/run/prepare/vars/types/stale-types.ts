@@ -39,7 +39,5 @@ export function staleTypes(
 /** Each variable has one line. */
 function changedNames(before: string, after: string): readonly string[] {
   const [a, b] = [new Set(before.split('\n')), new Set(after.split('\n'))];
-  return [...a, ...b].flatMap((line) =>
-    a.has(line) && b.has(line) ? [] : (/readonly (\S+):/.exec(line)?.[1] ?? []),
-  );
+  return [...a.symmetricDifference(b)].flatMap((line) => /readonly (\S+):/.exec(line)?.[1] ?? []);
 }
