@@ -174,9 +174,9 @@ export type { GivenParams, GivenVars, Schema, SettingOf, VarsOf, VarsSchema } fr
 export type { Connect, RunOptions, Selection } from './run/options.ts';
 export { type Prepared, prepare } from './run/prepare/prepare.ts';
 export type { ListedPlay } from './run/prepare/steps/listing.ts';
+export type { TaskResult } from './run/result.ts';
 export type { RunResult } from './run/run.ts';
 export type { ResultSummary } from './run/summary.ts';
-export type { TaskResult } from './run/task-results.ts';
 export { type Confirmed, confirmed } from './tasks/commands/confirmed.ts';
 export { resetConnection } from './tasks/commands/reset-connection.ts';
 export { type FileOrigin, fileOrigins } from './tasks/files/support/origins.ts';

@@ -4,6 +4,7 @@ import type { ProjectConfig } from '../model/config.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import {
   callback,
+  checkKinds,
   count,
   either,
   filled,
@@ -222,3 +223,8 @@ export function kindsIn<P extends Place>(place: P): Kinds<Places[P]> {
 
 /** The validation of the options that the engine accepts. */
 export const RUN_OPTIONS = kindsIn('run');
+
+/** @throws PlayError `input` for unknown options and wrong values: a misspelt `check` must not change hosts */
+export function checkOptions(options: RunOptions): void {
+  checkKinds(options, 'a run', RUN_OPTIONS, 'inventory');
+}

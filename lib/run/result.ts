@@ -1,4 +1,6 @@
+import { setTimeout } from 'node:timers/promises';
 import { isPromise } from 'node:util/types';
+import { OutputCap } from '../journal/output-cap.ts';
 import type { HostResult, Listener, RunError, RunEvent, TaskRef } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import { asPlayError, failedError, messageOf, type PlayError } from '../util/errors.ts';
@@ -6,9 +8,10 @@ import { atOneTime } from '../util/event-clock.ts';
 import { withoutSecrets } from '../util/secrets/redact.ts';
 import { eventError } from './emit.ts';
 import { HostOutcomes } from './outcomes.ts';
-import { PendingListeners } from './pending-listeners.ts';
 import { errorIn, errorsFor } from './summary.ts';
-import { type TaskResult, TaskResults } from './task-results.ts';
+
+/** A listener may wait for the run's own result, so the run cannot wait for it without a timeout. */
+const TIMEOUT_MS = 10_000;
 
 type Recap = Extract<RunEvent, { type: 'recap' }>;
 
@@ -114,4 +117,64 @@ export async function resultOf(
     tasks: tasks.all,
     interrupted,
   };
+}
+
+/** The promises that asynchronous listeners have returned. */
+class PendingListeners {
+  readonly #pending = new Set<Promise<unknown>>();
+  #hasRunEnded = false;
+
+  /** A rejection after the end of the run becomes a process warning. */
+  add(promise: Promise<unknown>, onRejected: (thrown: unknown) => void): void {
+    const settled: Promise<unknown> = promise
+      .catch((thrown: unknown) => {
+        if (!this.#hasRunEnded) return onRejected(thrown);
+        process.emitWarning(`ts-play: onEvent failed after the run: ${withoutSecrets(messageOf(thrown))}`);
+      })
+      .finally(() => this.#pending.delete(settled));
+    this.#pending.add(settled);
+  }
+
+  /** Waits for all promises, unless the run is interrupted. */
+  async settle(interrupt: AbortSignal | undefined): Promise<void> {
+    if (this.#pending.size > 0) {
+      const done = new AbortController();
+      const signal = AbortSignal.any([done.signal, ...(interrupt ? [interrupt] : [])]);
+      const timeout = setTimeout(TIMEOUT_MS, undefined, { signal }).catch(() => {});
+      await Promise.race([Promise.all(this.#pending), timeout]);
+      done.abort();
+    }
+    this.#hasRunEnded = true;
+  }
+}
+
+/** The `task` event of one task on one host, with what its script printed. After a retry, that of the last attempt. */
+export type TaskResult = Extract<RunEvent, { type: 'task' }> & {
+  /** Without secrets, and without the last newline. Missing, like `stderr`, if the task printed nothing on either. */
+  readonly stdout?: string | undefined;
+  readonly stderr?: string | undefined;
+  /** True if the output is past a limit of recorded output: a note in it replaces what is left out. */
+  readonly truncated?: boolean | undefined;
+};
+
+/** Joins the events of tasks with their output. */
+class TaskResults {
+  readonly all: TaskResult[] = [];
+  readonly #lines = new Map<string, Record<'stdout' | 'stderr', string[]>>();
+  readonly #cap = new OutputCap(({ event }) => {
+    if (event.type !== 'output') return;
+    const lines = this.#lines.getOrInsertComputed(event.id, () => ({ stdout: [], stderr: [] }));
+    lines[event.stream].push(event.line);
+  });
+
+  take(event: RunEvent): void {
+    if (event.type === 'output') this.#cap.take({ at: 0, event });
+    if (event.type !== 'applying' && event.type !== 'task') return;
+    const truncated = this.#cap.close(event.id);
+    const lines = this.#lines.get(event.id);
+    this.#lines.delete(event.id);
+    if (event.type === 'applying') return;
+    const output = lines && { stdout: lines.stdout.join('\n'), stderr: lines.stderr.join('\n') };
+    this.all.push(output ? { ...event, ...output, ...(truncated && { truncated }) } : event);
+  }
 }

@@ -10,11 +10,10 @@ import { runAs } from '../become/become.ts';
 import type { BecomeUser } from '../become/become-user.ts';
 import { type Logged, newLog } from '../lease/apply-log.ts';
 import { type ApplyRecord, type Author, leaseShell } from '../lease/apply-record.ts';
-import { type Part, payloadLine, payloadScript } from '../payload.ts';
+import { type Part, payloadLine, payloadScript, posixPayloadLine } from '../payload.ts';
 import { shellEnded } from './channel.ts';
 import { endGroup, GRACE_SECONDS } from './end-group.ts';
 import { FrameReader, type OnLine } from './frame.ts';
-import { posixPayloadLine } from './posix-payload.ts';
 import { Repetition } from './repetition.ts';
 
 /** The most bytes of output of one payload; more means that a script prints endlessly. */

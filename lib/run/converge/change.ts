@@ -1,12 +1,12 @@
 // What all kinds with a probe and a script have in common.
 
+import type { Shell } from '../../host/session.ts';
 import type { Reply } from '../../model/fact.ts';
 import { isRepeatable } from '../../model/resources/reversible.ts';
 import { excerptOf, explainFailure } from '../../model/script-failure.ts';
 import { HIDDEN_OUTPUT, maskOutput } from '../../model/secret-output.ts';
-import type { Apply, Assessment } from '../../model/task.ts';
+import type { Apply, Assessment, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
-import { withConsequences } from '../predict/consequences.ts';
 import { foresee } from '../predict/foresee.ts';
 import { assess, checkRules, reassess } from './assess.ts';
 import { checkReversible, checkUntil, cutShort, exitFailure, failed, interruptedApply } from './failures.ts';
@@ -150,4 +150,27 @@ async function runScript(
   if (reply === 'timeout' || reply === 'died') throw cutShort(reply, task, 'change');
   endChange(step.host, task);
   return { reply, apply };
+}
+
+/**
+ * Adds the further changes that those of a task would cause, if its type can ask the host for them.
+ * @throws Error in check mode, if the answer says that the change would fail; a run finds that out by itself
+ */
+async function withConsequences(
+  task: Task,
+  assessment: Assessment,
+  shell: Shell,
+  isCheck: boolean,
+): Promise<Assessment> {
+  const fact = assessment.changes.length > 0 ? assessment.consequences?.() : undefined;
+  if (fact === undefined) return assessment;
+  const { as = fact.as, timeLimit = 600 } = task.options;
+  const [answer] = await shell.ask([{ script: fact.script, as }], { seconds: timeLimit });
+  if (typeof answer !== 'object') throw new Error(`the ${fact.name} did not finish`);
+  try {
+    return fact.parse(answer);
+  } catch (thrown) {
+    if (isCheck) throw thrown;
+    return assessment;
+  }
 }

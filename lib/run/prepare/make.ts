@@ -1,15 +1,16 @@
+import { isDeepStrictEqual } from 'node:util';
 import { type ExtraVars, extraVarPlace, noExtraVars } from '../../inventory/vars/extra-vars.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
 import type { ParametricPlaybook, Playbook } from '../../model/play.ts';
 import { varsForCode } from '../../model/vars/decrypted-vars.ts';
+import type { VarsSchema } from '../../model/vars/schema.ts';
 import { checkValues, type ValueProblem } from '../../model/vars/values.ts';
 import { asInputError, inputError, type PlayError } from '../../util/errors.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 import { playbookEvaluation } from '../../util/playbook-evaluation.ts';
 import type { RunOptions } from '../options.ts';
-import { type FormerParam, formerParams } from './former-params.ts';
 import { describeRun } from './parent-run.ts';
-import { extraVar } from './vars/vars.ts';
+import { extraVar, hostVar } from './vars/vars.ts';
 
 /**
  * The playbook and the options for its run. A playbook with parameters is created from them first.
@@ -73,4 +74,32 @@ function paramError(name: string, extraVars: ExtraVars, problem: ValueProblem): 
     why: problem.why,
     next: problem.next,
   });
+}
+
+/** A variable that stands for a parameter. */
+interface FormerParam {
+  readonly variable: string;
+  readonly param: string;
+  /** The value in the inventory. The command line overrides it. */
+  readonly value?: unknown;
+}
+
+/**
+ * The variables in `-e` and in the inventory that a playbook takes as parameters. An inventory can't name the target of an operation,
+ * switch on a permission, or give several values: such variables are left out, so that the run refuses them.
+ */
+function formerParams(params: VarsSchema, options: RunOptions): readonly FormerParam[] {
+  const { properties, required = [] } = params;
+  const { inventory, extraVars: extra = noExtraVars } = options;
+  return Object.entries(properties).flatMap(([param, schema]) =>
+    (schema.formerly ?? []).flatMap((variable): readonly FormerParam[] => {
+      if (Object.hasOwn(extra.vars, variable)) return [{ variable, param }];
+      const [value, ...others] = [...inventory.hosts.values()]
+        .filter(({ vars }) => Object.hasOwn(vars, variable))
+        .map((host) => hostVar(host, extra, variable, schema));
+      const isPermission = schema.type === 'boolean' && value === true && schema.default !== true;
+      const isOne = value !== undefined && others.every((other) => isDeepStrictEqual(other, value));
+      return isOne && !isPermission && !required.includes(param) ? [{ variable, param, value }] : [];
+    }),
+  );
 }

@@ -24,7 +24,7 @@ import { secretArguments } from '../../util/shell/secret-arguments.ts';
 import type { WithUndefined } from '../../util/with-undefined.ts';
 import { inheritPasswords, useRunPasswords } from '../../vault/current.ts';
 import { asRun } from '../as-run.ts';
-import { checkOptions } from '../check-options.ts';
+import { checkOptions } from '../option-table.ts';
 import type { Offered, RunOptions } from '../options.ts';
 import { type CheckedInput, checkInput } from './check-input.ts';
 import { readEarlierRuns } from './earlier-runs.ts';

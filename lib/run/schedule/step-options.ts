@@ -1,20 +1,23 @@
 // What `converge` needs to know about the run, by subject.
 
+import { basename } from 'node:path';
 import { isRescue } from '../../model/flow/block.ts';
 import { behindBarrier } from '../../model/flow/once.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
 import { isFatal } from '../../model/results/warning-codes.ts';
 import type { Change, Task } from '../../model/task.ts';
+import type { TaskOrigin } from '../../model/task-origin.ts';
 import { decryptedValue } from '../../util/secrets/decrypted-secret.ts';
 import type { ConvergeOptions, Halt } from '../converge/options.ts';
 import type { AroundStep } from '../converge/outcome.ts';
 import { type BasisOf, basisOfChange } from '../predict/basis.ts';
+import type { PlannedStep } from '../prepare/steps/planned-step.ts';
 import { continuationsOf, followedTitles } from './continuations.ts';
 import { earlierTurns } from './failed-turns.ts';
 import { markingPlaybook } from './hosts/orphaned-handlers.ts';
+import type { Running } from './running.ts';
 import type { StepOnHost, StepSelection } from './step-selection.ts';
 import { shownTitle } from './task-events.ts';
-import { originOf } from './task-origin.ts';
 
 /** The host, the mode of the run, and the state that the hosts share. */
 export function hostOptions({ host, laid: { plannedStep }, shells, batch, builds }: StepOnHost) {
@@ -117,4 +120,29 @@ export function approvalOptions(
       around?.applying?.(task, apply);
     },
   } satisfies Partial<ConvergeOptions>;
+}
+
+/** Where a task of a host's step stands in the playbook. @param tasks all tasks of the step */
+export function originOf(
+  task: Task,
+  tasks: readonly Task[],
+  host: string,
+  { planned, role, index }: PlannedStep,
+  { playbook, options }: Running,
+): TaskOrigin {
+  const isAmbiguous =
+    playbook.plays.filter(({ name }) => name === planned.play.name).length > 1 ||
+    planned.roles.filter(({ use }) => use.name === role).length > 1;
+  const playbookName = basename(options.playbookName ?? playbook.name ?? '');
+  return {
+    target: task.options.on ?? host,
+    list: isAmbiguous ? undefined : JSON.stringify([playbookName, planned.name, role, index, host]),
+    others: tasks
+      .filter((other) => other !== task && !isRescue(other))
+      .map((other) => ({
+        type: other.type,
+        isReadable: !other.sources?.error,
+        want: () => [other.given?.()].flat()[0],
+      })),
+  };
 }

@@ -5,7 +5,7 @@ import type { HostWork } from '../../../lib/run/prepare/work.ts';
 import { undoPlay } from '../../../lib/run/schedule/batch-work.ts';
 import { leadingHosts } from '../../../lib/run/schedule/failed-turns.ts';
 import { PlayHosts } from '../../../lib/run/schedule/play-hosts.ts';
-import { originOf } from '../../../lib/run/schedule/task-origin.ts';
+import { originOf } from '../../../lib/run/schedule/step-options.ts';
 import { inventory, names, role, Site } from '../site.ts';
 import { action, thing } from '../things.ts';
 

@@ -1,6 +1,7 @@
 import { nameTest } from '../../../inventory/patterns/names.ts';
 import { isInHandler } from '../../../model/flow/handler-block.ts';
-import { behindBarrier } from '../../../model/flow/once.ts';
+import { behindBarrier, onceRole } from '../../../model/flow/once.ts';
+import { isSharedOnce } from '../../../model/flow/with-result.ts';
 import { isHandlerTask } from '../../../model/handler.ts';
 import { driftSupportOf } from '../../../model/kinds/support.ts';
 import { FINISHED_ONCE, NOT_CHECKED, ONCE_HOST, PERFORMED_ONCE } from '../../../model/results/events.ts';
@@ -8,7 +9,6 @@ import type { Task } from '../../../model/task.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import type { OmitOptions, RunOptions } from '../../options.ts';
 import type { PlannedPlay } from '../plan.ts';
-import { canSkipOnce, isDoneOnce } from './done-once.ts';
 import type { PlannedStep } from './planned-step.ts';
 
 /** The reason for tasks that the option `finished` omits. */
@@ -102,4 +102,22 @@ export class Omissions {
     if (last) this.#uses.set(key, uses + 1);
     return uses < finished(play, host, role);
   }
+}
+
+/** Whether a resumed run would repeat a task with `once` of a role that then failed. Other tasks decide from the state of their host. */
+export function isDoneOnce(given: Task, { options, planned, role, name, allow }: PlannedStep): boolean {
+  if (allow?.includes('repeated-once')) return false;
+  const { always, title, options: own } = behindBarrier(given);
+  const key = onceRole(role, name, own.on === undefined ? title : `${title} (on ${own.on})`);
+  return always && Boolean(options.finished?.(planned.name, ONCE_HOST, key));
+}
+
+/** Whether the task's result is stored or not needed, no cleanup may have reverted it, and its title identifies it. */
+function canSkipOnce(task: Task, step: readonly Task[], { planned, role }: PlannedStep): boolean {
+  return (
+    (!behindBarrier(task).continuation || isSharedOnce(behindBarrier(task))) &&
+    step.every(({ blocks = [] }) => blocks.every(({ part }) => part === 'tasks')) &&
+    step.filter(({ title }) => title === task.title).length === 1 &&
+    planned.roles.filter(({ use }) => use.name === role).length <= 1
+  );
 }
