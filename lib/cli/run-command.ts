@@ -3,18 +3,20 @@ import type { Job } from '../job/job.ts';
 import { isAnsiblePlaybook } from '../load/find-playbook.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import { warningText } from '../report/text/text.ts';
-import { openJob } from '../request/job.ts';
+import { type Opening, openJob } from '../request/job.ts';
+import { withExternalPlays } from '../run/prepare/external-playbooks.ts';
+import { makePlaybook } from '../run/prepare/make.ts';
 import { prepareRun } from '../run/prepare/prepare.ts';
 import { listPlays } from '../run/prepare/steps/listing.ts';
+import { ansibleTerminal, ansibleVerbosity } from '../util/ansible-program.ts';
 import { PlayError } from '../util/errors.ts';
 import { maskedMessage, withoutSecrets } from '../util/secrets/redact.ts';
-import { listWithAnsible } from './ansible-listing.ts';
 import type { RunFlags } from './context.ts';
 import { hostLines, listedTags, taskLines } from './list.ts';
 import { rejectParamsTakenByNpm } from './options/npm-options.ts';
 import { requestFields } from './options/request.ts';
 import { withParentRun } from './parent-run.ts';
-import { withoutPrintedReason } from './process/ansible-terminal.ts';
+import { terminalForAnsible, withoutPrintedReason } from './process/ansible-terminal.ts';
 import { failedCommand } from './process/failed.ts';
 import { writeErr, writeOut } from './process/terminal.ts';
 import { outputOf, type RunCommand, runJob } from './run-job.ts';
@@ -74,5 +76,25 @@ async function printPrepared(
     ...(isList ? [] : syntaxLines(prepared, options)),
   ];
   writeOut(`${lines.join('\n')}\n`);
+  return EXIT.ok;
+}
+
+/** Has Ansible print the lists or the syntax check of a YAML playbook. @returns the exit code @throws PlayError `input` */
+async function listWithAnsible(path: string, flags: RunFlags, opening: Opening): Promise<number> {
+  const request = { playbook: path, ...requestFields(flags) };
+  const listings = Object.entries({
+    '--list-hosts': flags.listHosts,
+    '--list-tasks': flags.listTasks,
+    '--list-tags': flags.listTags,
+    '--syntax-check': flags.syntaxCheck,
+  }).flatMap(([option, isSet]) => (isSet ? option : []));
+  const job = await openJob(
+    { ...request, ansibleArgs: [...(request.ansibleArgs ?? []), ...listings] },
+    opening,
+  );
+  ansibleTerminal().current = terminalForAnsible(true);
+  ansibleVerbosity().level = flags.verbose ?? 0;
+  const { playbook, options } = await makePlaybook(job.playbook, job.options);
+  await withExternalPlays(playbook, options, (text) => writeErr(`warning: ${text}\n`));
   return EXIT.ok;
 }

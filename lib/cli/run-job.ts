@@ -2,7 +2,7 @@
 import type { RequestContext } from '../job/check-request.ts';
 import type { Job } from '../job/job.ts';
 import { perform, type RequestResult } from '../job/perform.ts';
-import { expectedDurations } from '../journal/expected.ts';
+import { expectedDurations } from '../journal/durations.ts';
 import { isAnsiblePlaybook } from '../load/find-playbook.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import type { Output, Verbosity } from '../report/options.ts';

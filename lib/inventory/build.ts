@@ -8,8 +8,7 @@ import {
   withAncestors,
   withDescendants,
 } from './draft.ts';
-import { treeOf } from './group-tree.ts';
-import type { Inventory, InventoryHost } from './inventory.ts';
+import type { GroupNode, Inventory, InventoryHost } from './inventory.ts';
 import { varsOf } from './vars/boolean-words.ts';
 import { overrideWarnings } from './vars/overrides.ts';
 import {
@@ -111,23 +110,15 @@ function mergedGroups(
   const known = new Map<string, MergedGroups>();
   const order = (a: DraftGroup, b: DraftGroup): number =>
     (depth.get(a) ?? 0) - (depth.get(b) ?? 0) || a.priority - b.priority || (a.name < b.name ? -1 : 1);
-  return (own) => {
-    const key = JSON.stringify(own.map((group) => group.name));
-    const before = known.get(key);
-    if (before !== undefined) return before;
+  const merge = (own: readonly DraftGroup[]): MergedGroups => {
     const groups = withAncestors(own).sort(order);
     const layers = [
       { from: 'ansible.cfg', vars: folders.defaults ?? new Map() },
       ...groupLayers(groups, folders),
     ];
-    const result = {
-      names: groups.map((group) => group.name),
-      layers,
-      vars: merged(layers, folders.hashBehaviour),
-    };
-    known.set(key, result);
-    return result;
+    return { names: groups.map((group) => group.name), layers, vars: merged(layers, folders.hashBehaviour) };
   };
+  return (own) => known.getOrInsertComputed(JSON.stringify(own.map((group) => group.name)), () => merge(own));
 }
 
 function buildHost(
@@ -155,4 +146,23 @@ function buildHost(
     definitions: (variable) => definitionsIn([...layers, ...ownLayers], variable),
     textOf: (variable) => definitions.get(variable)?.text,
   };
+}
+
+/** The groups as they are written: each with its own hosts, children and variables. */
+function treeOf(draft: Draft, folders: VarsFolders): ReadonlyMap<string, GroupNode> {
+  return new Map(
+    [...draft.groups.values()].map((group) => [
+      group.name,
+      {
+        hosts: [...group.hosts],
+        children: [...group.children].map((child) => child.name),
+        vars: Object.fromEntries(
+          [...merged(groupLayers([group], folders), folders.hashBehaviour)].map(([variable, { value }]) => [
+            variable,
+            value,
+          ]),
+        ),
+      },
+    ]),
+  );
 }

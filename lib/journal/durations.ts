@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { TaskRef } from '../model/results/events.ts';
-import { runFile } from './folder.ts';
+import { defaultRunsFolder, runFile } from './folder.ts';
 import { readEventLine } from './format.ts';
 import { readStart, runIds } from './read.ts';
 
@@ -21,13 +21,10 @@ export type Durations = (task: Omit<TaskRef, 'id'>) => number | undefined;
  */
 export async function readDurations(folder: string, playbook: string): Promise<Durations> {
   const known = new Map<string, number>();
-  const learn = (key: string, ms: number) => {
-    if (!known.has(key)) known.set(key, ms);
-  };
   for (const id of (await runIds(folder)).slice(-RUNS).toReversed()) {
     for (const [task, ms] of await longTasks(runFile(folder, id), playbook).catch(() => [])) {
-      learn(keyOf(task, task.host), ms);
-      learn(keyOf(task), ms);
+      known.getOrInsert(keyOf(task, task.host), ms);
+      known.getOrInsert(keyOf(task), ms);
     }
   }
   return (task) => known.get(keyOf(task, task.host)) ?? known.get(keyOf(task));
@@ -55,4 +52,25 @@ async function longTasks(
   }
   input.destroy();
   return found;
+}
+
+/**
+ * How long tasks took in earlier runs of a playbook. The journals are read when the first question is asked: by then a task is
+ * running for a while, so the controller has time.
+ */
+export function expectedDurations(journal: string | false | undefined, playbook: string): Durations {
+  let known: Durations | undefined;
+  return (task) => {
+    if (known === undefined && journal !== false) {
+      known = () => undefined;
+      readDurations(journal ?? defaultRunsFolder(), playbook).then(
+        (read) => {
+          known = read;
+        },
+        // The folder can't be read. The warning about the journal of this run says so.
+        () => {},
+      );
+    }
+    return known?.(task);
+  };
 }

@@ -7,7 +7,9 @@ import {
   type RunEvent,
   type TaskRef,
 } from '../model/results/events.ts';
-import { type Changed, revertedBy } from './reverted.ts';
+
+/** The result of a task that has changed its host. */
+type Changed = Pick<Extract<RunEvent, { type: 'task' }>, 'play' | 'stateId' | 'changes'>;
 
 /** What a run has finished, from its events. */
 export class Progress {
@@ -186,4 +188,27 @@ export class Progress {
 
 function keyOf(play: string, host: string, role: string): string {
   return [play, host, role].join('\n');
+}
+
+/**
+ * The plays whose states a play with `always` has changed to something else. The list is incomplete if one of its changes
+ * matches no earlier change, as for an action.
+ */
+function revertedBy(cleanup: string, all: readonly Changed[]): { plays: string[]; isComplete: boolean } {
+  const earlier = all.slice(
+    0,
+    all.findIndex(({ play }) => play === cleanup),
+  );
+  const found = { plays: [] as string[], isComplete: true };
+  for (const { stateId, changes } of all.filter(({ play }) => play === cleanup)) {
+    const last = stateId && earlier.findLast((each) => each.stateId === stateId);
+    if (!last) found.isComplete = false;
+    else if (
+      !changes.every(
+        ({ what, to }) => to && last.changes.some((each) => each.what === what && each.to === to),
+      )
+    )
+      found.plays.push(last.play);
+  }
+  return found;
 }

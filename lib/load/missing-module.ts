@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { isError, type Place } from '../util/errors.ts';
+import { findPlace } from '../util/files/source-places.ts';
 import { didYouMean } from '../util/text/nearest.ts';
 import type { TsconfigLookup } from '../util/tsconfig/read.ts';
 
@@ -20,8 +20,9 @@ export function missingModule(
   // The packages of npm have a name, or a scope and a name.
   const [, installed] = /^((?:@[\w.-]+\/)?[\w-][\w.-]*)(?:\/|$)/.exec(name) ?? [];
   const asOperation = name.replace('/roles/', '/operations/');
+  const indexIn = (line: string) => Math.max(line.indexOf(`'${name}'`), line.indexOf(`"${name}"`));
   return {
-    where: placeOf(name, file),
+    where: findPlace([file], indexIn) ?? { file },
     next:
       // The name of an operation is nearer to that of a role than to its own.
       didYouMean(known.includes(asOperation) ? asOperation : name, known) ??
@@ -41,11 +42,4 @@ function aliasAdvice(name: string, { tsconfig, problem }: TsconfigLookup): strin
   if (pattern !== undefined) return `correct the path, or the alias "${pattern}" of ${tsconfig?.path}`;
   if (!/^[@~]\//.test(name)) return undefined;
   return `add the alias to "paths" in ${tsconfig?.path ?? 'a tsconfig.json beside or above this file'}`;
-}
-
-function placeOf(name: string, file: string): Place {
-  const lines = readFileSync(file, 'utf8').split('\n');
-  const columns = lines.map((line) => Math.max(line.indexOf(`'${name}'`), line.indexOf(`"${name}"`)) + 1);
-  const index = columns.findIndex((column) => column > 0);
-  return index < 0 ? { file } : { file, line: index + 1, column: columns[index] };
 }

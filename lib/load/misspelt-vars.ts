@@ -1,7 +1,7 @@
-import { readFileSync } from 'node:fs';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import { isRoleUse } from '../model/role.ts';
 import type { Place } from '../util/errors.ts';
+import { findPlace } from '../util/files/source-places.ts';
 import { didYouMean } from '../util/text/nearest.ts';
 
 /** A variable that the playbook gives a role, but the role does not have. */
@@ -9,7 +9,7 @@ export interface MisspeltVar {
   readonly name: string;
   readonly text: string;
   /** The first place of the name in the playbook's files; undefined if the name is made at run time. */
-  readonly where?: Place;
+  readonly where?: Place | undefined;
 }
 
 /**
@@ -33,17 +33,10 @@ export function misspeltVars(
         text: [`unknown variable ${name} for role ${role}`, didYouMean(name, Object.keys(properties))]
           .filter(Boolean)
           .join('; '),
-        ...placeIn(files, name),
+        where: findPlace(
+          files,
+          (line) => line.matchAll(/[\w$]+/g).find(([word]) => word === name)?.index ?? -1,
+        ),
       })),
   );
-}
-
-function placeIn(files: readonly string[], name: string): { readonly where?: Place } {
-  for (const file of files) {
-    for (const [row, text] of readFileSync(file, 'utf8').split('\n').entries()) {
-      const word = [...text.matchAll(/[\w$]+/g)].find(([each]) => each === name);
-      if (word !== undefined) return { where: { file, line: row + 1, column: word.index + 1 } };
-    }
-  }
-  return {};
 }

@@ -1,12 +1,11 @@
 // Each run compiles the user's files into a module cache of its own. It shares a TypeScript module only with the program that has
 // started it, and only while the file is unchanged, so it sees the files as they are now.
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { extname, join } from 'node:path';
 import type { Jiti, ModuleCache } from 'jiti';
 import { packageRoot } from '../util/package.ts';
 import { isEdited, rejectOutdated } from './native-modules.ts';
-import { offerModule, unchangedFiles } from './program-modules.ts';
 
 /** What a run has loaded. */
 export interface RunModules {
@@ -36,7 +35,7 @@ export async function importInRun(
   );
   for (const [file, module] of ofProgram) {
     const reuse = () => {
-      const files = module && unchangedFiles(module, isOfUser);
+      const files = module && unchangedFiles(module);
       for (const each of files ?? []) run.files.add(each);
       return files && module;
     };
@@ -94,4 +93,32 @@ function isOfUser(file: string): boolean {
     !file.startsWith(join(packageRoot, 'dist/bundle/')) &&
     existsSync(file)
   );
+}
+
+/**
+ * The files of a module and of everything that it imports, if none of them has changed since the process started.
+ * The files of packages are not followed. A CommonJS program that starts a request may have imported files of the playbook, and set
+ * values in them.
+ */
+function unchangedFiles(module: NodeJS.Module): readonly string[] | undefined {
+  // The set grows in the loop, and ends it for circular imports.
+  const modules = new Set([module]);
+  for (const { filename, loaded, children } of modules) {
+    const stats = loaded && filename && statSync(filename, { throwIfNoEntry: false });
+    if (!stats || stats.ctimeMs > performance.timeOrigin) return undefined;
+    for (const child of children) if (isOfUser(child.filename ?? '')) modules.add(child);
+  }
+  return [...modules].map(({ filename }) => filename);
+}
+
+/** Makes a cache return the result of `find` for a file, until a module is stored for it. `Object.keys` does not list the entry. */
+function offerModule(cache: object, file: string, find: () => NodeJS.Module | undefined): void {
+  Object.defineProperty(cache, file, {
+    configurable: true,
+    enumerable: false,
+    get: find,
+    set(value: unknown) {
+      Object.defineProperty(cache, file, { value, enumerable: true, writable: true });
+    },
+  });
 }

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { filePlace, PlayError } from '../util/errors.ts';
 import { privateFolder, writePrivate } from '../util/files/private-file.ts';
 import { packageRoot, refuseBundled, version } from '../util/package.ts';
+import { sha256Of } from '../util/sha256.ts';
 import { packageFolders } from '../util/tsconfig/compiler.ts';
 import type { Tsconfig } from '../util/tsconfig/read.ts';
 import { defaultOptions } from './compiler/options.ts';
@@ -47,7 +48,7 @@ export async function typeCheck(
   const { errors, files: read, warning } = await check(files, folder, tsconfig);
   warnOnce(warning);
   if (errors === '') {
-    const digests = Object.fromEntries(read.map((file) => [file, digestOf(file)]));
+    const digests = Object.fromEntries(read.map((file) => [file, sha256Of(readFileSync(file))]));
     return writePrivate(entry, JSON.stringify({ digests, warning } satisfies Passed));
   }
   const list = join(folder, 'errors.txt');
@@ -97,15 +98,11 @@ function keyOf(files: readonly string[], tsconfig: Tsconfig | undefined): string
 function readPassed(entry: string): Passed | undefined {
   try {
     const passed = JSON.parse(readFileSync(entry, 'utf8')) as Passed;
-    return Object.entries(passed.digests).every(([file, digest]) => digestOf(file) === digest)
+    return Object.entries(passed.digests).every(([file, digest]) => sha256Of(readFileSync(file)) === digest)
       ? passed
       : undefined;
   } catch {
     // Not checked yet, or a file was removed.
     return undefined;
   }
-}
-
-function digestOf(file: string): string {
-  return createHash('sha256').update(readFileSync(file)).digest('hex');
 }

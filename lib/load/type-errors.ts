@@ -1,7 +1,9 @@
-import { relative } from 'node:path';
 import { filePlace, inputError, type Place, type PlayError } from '../util/errors.ts';
-import { advise } from './advice/advise.ts';
+import { shownPath } from '../util/files/source-places.ts';
+import type { Advice } from './advice/advice.ts';
+import { NAME_RULES } from './advice/names.ts';
 import { type Site, sites } from './advice/site.ts';
+import { VALUE_RULES } from './advice/values.ts';
 import type { MisspeltVar } from './misspelt-vars.ts';
 
 /** The maximum number of errors in one message; the others are in the list file. */
@@ -21,6 +23,9 @@ interface TypeError {
   /** What to write. */
   readonly next?: string;
 }
+
+const MISMATCH =
+  /^\s*(?:Argument of t|T)ype '(.*)' is not assignable to (?:parameter of )?type '(.*?)'\.(?: Did.*)?$/gm;
 
 /**
  * The errors of the compiler, each with its place and its reasons. `list` is a file that has all of them. `misspelt`
@@ -116,7 +121,15 @@ function shortened(reasons: readonly string[]): readonly string[] {
 
 /** The compiler writes paths from the root folder. */
 function shown(file: string): string {
-  const path = file.startsWith('/') ? file : `/${file}`;
-  const near = relative(process.cwd(), path);
-  return near.startsWith('..') ? path : near;
+  return shownPath(file.startsWith('/') ? file : `/${file}`);
+}
+
+/** What to write, for an error of the compiler that is a known mistake. @param said its text and its reasons, one a line */
+function advise(said: string, site: Site): Advice | undefined {
+  const [, given = '', wanted = ''] = [...said.matchAll(MISMATCH)].at(-1) ?? [];
+  for (const rule of [...NAME_RULES, ...VALUE_RULES]) {
+    const advice = rule({ ...site, said, given, wanted });
+    if (advice) return advice;
+  }
+  return undefined;
 }

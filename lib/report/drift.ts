@@ -43,7 +43,7 @@ export function driftReporter(options: ReporterOptions): Reporter {
   const stderr = new Sink(options.stderr);
   const paint = painter(options.colour);
   const hosts = new Map<string, Line[]>();
-  const waiting = new WaitingLine(options.stderr, options.clock, () => {});
+  const waiting = new WaitingLine(options.stderr, options.clock);
   const alike = new AlikeErrors();
   const followUps = new FollowUps();
   const coverage: Coverage = { unchecked: 0, begun: new Set(), hasFailedGate: false };

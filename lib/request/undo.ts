@@ -17,6 +17,7 @@ import type { Procedures } from '../undo/restore/procedures.ts';
 import { inputError } from '../util/errors.ts';
 import { quote } from '../util/sh.ts';
 import { someOf } from '../util/text/some-of.ts';
+import { withoutUndefined } from '../util/with-undefined.ts';
 import { workingDirectory } from '../util/working-directory.ts';
 import { type Opening, openJob } from './job.ts';
 import { lastRun, requireCompleteJournal } from './last-run.ts';
@@ -82,9 +83,8 @@ export async function openUndoing(
   const hasOwnAccess = opening.connect ?? opening.connections ?? opening.inventory ?? opening.executor;
   const recorded = journal && !hasOwnAccess ? temporalOf(journal.start) : undefined;
   if (temporal === false || !(temporal ?? recorded)) return direct;
-  const overrides = Object.entries(temporal ?? {}).filter(([, value]) => value !== undefined);
   return (await loadTemporalRollback())(direct, {
-    temporal: { ...recorded, ...Object.fromEntries(overrides) },
+    temporal: { ...recorded, ...withoutUndefined<object>(temporal ?? {}) },
     isExplicit: temporal !== undefined,
     controllerQueue: places.find(({ queue }) => queue)?.queue,
   });

@@ -2,7 +2,7 @@ import { inputError } from '../util/errors.ts';
 import { Secret } from '../util/secrets/secret.ts';
 import type { Operation } from './operations.ts';
 import { compares, contains, isEqual } from './python/compare.ts';
-import { isMatch } from './python/regex.ts';
+import { isMatch, regexFlags } from './python/regex.ts';
 import { isFloat, isMap, isTrue, itemsOf, kindOf, numberOf, text, Undefined } from './values.ts';
 
 const isText = (value: unknown) => typeof value === 'string' || value instanceof Secret;
@@ -11,12 +11,10 @@ const compare =
   (sign: string): Operation[1] =>
   (value, other) =>
     compares(sign, value, other);
-const flags = (ignoreCase: unknown, multiline: unknown) =>
-  `${isTrue(ignoreCase) ? 'i' : ''}${isTrue(multiline) ? 'm' : ''}`;
 const matches =
   (isAtStart: boolean): Operation[1] =>
   (value, pattern, ignoreCase = false, multiline = false) =>
-    isMatch(text(value), text(pattern), flags(ignoreCase, multiline), isAtStart);
+    isMatch(text(value), text(pattern), regexFlags(ignoreCase, multiline), isAtStart);
 
 /** Tests, as in `x is defined`, by name. */
 export const tests: Readonly<Record<string, Operation>> = {

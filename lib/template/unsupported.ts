@@ -1,17 +1,11 @@
 import { inputError, type PlayError } from '../util/errors.ts';
 import { didYouMean } from '../util/text/nearest.ts';
 
-interface Reason {
-  readonly names: RegExp;
-  readonly why: string;
-  readonly next: string;
-}
-
 const ON_THE_HOST = 'read it in a step of a role, as a fact';
 const COMPUTE = 'write a literal value, or compute it in an inventory in TypeScript';
 
 /** Why well-known filters, tests, functions and lookups of Ansible are not supported, and what to do instead. */
-const REASONS: readonly Reason[] = [
+const REASONS = [
   {
     names:
       /^(?:ip(?:addr|v4|v6|subnet|wrap|math|4_hex)|cidr_merge|nthhost|(?:next|previous)_nth_usable|network_in_\w+|reduce_on_network|slaac|hwaddr|macaddr|in_network)$/,

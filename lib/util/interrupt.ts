@@ -22,13 +22,11 @@ export async function unlessAborted<T>(
 ): Promise<T | undefined> {
   ofRun().signal = signal ?? runSignal();
   if (signal?.aborted) return undefined;
-  let release = () => {};
-  const abandoned = new Promise<undefined>((resolve) => {
-    // Work that waits for nothing ends within this turn of the event loop.
-    release = onAbort([signal], () => setImmediate(resolve, undefined));
-  });
+  const abandoned = Promise.withResolvers<undefined>();
+  // Work that waits for nothing ends within this turn of the event loop.
+  const release = onAbort([signal], () => setImmediate(abandoned.resolve, undefined));
   try {
-    return await Promise.race([work(), abandoned]);
+    return await Promise.race([work(), abandoned.promise]);
   } catch (thrown) {
     if (signal?.aborted) return undefined;
     throw thrown;

@@ -11,8 +11,7 @@ export class Mistakes {
     for (const error of errorsIn(thrown)) {
       const { what, where, why, next, otherHosts = [] } = error;
       const key = JSON.stringify([what, filePlace(where), why, next]);
-      const found = this.#found.get(key) ?? { error, hosts: new Set() };
-      this.#found.set(key, found);
+      const found = this.#found.getOrInsert(key, { error, hosts: new Set() });
       for (const host of [where.host, ...otherHosts])
         if (host !== undefined && host !== found.error.where.host) found.hosts.add(host);
     }

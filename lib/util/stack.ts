@@ -1,12 +1,11 @@
 import { readFileSync } from 'node:fs';
-import { createRequire, SourceMap, type SourceMapPayload } from 'node:module';
+import { SourceMap, type SourceMapPayload } from 'node:module';
 import { basename, dirname, extname, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import type { createJiti as CreateJiti } from 'jiti';
 import { currentStack, traced } from './caller.ts';
-import { keepingErrorFields } from './error-fields.ts';
 import { originalLine, recordCaller } from './files/build-folders.ts';
 import { groupAdjacent } from './group-adjacent.ts';
+import { keepingErrorFields, newJiti } from './jiti.ts';
 import { packageRoot } from './package.ts';
 
 /** A line of an error's stack that names a file. Lines and columns count from 1. */
@@ -142,7 +141,7 @@ function isEngine(file: string): boolean {
 /** The place as the user wrote it: the loader keeps the lines of a file, and takes types out of them. */
 function inSource(frame: Frame): Frame {
   const { file, line, column } = frame;
-  const map = sourceMapOf(file);
+  const map = maps.getOrInsertComputed(file, readSourceMap);
   if (map === undefined) return frame;
   const entry = map.findEntry(line - 1, column - 1 - (line === 1 ? WRAPPER : 0));
   // An entry of another line is only the nearest one before: the code has none of its own.
@@ -151,17 +150,10 @@ function inSource(frame: Frame): Frame {
 }
 
 /** What the loader made of a file; undefined for one that it does not transform. */
-function sourceMapOf(file: string): SourceMap | undefined {
-  if (!maps.has(file)) maps.set(file, readSourceMap(file));
-  return maps.get(file);
-}
-
 function readSourceMap(file: string): SourceMap | undefined {
   if (['.mjs', '.cjs'].includes(extname(file))) return undefined;
   try {
-    // Only when something went wrong: it takes time to load.
-    const { createJiti } = createRequire(import.meta.url)('jiti') as { createJiti: typeof CreateJiti };
-    const jiti = createJiti(pathToFileURL(file).href, {
+    const jiti = newJiti(pathToFileURL(file).href, {
       fsCache: false,
       interopDefault: false,
       sourceMaps: true,

@@ -1,7 +1,8 @@
 // The YAML parser needs about 1 KB for each value and recurses for each level, and even its lexer takes seconds for a million
 // values. So a scanner that builds nothing checks the limits first.
-import { inputError, type Place } from './errors.ts';
+import { inputError } from './errors.ts';
 import { LIMITS } from './limits.ts';
+import { positionOf } from './text/literals.ts';
 
 /** Nested aliases can expand a small file to gigabytes; no real inventory has this many values. */
 export const MAX_VALUES = 1_000_000;
@@ -14,7 +15,7 @@ export const MAX_VALUES = 1_000_000;
 export function checkYamlLimits(text: string, file?: string): void {
   const { values, depth, offset } = measureYaml(text);
   if (values <= MAX_VALUES && depth <= LIMITS.nesting) return;
-  const where = file === undefined ? {} : { where: placeOf(text, offset, file) };
+  const where = file === undefined ? {} : { where: { file, ...positionOf(text, offset) } };
   if (values <= MAX_VALUES)
     throw inputError(`the YAML is nested too deeply: more than ${LIMITS.nesting} levels`, {
       ...where,
@@ -35,15 +36,6 @@ export function measureYaml(text: string): { values: number; depth: number; offs
     scanner.readToken();
   }
   return { values: scanner.values, depth: scanner.depth, offset };
-}
-
-function placeOf(text: string, offset: number, file: string): Place {
-  let [line, start] = [1, 0];
-  for (let at = text.indexOf('\n'); at >= 0 && at < offset; at = text.indexOf('\n', start)) {
-    line += 1;
-    start = at + 1;
-  }
-  return { file, line, column: offset - start + 1 };
 }
 
 /** Each pattern matches where a token ends. */

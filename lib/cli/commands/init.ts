@@ -7,14 +7,15 @@ import type { CommandContext } from '../context.ts';
 import { ansibleRepository } from '../init/ansible-repository.ts';
 import { answersTo, canAsk } from '../init/answers.ts';
 import { COPIED_TEMPLATES } from '../init/copied-templates.ts';
-import type { Project } from '../init/files.ts';
-import { templateProject } from '../init/from-template.ts';
+import { FIRST_COMMANDS, type Project } from '../init/files.ts';
 import { greetingProject } from '../init/greeting.ts';
 import { joinRepository } from '../init/join.ts';
+import { withVault } from '../init/vault.ts';
 import { writeProject } from '../init/write-project.ts';
 import { ask } from '../process/ask.ts';
 import { writeErr } from '../process/terminal.ts';
-import type { Answers, ProjectTemplate } from '../shipped.ts';
+import { modeline } from '../schema/modeline.ts';
+import type { Answers, ProjectTemplate, TemplateContent } from '../shipped.ts';
 
 const TRUST = `Compare them with what each host prints for: ssh-keygen -lf /etc/ssh/ssh_host_TYPE_key.pub
 Trust these keys? (y)es, (N)o: `;
@@ -98,4 +99,16 @@ async function projectFor(
   if (template === undefined) return greetingProject(process.platform === 'linux');
   const maker = await template.load();
   return templateProject(maker.contentOf(await answersTo(template.options, given, maker)));
+}
+
+/** The project of a template. Its passwords are in a vault with a new key. */
+function templateProject({ inventory, playbook, passwords }: TemplateContent): Project {
+  const text = `${modeline('inventory.schema.json')}\n${inventory}`;
+  const project = {
+    files: { 'inventory.yml': text, 'site.ts': playbook },
+    inventory: text,
+    scripts: { lint: /* verbatim */ 'ts-play lint site.ts' },
+    next: FIRST_COMMANDS,
+  };
+  return withVault(project, passwords);
 }

@@ -40,9 +40,7 @@ interface RekeyFlags extends Flags {
 
 /** `ts-play vault …`: the commands of `ansible-vault`, for the same files. */
 export function vaultCommand(): Command {
-  const vault = new Command('vault').description(
-    'encrypt and decrypt files and values, as ansible-vault does',
-  );
+  const vault = new Command('vault');
 
   writing(vault, 'encrypt', '[files...]')
     .description('encrypt files in place; without a file, or with -, from stdin to stdout')

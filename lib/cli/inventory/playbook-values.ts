@@ -1,5 +1,3 @@
-import { readFileSync } from 'node:fs';
-import { relative } from 'node:path';
 import type { Vars } from '../../inventory/inventory.ts';
 import type { LoadedPlaybook } from '../../load/load-playbook.ts';
 import { type HostView, hostDefaults } from '../../model/host-view.ts';
@@ -10,6 +8,7 @@ import { makePlaybook } from '../../run/prepare/make.ts';
 import { HostViews } from '../../run/prepare/vars/host-views.ts';
 import { roleFiles } from '../../run/prepare/vars/role-files.ts';
 import type { Place } from '../../util/errors.ts';
+import { findPlace, shownPath } from '../../util/files/source-places.ts';
 import type { SetValue } from './explain.ts';
 
 /** What the roles of a playbook add to the variables of hosts. */
@@ -27,14 +26,6 @@ export const noPlaybookValues: PlaybookValues = { defaults: () => new Map(), giv
 
 type Named = readonly [variable: string, value: SetValue];
 
-/** The roles of one play. */
-interface PlayValues {
-  readonly hosts: ReadonlyMap<string, HostView>;
-  defaults(host: HostView): readonly Named[];
-  given(): readonly Named[];
-  readonly uses: readonly RoleUse[];
-}
-
 /** Reads the values from the playbook's plays. A playbook with parameters needs them in `-e`. */
 export async function playbookValues(
   { playbook: loaded, files }: LoadedPlaybook,
@@ -42,7 +33,7 @@ export async function playbookValues(
 ): Promise<PlaybookValues> {
   const { playbook } = await makePlaybook(loaded, { inventory, extraVars: extra, write: false });
   const views = new HostViews(inventory, extra);
-  const plays = playbook.plays.map(({ name, hosts, roles = [] }): PlayValues => {
+  const plays = playbook.plays.map(({ name, hosts, roles = [] }) => {
     const uses = roles.filter(isRoleUse);
     const matched = playHosts(name, hosts, inventory, () => {}).hosts;
     views.add(uses, matched);
@@ -53,7 +44,7 @@ export async function playbookValues(
     ];
     return {
       hosts: new Map(matched.map((host) => [host.name, views.of(host)])),
-      defaults: (host) => [...defaults, ...uses.flatMap((use) => hostDefaultsOf(use, host, views))],
+      defaults: (host: HostView) => [...defaults, ...uses.flatMap((use) => hostDefaultsOf(use, host, views))],
       given: () => given,
       uses,
     };
@@ -81,7 +72,7 @@ function inFiles({ name: role, source }: RoleUse, kind: 'defaults' | 'vars'): re
     .flatMap(({ entries }) => [...entries.values()])
     .map(({ key, value, place }) => [
       key,
-      { value, place: { ...place, file: shown(place.file ?? '') }, from },
+      { value, place: { ...place, file: shownPath(place.file ?? '') }, from },
     ]);
 }
 
@@ -116,17 +107,6 @@ function givenOf({ name: role, given }: RoleUse, play: string, files: readonly s
 function placeIn(files: readonly string[], variable: string, isSchema: boolean): Place {
   if (!/^\w+$/.test(variable)) return {};
   const pattern = new RegExp(isSchema ? `\\b${variable}: *\\{` : `\\b${variable}(?:: *[^{ ]| *[,}])`);
-  for (const file of files) {
-    for (const [row, text] of readFileSync(file, 'utf8').split('\n').entries()) {
-      const column = text.search(pattern);
-      if (column >= 0) return { file: shown(file), line: row + 1, column: column + 1 };
-    }
-  }
-  return {};
-}
-
-/** Relative to the current folder, if the file is in it. */
-function shown(file: string): string {
-  const near = relative(process.cwd(), file);
-  return near.startsWith('..') ? file : near;
+  const place = findPlace(files, (line) => line.search(pattern));
+  return place?.file ? { ...place, file: shownPath(place.file) } : {};
 }

@@ -1,8 +1,7 @@
-import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
-import type { createJiti as CreateJiti } from 'jiti';
 import { asPlayError, inputError, messageOf, PlayError } from '../../util/errors.ts';
 import { orInterrupted } from '../../util/interrupt.ts';
+import { newJiti } from '../../util/jiti.ts';
 import { refuseBundled } from '../../util/package.ts';
 import { loaderOptions } from '../../util/tsconfig/loader-options.ts';
 import { tsconfigFor } from '../../util/tsconfig/read.ts';
@@ -28,15 +27,13 @@ export async function callModule(file: string, seconds: number, load?: LoadModul
 
 /** What an inventory function returns. @param file its name in errors @throws PlayError `input` */
 export async function callInventory(make: () => unknown, file: string, seconds: number): Promise<unknown> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, failed) => {
-    timer = setTimeout(() => {
-      const next = `TS_PLAY_LOAD_SECONDS=${seconds * 5} allows more time`;
-      failed(inputError(`the inventory timed out after ${seconds} s`, { where: { file }, next }));
-    }, seconds * 1000);
-  });
+  const late = Promise.withResolvers<never>();
+  const timer = setTimeout(() => {
+    const next = `TS_PLAY_LOAD_SECONDS=${seconds * 5} allows more time`;
+    late.reject(inputError(`the inventory timed out after ${seconds} s`, { where: { file }, next }));
+  }, seconds * 1000);
   try {
-    return await orInterrupted(Promise.race([make(), late]));
+    return await orInterrupted(Promise.race([make(), late.promise]));
   } catch (thrown) {
     const { what, ...rest } = asPlayError(thrown, 'input', {}).toTrouble();
     if (thrown instanceof PlayError) throw new PlayError({ ...rest, what, kind: 'input' }).at({ file });
@@ -54,9 +51,7 @@ export async function callInventory(make: () => unknown, file: string, seconds: 
 async function importFile(file: string): Promise<unknown> {
   const { tsconfig, problem } = await tsconfigFor(resolve(file));
   try {
-    // Only when it is needed: it takes time to load.
-    const { createJiti } = createRequire(import.meta.url)('jiti') as { createJiti: typeof CreateJiti };
-    const jiti = createJiti(import.meta.url, loaderOptions(tsconfig, false));
+    const jiti = newJiti(import.meta.url, loaderOptions(tsconfig, false));
     return (await jiti.import<{ readonly default?: unknown }>(resolve(file))).default;
   } catch (error) {
     refuseBundled();

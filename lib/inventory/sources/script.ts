@@ -5,6 +5,7 @@ import { inputError, PlayError, type Trouble } from '../../util/errors.ts';
 import { endingWithRun } from '../../util/interrupt.ts';
 import { killTree } from '../../util/kill-tree.ts';
 import { refuseDeepData } from '../../util/limits.ts';
+import { positionOf } from '../../util/text/literals.ts';
 import { workingDirectory } from '../../util/working-directory.ts';
 import { hostVarsIn, scriptHosts } from './script-groups.ts';
 
@@ -95,8 +96,8 @@ function whyNotJson(text: string, error: unknown): string {
   if (!/^[[{]/.test(begins)) return `it begins with: ${begins.slice(0, 80)}`;
   const offset = / at position (\d+)/.exec(String(error))?.[1];
   if (offset === undefined) return /end of JSON/.test(String(error)) ? 'it is truncated' : '';
-  const before = text.slice(0, Number(offset)).split('\n');
-  return `the error is in line ${before.length}, column ${(before.at(-1) ?? '').length + 1} of the output`;
+  const { line, column } = positionOf(text, Number(offset));
+  return `the error is in line ${line}, column ${column} of the output`;
 }
 
 /** Refuses a whole number that JavaScript would round. */

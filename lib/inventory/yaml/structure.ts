@@ -2,7 +2,9 @@ import type { ErrorObject, ValidateFunction } from 'ajv';
 import { quickAjv } from '../../util/ajv.ts';
 import { inputError, type Place, type PlayError } from '../../util/errors.ts';
 import { isPlainlyValid } from '../../util/plainly-valid.ts';
+import { Secret } from '../../util/secrets/secret.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
+import type { Entry } from '../entry.ts';
 import type { Value } from '../inventory.ts';
 import { groupKeys, inventorySchema } from './schema.ts';
 import type { YamlFile } from './yaml-file.ts';
@@ -85,4 +87,28 @@ function placeOf(path: readonly string[], yaml: YamlFile): Place {
 function kindOf(data: unknown): string {
   if (Array.isArray(data)) return 'a list';
   return typeof data === 'boolean' ? `${data}` : `a ${typeof data}`;
+}
+
+/** Secrets where an inventory needs names: only values of variables can be encrypted. */
+export function misplacedSecrets(yaml: YamlFile): PlayError[] {
+  const found: PlayError[] = [];
+  const entries = (entry: Entry) => {
+    if (!(entry.value instanceof Secret)) return yaml.entries(entry.value);
+    found.push(
+      inputError(`"${entry.key}" can't be secret: only the values of variables can`, {
+        where: entry.place,
+        next: 'encrypt each value, or the whole file: ts-play vault encrypt FILE',
+      }),
+    );
+    return [];
+  };
+  const readGroup = (group: Entry): void => {
+    for (const section of entries(group)) {
+      const members = entries(section);
+      if (section.key === 'hosts') members.forEach(entries);
+      if (section.key === 'children') members.forEach(readGroup);
+    }
+  };
+  yaml.entries(yaml.data).forEach(readGroup);
+  return found;
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { relative } from 'node:path';
 import { filePlace } from '../../util/errors.ts';
+import { shownPath } from '../../util/files/source-places.ts';
 import { type Literal, positionOf, scan } from '../../util/text/literals.ts';
 import { isQuantityName } from '../../util/text/quantity.ts';
 
@@ -18,15 +18,11 @@ export function textMistakes(files: readonly string[]): readonly string[] {
       const source = readFileSync(file, 'utf8');
       if (!source.includes('\\') && !source.includes('\x24{') && source.search(VERSION) < 0) return [];
       const { code, literals } = scan(source);
-      const near = relative(process.cwd(), file);
       return literals
         .flatMap((literal) => [lostBackslash(literal), holeInString(literal, code), uncalled(literal, code)])
         .concat([...code.matchAll(VERSION)].map(lostZero))
         .filter((mistake) => mistake !== undefined)
-        .map(
-          ([at, text]) =>
-            `${filePlace({ file: near.startsWith('..') ? file : near, ...positionOf(source, at) })}: ${text}`,
-        );
+        .map(([at, text]) => `${filePlace({ file: shownPath(file), ...positionOf(source, at) })}: ${text}`);
     });
 }
 

@@ -6,9 +6,6 @@ export class Table<Value extends string | object> {
   /** @returns the position of the value */
   add(value: Value): number {
     const key = typeof value === 'string' ? value : JSON.stringify(value);
-    const known = this.#positions.get(key);
-    if (known !== undefined) return known;
-    this.#positions.set(key, this.values.length);
-    return this.values.push(value) - 1;
+    return this.#positions.getOrInsertComputed(key, () => this.values.push(value) - 1);
   }
 }

@@ -1,4 +1,5 @@
 import type { EventError } from '../../model/results/events.ts';
+import { counted } from '../../util/counted.ts';
 
 /** With more causes than this, numbers in their reasons don't tell them apart: they are mostly times and ids. */
 const MAX_CAUSES = 5;
@@ -25,8 +26,7 @@ export class AlikeErrors {
     const { kind, what, where, builtAt, why } = error;
     // Most failed scripts have the same `what`. The reason of an unreachable host has the places of its own settings.
     const key = withoutHost(kind === 'unreachable' ? what : [what, where, builtAt, why].join('\n'), host);
-    const count = (this.#counts.get(key) ?? 0) + 1;
-    this.#counts.set(key, count);
+    const count = counted(this.#counts, key);
     return { count, shown: count > MAX_EXPLAINED ? { kind, what } : error };
   }
 }

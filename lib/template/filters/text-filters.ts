@@ -6,8 +6,8 @@ import { bytesOf, textOf } from '../../util/text/bytes.ts';
 import { lettersOf, reserve } from '../budget.ts';
 import type { Arguments, Operation } from '../operations.ts';
 import { format } from '../python/arithmetic.ts';
-import { replaceAll, searchAll, searchFirst } from '../python/regex.ts';
-import { isTrue, itemsOf, numberOf, text } from '../values.ts';
+import { regexFlags, replaceAll, searchAll, searchFirst } from '../python/regex.ts';
+import { itemsOf, numberOf, text } from '../values.ts';
 
 /** The namespace of Ansible's filter `to_uuid`. */
 const ANSIBLE = '361E6D51-FAEC-444A-9079-341386DA8E2E';
@@ -25,18 +25,18 @@ export const textFilters: Readonly<Record<string, Operation>> = {
   regex_replace: [
     'pattern replacement ignorecase multiline',
     (value, pattern, replacement = '', ignoreCase = false, multiline = false) =>
-      replaceAll(text(value), text(pattern), text(replacement), flags(ignoreCase, multiline)),
+      replaceAll(text(value), text(pattern), text(replacement), regexFlags(ignoreCase, multiline)),
   ],
   regex_findall: [
     'regex multiline ignorecase',
     (value, pattern, multiline = false, ignoreCase = false) =>
-      searchAll(text(value), text(pattern), flags(ignoreCase, multiline)),
+      searchAll(text(value), text(pattern), regexFlags(ignoreCase, multiline)),
   ],
   regex_search: [
     'regex group1 group2 group3 ignorecase multiline',
     (value, pattern, one, two, three, ignoreCase = false, multiline = false) => {
       const groups = [one, two, three].filter((group) => group !== undefined).map(text);
-      return searchFirst(text(value), text(pattern), groups, flags(ignoreCase, multiline));
+      return searchFirst(text(value), text(pattern), groups, regexFlags(ignoreCase, multiline));
     },
   ],
   regex_escape: ['re_type', (value, type = 'python') => escapeRegex(text(value), text(type))],
@@ -136,10 +136,6 @@ function escapeRegex(value: string, type: string): string {
   if (type === 'python') return value.replace(/[-\\^$.*+?()[\]{}|#&~\s]/g, '\\$&');
   if (type === 'posix_basic') return value.replace(/[\].[^$*\\]/g, '\\$&');
   throw inputError(`"regex_escape" has no type "${type}"`, { next: 'use python or posix_basic' });
-}
-
-function flags(ignoreCase: unknown, multiline: unknown): string {
-  return `${isTrue(ignoreCase) ? 'i' : ''}${isTrue(multiline) ? 'm' : ''}`;
 }
 
 /** As Python's `shlex.quote`: a text without special characters stays as it is. */

@@ -2,6 +2,7 @@ import { inputError } from '../../util/errors.ts';
 import { compile, translateRegex } from '../../util/text/python-regex.ts';
 import { CONTAINER, counted, spend } from '../budget.ts';
 import { decodeEscapes } from '../syntax/escapes.ts';
+import { isTrue } from '../values.ts';
 
 /** Python's `re.sub`. */
 export function replaceAll(value: string, pattern: string, replacement: string, flags: string): string {
@@ -51,6 +52,11 @@ export function searchFirst(
 export function isMatch(value: string, pattern: string, flags: string, isAtStart: boolean): boolean {
   const regex = regexOf(pattern, isAtStart ? `${flags}y` : flags);
   return regex.test(value);
+}
+
+/** The flags for the arguments `ignorecase` and `multiline` of a filter or a test. */
+export function regexFlags(ignoreCase: unknown, multiline: unknown): string {
+  return `${isTrue(ignoreCase) ? 'i' : ''}${isTrue(multiline) ? 'm' : ''}`;
 }
 
 function regexOf(pattern: string, flags: string): RegExp {

@@ -1,5 +1,5 @@
 /** One-letter escapes of Python's strings. */
-export const LETTERS: Readonly<Record<string, string>> = {
+const LETTERS: Readonly<Record<string, string>> = {
   a: '\x07',
   b: '\b',
   f: '\f',
@@ -21,7 +21,7 @@ export function decodeEscapes(text: string): string {
   );
 }
 
-/** The value of a string in a template. It also has octal escapes, and a backslash joins two lines. */
+/** The value of a string in a template or in Python. It also has octal escapes, a backslash joins two lines, and unknown escapes stay. */
 export function decodeString(text: string): string {
   return text.replace(/\\(?:([0-7]{1,3})|[xuU][\da-fA-F]+|[\s\S])/g, (found, octal?: string) => {
     if (octal !== undefined) return String.fromCodePoint(Number.parseInt(octal, 8));

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
+import { ancestors } from './ancestors.ts';
 
 const NAMES = ['ts', 'mts', 'js', 'mjs', 'json'].map((suffix) => `ts-play.config.${suffix}`);
 
@@ -10,7 +11,5 @@ export function configIn(folder: string): string | undefined {
 
 /** The nearest configuration file in the folder or above. */
 export function findConfig(from: string): string | undefined {
-  const found = configIn(from);
-  if (found !== undefined || dirname(from) === from) return found;
-  return findConfig(dirname(from));
+  return ancestors(from).values().map(configIn).find(Boolean);
 }

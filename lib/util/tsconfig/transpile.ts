@@ -3,12 +3,12 @@
 
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire, SourceMap } from 'node:module';
+import { SourceMap } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TsConfigJson } from 'get-tsconfig';
-import type { createJiti as CreateJiti, TransformOptions, TransformResult } from 'jiti';
-import { keepingErrorFields } from '../error-fields.ts';
+import type { TransformOptions, TransformResult } from 'jiti';
+import { keepingErrorFields, newJiti } from '../jiti.ts';
 import { hasStandardClassFields, tscScript } from './compiler.ts';
 
 type Transform = (file: TransformOptions) => TransformResult;
@@ -55,8 +55,7 @@ export function transpiler(options: EmitOptions): Transform {
 
 /** jiti's own transform. @param visit gets each node before it is transformed */
 export function withBabel(file: TransformOptions, visit?: (node: SyntaxNode) => void): TransformResult {
-  const { createJiti } = createRequire(import.meta.url)('jiti') as { createJiti: typeof CreateJiti };
-  const transform = createJiti(import.meta.url, { fsCache: false }).options.transform as Transform;
+  const transform = newJiti(import.meta.url, { fsCache: false }).options.transform as Transform;
   const plugin = ({ types }: Babel): object => ({
     pre: ({ ast }: { readonly ast: SyntaxNode }) => visit && types.traverseFast(ast, visit),
   });

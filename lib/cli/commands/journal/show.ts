@@ -1,13 +1,18 @@
 import { Command, Option } from 'commander';
 import { readRun } from '../../../journal/read.ts';
-import type { Verbosity } from '../../../report/options.ts';
+import type { RecordedRun } from '../../../model/results/recorded-run.ts';
+import type { Output, Verbosity } from '../../../report/options.ts';
+import { createReporter, hasColour } from '../../../report/reporter.ts';
+import { describeError } from '../../../report/text/describe.ts';
+import { painter } from '../../../report/text/paint.ts';
+import { printable } from '../../../report/text/printable.ts';
 import { runsFolder } from '../../../request/runs-folder.ts';
 import { quote } from '../../../util/sh.ts';
 import { counted } from '../../options/program.ts';
 import { writeOut } from '../../process/terminal.ts';
-import { type ReplayOptions, replay } from '../../runs/replay.ts';
 
-interface ShowFlags extends Pick<ReplayOptions, 'output'> {
+interface ShowFlags {
+  readonly output: Exclude<Output, 'live'>;
   readonly verbose: number;
   readonly diff?: boolean;
 }
@@ -19,19 +24,46 @@ export function showCommand(): Command {
     .option('-D, --diff', 'show the diffs of a plan; a run has diffs only if it was started with this option')
     .option('-v, --verbose', 'more output, as for a run', counted, 0)
     .addOption(new Option('--output <kind>').choices(['plain', 'json']).default('plain'))
-    .action(async (given: string | undefined, { output, verbose, diff = false }: ShowFlags) => {
+    .action(async (given: string | undefined, flags: ShowFlags) => {
       const run = await readRun(given, await runsFolder());
       const { started, folder, args, playbook } = run.start;
-      if (output === 'plain') {
+      if (flags.output === 'plain') {
         const time = new Date(started).toLocaleString('sv');
         const how = args.length === 0 ? `${playbook}, by a program` : `ts-play ${args.map(quote).join(' ')}`;
         writeOut(`${time} in ${folder}: ${how}\n`);
       }
-      await replay(run, {
-        output,
-        verbosity: Math.min(verbose, 3) as Verbosity,
-        // The journal of a run has diffs only if the user wanted them.
-        diff: diff || run.start.sources === undefined,
-      });
+      await replay(run, flags);
     });
+}
+
+/** Shows a run again on stdout, with the durations that it had. */
+async function replay({ start, events }: RecordedRun, flags: ShowFlags): Promise<void> {
+  const { output, verbose } = flags;
+  const verbosity = Math.min(verbose, 3) as Verbosity;
+  // The journal of a run has diffs only if the user wanted them.
+  const diff = flags.diff || start.sources === undefined;
+  const { stdout, stderr } = process;
+  const colour = hasColour(stdout);
+  let now = 0;
+  const reporter = await createReporter(output, {
+    stdout,
+    stderr,
+    verbosity,
+    colour,
+    diff,
+    clock: () => now,
+  });
+  for (const { at, event } of events) {
+    now = at;
+    reporter.onEvent(event);
+  }
+  await reporter.end();
+  if (output === 'json') return;
+  // The reporters leave the error that stopped a run to the program.
+  for (const { event } of events) {
+    if (event.type !== 'error') continue;
+    stdout.write(
+      `${[printable(event.error.what), ...describeError(event.error, painter(colour))].join('\n')}\n`,
+    );
+  }
 }
