@@ -24,3 +24,8 @@ export function withHosts(texts: Iterable<readonly [host: string, text: string]>
   for (const [host, text] of texts) found.set(text, [...(found.get(text) ?? []), host]);
   return [...found].map(([text, hosts]) => `${hosts.join(', ')}: ${text}`);
 }
+
+/** Each host once, in the order of its first occurrence. */
+export function uniqueHosts(hosts: readonly HostView[]): readonly HostView[] {
+  return [...new Map(hosts.map((host) => [host.name, host])).values()];
+}

@@ -5,7 +5,6 @@ import {
   newPath,
   type Script,
   sh,
-  type TaskType,
   uploadedPath,
 } from '../../../lib/index.ts';
 import { written } from '../resources.ts';
@@ -20,7 +19,8 @@ export interface BuildWant {
   readonly how: 'compile' | 'pack';
 }
 
-export const buildType: TaskType<BuildWant, string | undefined> = {
+/** Compiles a source in a hidden folder next to the installed builds, and archives what it installs. */
+export const build = defineTask<BuildWant, string | undefined>({
   name: 'build',
   title: ({ recipe, how }) => `${how === 'pack' ? 'pack' : 'build'} ${recipe.name} ${recipe.version}`,
   logStyle: { isSelfExplanatory: true },
@@ -28,10 +28,7 @@ export const buildType: TaskType<BuildWant, string | undefined> = {
   fact: ({ print }) => artifactFact(print),
   diff: (sha256, { print }) => (sha256 === undefined ? [{ what: 'build', from: 'absent', to: print }] : []),
   apply,
-};
-
-/** Compiles a source in a hidden folder next to the installed builds, and archives what it installs. */
-export const build = defineTask(buildType);
+});
 
 function apply({ recipe, print, how }: BuildWant): Script | Apply {
   const name = folderName(recipe, print);

@@ -1,12 +1,4 @@
-import {
-  type Apply,
-  defineFact,
-  defineTask,
-  newPath,
-  sh,
-  type TaskType,
-  uploadedPath,
-} from '../../../lib/index.ts';
+import { type Apply, defineFact, defineTask, newPath, sh, uploadedPath } from '../../../lib/index.ts';
 import { failedError } from '../errors.ts';
 import { written } from '../resources.ts';
 import type { Artifact } from './cache.ts';
@@ -20,7 +12,8 @@ export interface InstallWant {
   readonly artifact: Artifact | string;
 }
 
-export const installType: TaskType<InstallWant, string> = {
+/** Installs a build in its versioned folder, completely or not at all. */
+export const install = defineTask<InstallWant, string>({
   name: 'install',
   title: ({ recipe }) => `install ${recipe.name} ${recipe.version}`,
   resources: (want) => [written('directory', folderOf(want), want.print)],
@@ -37,10 +30,7 @@ printf '%s\n' "$print"`,
   diff: (stamp, { print }) =>
     stamp === print ? [] : [{ what: 'build', from: stamp || 'absent', to: print }],
   apply,
-};
-
-/** Installs a build in its versioned folder, completely or not at all. */
-export const install = defineTask(installType);
+});
 
 function folderOf({ recipe, print }: InstallWant): string {
   return `${homeOf(recipe)}/${folderName(recipe, print)}`;

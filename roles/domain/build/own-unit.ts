@@ -3,7 +3,6 @@ import {
   type RoleHost,
   type StepContext,
   sh,
-  type TaskType,
   type UnitState,
   unitFact,
 } from '../../../lib/index.ts';
@@ -15,20 +14,18 @@ interface OwnUnit {
   readonly path: string;
 }
 
-const ownUnitType: TaskType<OwnUnit, UnitState> = {
+/**
+ * Makes systemd load a service's unit from this path. Without a reload systemd keeps the unit that it has loaded, even
+ * when another file of the same name now takes precedence. It doesn't report that as a change.
+ */
+export const ownUnitLoaded = defineTask<OwnUnit, UnitState>({
   name: 'own-unit',
   title: ({ name, path }) => `${name}.service is ${path}`,
   fact: ({ name }) => unitFact(name),
   diff: ({ load, path: from }, { path }) =>
     load !== 'loaded' || from === path ? [] : [{ what: 'unit file', from, to: path }],
   apply: () => sh`systemctl daemon-reload </dev/null`,
-};
-
-/**
- * Makes systemd load a service's unit from this path. Without a reload systemd keeps the unit that it has loaded, even
- * when another file of the same name now takes precedence. It doesn't report that as a change.
- */
-export const ownUnitLoaded = defineTask(ownUnitType);
+});
 
 /**
  * Returns a function that is true for hosts whose unit must be written before the package is installed. There the

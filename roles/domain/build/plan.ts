@@ -1,4 +1,5 @@
 import type { StepContext } from '../../../lib/index.ts';
+import { byHost } from '../per-host.ts';
 import { buildStateFact } from './build-state.ts';
 import { type Artifact, lookUp } from './cache.ts';
 import type { Platform } from './platform.ts';
@@ -15,31 +16,32 @@ export interface HostPlan {
 }
 
 /** Finds out which build each host of the play needs, and whether it is installed. */
-export async function buildState<V>(
+export function buildState<V>(
   context: StepContext<V>,
   recipeOf: (vars: V) => Recipe | undefined,
 ): Promise<ReadonlyMap<string, HostPlan>> {
-  const plans = await Promise.all(
-    context.hosts.map(async (host) => {
-      const recipe = recipeOf(host.vars);
-      if (recipe === undefined) return [];
-      const answer = (await context.query([host], buildStateFact(recipe))).get(host.name);
-      if (answer === undefined) return [];
-      const print = fingerprint(recipe, answer.platform);
-      const installed = answer.installed.has(print);
-      return [{ host: host.name, recipe, platform: answer.platform, print, installed }];
-    }),
-  );
-  return new Map(plans.flat().map((plan) => [plan.host, plan]));
+  return byHost(context.hosts, async (host) => {
+    const recipe = recipeOf(host.vars);
+    if (recipe === undefined) return undefined;
+    const answer = (await context.query([host], buildStateFact(recipe))).get(host.name);
+    if (answer === undefined) return undefined;
+    const print = fingerprint(recipe, answer.platform);
+    return {
+      host: host.name,
+      recipe,
+      platform: answer.platform,
+      print,
+      installed: answer.installed.has(print),
+    };
+  });
 }
 
 /** The plans whose build is not installed yet, by fingerprint. */
 export function missingBuilds(plans: Iterable<HostPlan>): ReadonlyMap<string, readonly HostPlan[]> {
-  const missing = new Map<string, HostPlan[]>();
-  for (const plan of plans) {
-    if (!plan.installed) missing.set(plan.print, [...(missing.get(plan.print) ?? []), plan]);
-  }
-  return missing;
+  return Map.groupBy(
+    [...plans].filter(({ installed }) => !installed),
+    ({ print }) => print,
+  );
 }
 
 /** The controller's copy of a build. A damaged copy is ignored, with a warning. */

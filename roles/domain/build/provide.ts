@@ -1,8 +1,19 @@
-import { type Handler, packages, type Step, type Task } from '../../../lib/index.ts';
+import {
+  type Handler,
+  link,
+  packages,
+  type RoleHost,
+  type Step,
+  type StepContext,
+  type Task,
+  type TaskOptions,
+} from '../../../lib/index.ts';
+import { byHost } from '../per-host.ts';
+import { verdict } from '../verdict.ts';
+import { buildStateFact } from './build-state.ts';
 import type { Place } from './builder.ts';
-import { installedTasks, listInstalled } from './installed.ts';
 import { unitFirst } from './own-unit.ts';
-import type { Recipe } from './recipe.ts';
+import { currentOf, homeOf, type Recipe } from './recipe.ts';
 import { type SharedBuild, sharedBuild } from './shared-build.ts';
 
 /** Where a host gets a program from. */
@@ -39,7 +50,7 @@ export function provide<V>(
   };
   const built = sharedBuild(program, recipeOf, place);
   const provision: Provision<V> = {
-    make: (context) => built.make(context),
+    make: built.make,
     async install(context) {
       const [fromSource, folders] = await Promise.all([
         built.install(context),
@@ -69,4 +80,38 @@ export function provide<V>(
     },
   };
   return provision;
+}
+
+/** The program whose builds are listed. */
+type Program = Pick<Recipe, 'root' | 'name'>;
+
+/** Lists the folders of installed builds, by host. Hosts without a program are skipped. */
+function listInstalled<V>(
+  context: StepContext<V>,
+  programOf: (host: RoleHost<V>) => Program | undefined,
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  return byHost(context.hosts, async (host) => {
+    const program = programOf(host);
+    return program && (await context.query([host], buildStateFact(program))).get(host.name)?.folders;
+  });
+}
+
+/** Links an installed build as the current one. Fails if no build matches, or several do. */
+export function installedTasks(
+  program: Program & { readonly folder: string },
+  folders: readonly string[],
+  options: TaskOptions,
+): readonly Task[] {
+  const { folder } = program;
+  const matching = folders.filter((name) => name === folder || name.startsWith(`${folder}-`));
+  const [only] = matching;
+  if (only !== undefined && matching.length === 1) {
+    return [link({ path: currentOf(program), to: only }, options)];
+  }
+  const why =
+    matching.length > 1
+      ? `several builds match: ${matching.join(', ')}`
+      : `${homeOf(program)} has ${folders.length === 0 ? 'no builds' : `only ${folders.join(', ')}`}`;
+  const that = `one build ${folder} of ${program.name} is installed`;
+  return [verdict({ that }, [why], { tags: options.tags ?? [] })];
 }

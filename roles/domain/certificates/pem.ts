@@ -8,6 +8,7 @@ import {
   type Secret,
   workingDirectory,
 } from '../../../lib/index.ts';
+import { attempt } from '../errors.ts';
 
 /** Text in PEM format. It may contain a key, so no message quotes it. */
 export interface Pem {
@@ -73,16 +74,12 @@ export function subjectOf({ subject, subjectAltName }: X509Certificate): string 
   return subject?.replaceAll('\n', ', ') ?? subjectAltName ?? 'no subject';
 }
 
-/** Undefined on errors. Their messages are dropped because they could contain a part of the key. */
-export function attempt<T>(make: () => T): T | undefined {
-  try {
-    return make();
-  } catch {
-    return undefined;
-  }
-}
-
 /** The certificates in a file on a host. Damaged certificates are skipped, because a run must be able to replace them. */
 export function readableCertificates(text: string): readonly X509Certificate[] {
   return (text.match(CERTIFICATE) ?? []).flatMap((block) => attempt(() => new X509Certificate(block)) ?? []);
+}
+
+/** The certificates as one chain; none if the list is empty. */
+export function asChains([own, ...others]: readonly X509Certificate[]): readonly Chain[] {
+  return own ? [[own, ...others]] : [];
 }

@@ -4,7 +4,7 @@ import { mayRun, type Part } from '../role-parts.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
 import { hasSigned, isSelfSigned, pathOf } from './chain.ts';
 import { isValidFor } from './pair.ts';
-import { type Chain, type Pem, readableCertificates, subjectOf } from './pem.ts';
+import { asChains, type Pem, readableCertificates, subjectOf } from './pem.ts';
 import { hasSameRoot, isTrusted, rootName, systemRoots } from './roots.ts';
 
 /** The file with a broker's certificate, on the host. */
@@ -86,7 +86,10 @@ export function newRootReason(
   authorities: () => readonly X509Certificate[],
 ): string | undefined {
   const reaction = host.setting(joinSettings, NEW_ROOT);
-  const [[renewed], known] = [chainsIn([text]), chainsIn(deployed)];
+  const [[renewed], known] = [
+    asChains(readableCertificates(text)),
+    deployed.map(readableCertificates).flatMap(asChains),
+  ];
   const [installed] = known;
   if (reaction === 'allow' || !renewed || !installed) return undefined;
   if (known.some((chain) => hasSameRoot(chain, renewed)) || isTrusted(renewed, systemRoots()))
@@ -104,12 +107,6 @@ export function newRootReason(
   if (reaction === 'reject') return reason;
   warn?.(reason);
   return undefined;
-}
-
-function chainsIn(texts: readonly string[]): readonly Chain[] {
-  return texts
-    .map(readableCertificates)
-    .flatMap(([own, ...others]): Chain[] => (own ? [[own, ...others]] : []));
 }
 
 /** Why a certificate must not replace the deployed one, if it lacks some of its names. @param deployed as PEM */

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { dateFlaws, timeOf } from '../certificates/dates.ts';
-import { attempt, type Chain, subjectOf } from '../certificates/pem.ts';
+import { asChains, type Chain, subjectOf } from '../certificates/pem.ts';
+import { attempt } from '../errors.ts';
 import { few } from '../few.ts';
 import type { Visit } from './visits.ts';
 
@@ -66,10 +67,9 @@ export function evaluate(tried: Tried): Verdict {
 }
 
 function parsed(chain: readonly string[]): readonly Chain[] {
-  const [own, ...others] = chain.flatMap(
-    (each) => attempt(() => new X509Certificate(Buffer.from(each, 'base64'))) ?? [],
+  return asChains(
+    chain.flatMap((each) => attempt(() => new X509Certificate(Buffer.from(each, 'base64'))) ?? []),
   );
-  return own ? [[own, ...others]] : [];
 }
 
 function failures({ place, protocol, visits, isDead, isCurrent }: Tried): readonly Finding[] {

@@ -1,6 +1,7 @@
 import type { HostView, StepContext } from '../../../lib/index.ts';
 import { failedError } from '../errors.ts';
 import { addressFact } from '../keepalived/vip.ts';
+import { uniqueHosts } from '../per-host.ts';
 import { backendsOf } from '../settings/haproxy.ts';
 import { configSettings } from '../settings/rabbitmq/config.ts';
 import { candidatesIn, givenAddress, hasClusterAddress, networkOf } from './choose.ts';
@@ -14,15 +15,13 @@ export type Addressed = <H extends HostView>(host: H) => H;
 /** For a host with an unknown cluster address, `ssh` uses the SSH address. Code that configures hosts must use `fail`. */
 type IfUnknown = 'fail' | 'ssh';
 
-const unique = (hosts: readonly HostView[]) => [...new Map(hosts.map((host) => [host.name, host])).values()];
-
 /** These hosts, the proxies in front of them, and the brokers behind both. */
 export function wholeCluster(context: Context, hosts: readonly HostView[]): readonly HostView[] {
   const proxies = hosts.flatMap(({ setting }) =>
     context.group(setting(configSettings, 'rabbit_config_proxy_group')),
   );
-  const both = unique([...hosts, ...proxies]);
-  return unique([...both, ...both.flatMap((host) => backendsOf(host, context))]);
+  const both = uniqueHosts([...hosts, ...proxies]);
+  return uniqueHosts([...both, ...both.flatMap((host) => backendsOf(host, context))]);
 }
 
 /**
@@ -33,7 +32,7 @@ export async function findAddresses(
   context: Context,
   all: readonly HostView[],
 ): Promise<ReadonlyMap<string, string>> {
-  const hosts = unique(all).filter(networkOf);
+  const hosts = uniqueHosts(all).filter(networkOf);
   if (hosts.length === 0) return new Map();
   const seen = await context.query(hosts, addressFact);
   const isAvailable = ({ name }: HostView) => seen.has(name) || hosts.every((host) => host.name !== name);

@@ -1,5 +1,7 @@
 import type { HostView } from '../../../lib/index.ts';
 import { frontsOf } from '../haproxy/fronts.ts';
+import type { Service } from '../haproxy/names.ts';
+import { proxiesFor, serviceLink, servicesBehind } from '../haproxy/services.ts';
 import { hostOfNode } from '../rabbitmq/facts/node-names.ts';
 import { askBroker, knownMembers, type Snapshot } from '../rabbitmq/facts/snapshot.ts';
 import { hasClientFailover } from '../settings/failover.ts';
@@ -17,8 +19,16 @@ import {
 } from '../settings/rabbitmq/listeners.ts';
 import { isLeftToRelease } from '../settings/release-defaults/select.ts';
 import { BROKER_MODULE } from './broker-module.ts';
-import { forAdmins, forClients, type NeedsOf, othersOf, type Sender } from './needs.ts';
-import { servedPorts } from './services.ts';
+import {
+  type Context,
+  forAdmins,
+  forClients,
+  type NeedsOf,
+  type Opening,
+  othersOf,
+  type Sender,
+} from './needs.ts';
+import { managesFirewall } from './step.ts';
 
 /** Streams replicate through these ports. */
 const STREAMS = '6000-6500';
@@ -108,4 +118,36 @@ function portsOf(all: readonly string[]): readonly number[] {
 
 function unique(ports: readonly number[]): readonly number[] {
   return [...new Set(ports)];
+}
+
+interface Others {
+  readonly peers: readonly Sender[];
+  /** The proxies that ask the management API for the broker's health. */
+  readonly checking: readonly Sender[];
+}
+
+/** The ports of a broker's plugins that proxies connect to, and who may reach them. */
+function servedPorts(
+  host: HostView,
+  context: Pick<Context, 'group'>,
+  { peers, checking }: Others,
+): { readonly ports: readonly number[]; readonly openings: readonly Opening[] } {
+  const served = servicesBehind(host, context).flatMap((service) => {
+    const link = serviceLink(service, host);
+    return link === undefined ? [] : { service, port: link.port };
+  });
+  const openings = served.flatMap(({ service, port }) => {
+    const senders = othersOf(host, proxiesFor(service, host, context));
+    if (!managesFirewall(host)) return { port, senders, neededBy: 'the proxies' };
+    if (service === 'management') return forAdmins(host, [port], [...senders, ...checking]);
+    return hasDirectClients(host, service)
+      ? forClients(host, [port], [...peers, ...senders])
+      : { port, senders };
+  });
+  return { ports: served.map(({ port }) => port), openings };
+}
+
+/** Clients of streams connect to the brokers that they are told, unless they are set up for a load balancer. */
+function hasDirectClients(host: HostView, service: Service): boolean {
+  return service === 'stream' || isListed(host, service);
 }

@@ -57,7 +57,7 @@ export async function awaitVips(context: Context, vips: readonly string[], stabl
   if (unreachable.length === 0 || wrong.some(({ holders }) => holders.length > 0))
     throw await vipError(context, wrong, within);
   context.warn(
-    `the holder of ${wrong.map(({ vip }) => vip).join(', ')} is unknown: no answer from ${list(unreachable)}`,
+    `the holder of ${wrong.map(({ vip }) => vip).join(', ')} is unknown: no answer from ${unreachable.map(({ name }) => name).join(', ')}`,
   );
 }
 
@@ -157,8 +157,4 @@ async function vipError(context: Context, wrong: readonly Misplaced[], seconds: 
 export function splitBrainAdvice(proxies: readonly HostView[]): string {
   const isUnicast = proxies.every(({ setting }) => setting(keepalivedSettings, 'keepalived_unicast'));
   return `allow VRRP (IP protocol 112) between the proxies${isUnicast ? '' : '; if the network drops multicast, set keepalived_unicast: true and run ts-play site.ts'}`;
-}
-
-function list(hosts: readonly HostView[]): string {
-  return hosts.map(({ name }) => name).join(', ');
 }

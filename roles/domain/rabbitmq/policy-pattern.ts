@@ -1,8 +1,8 @@
+import { attempt } from '../errors.ts';
+
 /** Whether the pattern of a policy matches a name. Undefined for syntax that only the broker's PCRE has. */
 export function patternMatches(pattern: string, name: string): boolean | undefined {
-  try {
-    return new RegExp(pattern.replace(/^\(\?i\)/, ''), pattern.startsWith('(?i)') ? 'i' : '').test(name);
-  } catch {
-    return undefined;
-  }
+  return attempt(() =>
+    new RegExp(pattern.replace(/^\(\?i\)/, ''), pattern.startsWith('(?i)') ? 'i' : '').test(name),
+  );
 }

@@ -1,7 +1,9 @@
 // How a client reaches each port, according to the inventory. The printed URLs, the client check and the gates all use this.
+
 import type { X509Certificate } from 'node:crypto';
 import type { HostView } from '../../../lib/index.ts';
-import { attempt, type Chain, certificatesIn, type Pem, readPem } from '../certificates/pem.ts';
+import { asChains, type Chain, certificatesIn, type Pem, readPem } from '../certificates/pem.ts';
+import { attempt } from '../errors.ts';
 import { listensOn, servedAddresses } from '../haproxy/facts/greeting.ts';
 import { type Front, frontsOf } from '../haproxy/fronts.ts';
 import { proxyPem } from '../haproxy/pem.ts';
@@ -54,10 +56,9 @@ export function passedThrough(proxy: HostView, backends: readonly HostView[]): r
 
 /** The chain of each server. Empty unless all are known: status.ts also works without the files and the vault. */
 export function chainsOf({ endsAt, servers }: Pick<Tls, 'endsAt' | 'servers'>): readonly Chain[] {
-  const chains = servers.flatMap((host): Chain[] => {
+  const chains = servers.flatMap((host) => {
     const files = attempt(() => (endsAt === 'proxy' ? proxyFiles(host) : brokerFiles(host))) ?? [];
-    const [own, ...others] = attempt(() => files.flatMap(certificatesIn)) ?? [];
-    return own ? [[own, ...others]] : [];
+    return asChains(attempt(() => files.flatMap(certificatesIn)) ?? []);
   });
   return chains.length === servers.length ? chains : [];
 }

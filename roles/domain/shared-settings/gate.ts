@@ -1,10 +1,11 @@
 import { defineHandoff, type Gate, type GateContext, type HostView } from '../../../lib/index.ts';
 import { few } from '../few.ts';
+import { uniqueHosts } from '../per-host.ts';
 import { BROKER_CONFIG, statusOf } from '../role-parts.ts';
 import { isLeftToRelease } from '../settings/release-defaults/select.ts';
 import { workingCommand } from './advice.ts';
 import { Comparison, type Conflict, type Selection } from './compare.ts';
-import { siteOf, unique } from './relations.ts';
+import { siteOf } from './relations.ts';
 import { SHARED_SETTINGS } from './table.ts';
 
 const isCompared = defineHandoff<boolean>({
@@ -39,7 +40,7 @@ async function compare(context: GateContext): Promise<readonly string[]> {
   context.handOff(isCompared, true);
   if (await isDone) return [];
   const site = siteOf(context);
-  const hosts = unique([...site.brokers, ...site.proxies]);
+  const hosts = uniqueHosts([...site.brokers, ...site.proxies]);
   const comparison = new Comparison(SHARED_SETTINGS, site, context);
   const conflicts = await comparison.conflicts(currentSelection(hosts));
   const reasons = [...new Set(conflicts.flatMap((conflict) => reasonsFor(conflict, conflicts)))];

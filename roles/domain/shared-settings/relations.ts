@@ -1,5 +1,6 @@
 import type { HostView } from '../../../lib/index.ts';
 import { virtualAddresses } from '../keepalived/instances.ts';
+import { uniqueHosts } from '../per-host.ts';
 import { askBroker, knownMembers } from '../rabbitmq/facts/snapshot.ts';
 import {
   BROKER_CONFIG,
@@ -21,7 +22,7 @@ export function siteOf({ group }: Context): Site {
   const having = (...parts: readonly Part[]) =>
     group('all').filter((host) => parts.some((part) => statusOf(host, part) !== 'absent'));
   const [brokers, ownProxies] = [having(COOKIE, BROKER_CONFIG, JOIN, ENTITIES), having(HAPROXY, KEEPALIVED)];
-  const proxies = unique([
+  const proxies = uniqueHosts([
     ...ownProxies,
     ...[...brokers, ...ownProxies].flatMap(({ setting }) =>
       group(setting(configSettings, 'rabbit_config_proxy_group')),
@@ -29,12 +30,8 @@ export function siteOf({ group }: Context): Site {
   ]);
   return {
     proxies,
-    brokers: unique([...brokers, ...proxies.flatMap((proxy) => backendsOf(proxy, { group }))]),
+    brokers: uniqueHosts([...brokers, ...proxies.flatMap((proxy) => backendsOf(proxy, { group }))]),
   };
-}
-
-export function unique(hosts: readonly HostView[]): readonly HostView[] {
-  return [...new Map(hosts.map((host) => [host.name, host])).values()];
 }
 
 function pairsOf(hosts: readonly HostView[]): readonly Pair[] {

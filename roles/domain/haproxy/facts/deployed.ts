@@ -1,5 +1,6 @@
-import { defineFact, sh } from '../../../../lib/index.ts';
+import { defineFact, type Reply, sh } from '../../../../lib/index.ts';
 import { fieldsOf } from '../../fields.ts';
+import { memoize } from '../../memoize.ts';
 import { type Front, POSSIBLE_FRONTS } from '../fronts.ts';
 import { BACKEND, backendOf } from '../names.ts';
 import { bindsIn, boundPorts, sectionLines, serversIn } from '../parse.ts';
@@ -31,7 +32,7 @@ export interface DeployedHaproxy {
 }
 
 /** Several gates and steps read the same reply. */
-const parsed = new WeakMap<object, DeployedHaproxy>();
+const parsed = memoize(({ stdout }: Reply) => parse(stdout));
 
 /** Undefined unless ts-play has configured HAProxy on the host. No password leaves the host. */
 export const askDeployedHaproxy = defineFact<DeployedHaproxy | undefined>({
@@ -49,11 +50,7 @@ if [ -r ${CHECK_LOGIN} ]; then
   printf 'user=%s\nlogin=%s\n' "\${login%%:*}" "\${sum%% *}"
 fi
 grep -sE '^(# (Written by ts-play|From haproxy_extra_config)|listen |frontend |[[:space:]]*(bind|server|tcp-check connect)[[:space:]])' "$f" || :`,
-  parse(reply) {
-    if (!/^# Written by ts-play/m.test(reply.stdout)) return undefined;
-    if (!parsed.has(reply)) parsed.set(reply, parse(reply.stdout));
-    return parsed.get(reply);
-  },
+  parse: (reply) => (/^# Written by ts-play/m.test(reply.stdout) ? parsed(reply) : undefined),
 });
 
 function parse(output: string): DeployedHaproxy {

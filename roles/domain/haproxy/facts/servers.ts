@@ -72,11 +72,6 @@ export function parseServers(reply: Reply): readonly Server[] {
   return serversIn(answerOf(reply));
 }
 
-/** Those of a host, by its inventory name. @throws Error */
-export function serversOf(host: string, reply: Reply): readonly Server[] {
-  return parseServers(reply).filter(({ name }) => name === serverName(host));
-}
-
 /**
  * Prints the servers of a broker in all backends, whatever their names. A HAProxy that ts-play did not configure has names
  * of its own, and perhaps another way to write the address. Fails if HAProxy can't be queried.
@@ -119,7 +114,7 @@ export const hasWorkingServer = defineFact<boolean>({
   name: 'a working broker behind HAProxy',
   fresh: true,
   script: askServers(BACKEND),
-  parse: (reply) => serversIn(answerOf(reply)).some(({ up, state }) => up && state === 'ready'),
+  parse: (reply) => parseServers(reply).some(({ up, state }) => up && state === 'ready'),
 });
 
 /** Sets the administrative state of a server. Exits with 69 if HAProxy can't be reached. */

@@ -68,7 +68,8 @@ function wanted(hosts: readonly string[] | undefined, running: readonly string[]
   return names.length === 0 ? [''] : names.map((name) => `${name} `);
 }
 
-export const clientsAdmittedType: TaskType<{ readonly hosts?: readonly string[] }, Admission> = {
+/** Reloads HAProxy if it holds clients, or does not use these hosts. The new worker takes over the connections that wait. */
+export const clientsAdmitted = defineTask<{ readonly hosts?: readonly string[] }, Admission>({
   name: 'haproxy-clients-admitted',
   title: () => 'clients are let in',
   fact: () => askAdmission,
@@ -93,7 +94,4 @@ while now=$(worker); [ -z "$now" ] || [ "$now" = "$before" ]; do
   if [ "$tries" -ge 300 ]; then echo 'HAProxy has not reloaded, so clients still wait: see journalctl -u haproxy' >&2; exit 1; fi
   sleep 0.1 2>/dev/null || sleep 1
 done`,
-};
-
-/** Reloads HAProxy if it holds clients, or does not use these hosts. The new worker takes over the connections that wait. */
-export const clientsAdmitted = defineTask(clientsAdmittedType);
+});

@@ -1,5 +1,5 @@
-import { type Change, defineFact, defineTask, type Fact, sh, type TaskType } from '../../../../lib/index.ts';
-import { type AdminState, askServers, serverResources, serversOf, setServer } from '../facts/servers.ts';
+import { type Change, defineFact, defineTask, type Fact, sh } from '../../../../lib/index.ts';
+import { type AdminState, askServers, parseServers, serverResources, setServer } from '../facts/servers.ts';
 import { BACKEND, serverName } from '../names.ts';
 import { parseStat } from '../parse.ts';
 import { answerOf, socketCommand } from '../socket.ts';
@@ -16,7 +16,8 @@ export interface ServerStateWant {
 /** As HAProxy reports it; `unknown` when its configuration has no such server. */
 export type ServerStateNow = AdminState | 'unknown';
 
-export const serverStateType: TaskType<ServerStateWant, ServerStateNow> = {
+/** Disables or enables a backend server in the running HAProxy. A reload enables the server again. */
+export const serverState = defineTask<ServerStateWant, ServerStateNow>({
   name: 'server-state',
   title: ({ server, state }) => `${server} is ${state} in HAProxy`,
   resources: (want) => serverResources(want.server, want.state, backendOf(want)),
@@ -28,14 +29,12 @@ export const serverStateType: TaskType<ServerStateWant, ServerStateNow> = {
     defineFact({
       name: `state of ${want.server} in HAProxy`,
       script: askServers(backendOf(want)),
-      parse: (reply) => serversOf(want.server, reply)[0]?.state ?? 'unknown',
+      parse: (reply) =>
+        parseServers(reply).find(({ name }) => name === serverName(want.server))?.state ?? 'unknown',
     }),
   diff,
   apply: ({ server, state, ...want }) => setServer(backendOf(want), server, state),
-};
-
-/** Disables or enables a backend server in the running HAProxy. A reload enables the server again. */
-export const serverState = defineTask(serverStateType);
+});
 
 /** A fact that counts the client connections to each backend server. The keys are the server names in HAProxy. */
 export function sessionsFact(backend: string = BACKEND): Fact<ReadonlyMap<string, number>> {

@@ -1,4 +1,4 @@
-import { atomicWrite, defineFact, defineTask, lines, sh, type TaskType } from '../../../../lib/index.ts';
+import { atomicWrite, defineFact, defineTask, lines, sh } from '../../../../lib/index.ts';
 import { brokerWord, brokerWriter } from '../../rabbitmq/erlang/call.ts';
 import { setConfigFiles } from '../../rabbitmq/scripts/config-files.ts';
 import { resource } from '../../resources.ts';
@@ -12,7 +12,8 @@ f=\${d%/*}/90-ts-play-relaxed-checks.conf`;
 const isOn = brokerWord<[]>('relaxed:is_on');
 const turnOn = brokerWriter<[]>('relaxed:turn_on');
 
-export const relaxedChecksType: TaskType<Record<never, never>, readonly string[]> = {
+/** Lets clients go on declaring a queue as classic that is a quorum queue now. For each broker, from 3.11.16 on. It needs no restart. */
+export const relaxedChecks = defineTask<Record<never, never>, readonly string[]>({
   name: 'rabbit-relaxed-checks',
   title: () => 'clients may declare quorum queues as classic',
   resources: () => [resource('rabbitmq relaxed checks', 'on')],
@@ -36,7 +37,4 @@ case $answer in false) echo broker ;; silent | failed) echo unknown ;; esac`,
       atomicWrite(sh`"$f"`, `${CONTENT}\n`, { mode: '0644' }),
       lacking.includes('broker') && turnOn(),
     ),
-};
-
-/** Lets clients go on declaring a queue as classic that is a quorum queue now. For each broker, from 3.11.16 on. It needs no restart. */
-export const relaxedChecks = defineTask(relaxedChecksType);
+});

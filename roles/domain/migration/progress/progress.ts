@@ -1,13 +1,6 @@
 import { posix } from 'node:path';
-import {
-  atomicWrite,
-  defineFact,
-  defineTask,
-  type StepContext,
-  sh,
-  type TaskType,
-} from '../../../../lib/index.ts';
-import { failedError } from '../../errors.ts';
+import { atomicWrite, defineFact, defineTask, type StepContext, sh } from '../../../../lib/index.ts';
+import { attempt, failedError } from '../../errors.ts';
 
 /** The file on each host. Only root can read it. */
 export const PROGRESS_FILE = '/var/lib/ts-play/rabbitmq/migration.json';
@@ -32,7 +25,7 @@ export interface Progress<Details = unknown> {
 /** Undefined without a migration. @throws PlayError for a damaged file, or that of a newer ts-play */
 export function parseProgress(text: string): Progress | undefined {
   if (text === '') return undefined;
-  const { format, ...progress } = fieldsIn(text);
+  const { format, ...progress }: Readonly<Record<string, unknown>> = { ...attempt(() => JSON.parse(text)) };
   if (typeof format === 'number' && format > FORMAT) {
     throw failedError(`${PROGRESS_FILE} has format ${format}, and this ts-play reads only format ${FORMAT}`, {
       next: 'finish the migration with the version of ts-play that started it',
@@ -48,14 +41,6 @@ export function parseProgress(text: string): Progress | undefined {
   throw failedError(`${PROGRESS_FILE} is damaged`, {
     next: 'replace it with the copy from another host of the migration',
   });
-}
-
-function fieldsIn(text: string): Readonly<Record<string, unknown>> {
-  try {
-    return { ...JSON.parse(text) };
-  } catch {
-    return {};
-  }
 }
 
 const stored = sh`if [ -e ${PROGRESS_FILE} ]; then cat ${PROGRESS_FILE}; fi`;
@@ -78,7 +63,8 @@ export async function progressOf(
 const textOf = (progress: Progress | undefined) =>
   progress === undefined ? '' : JSON.stringify({ format: FORMAT, ...progress });
 
-export const progressType: TaskType<{ readonly progress: Progress | undefined }, string> = {
+/** Stores the progress on a host, or removes it if it is undefined. Give it to all hosts of the migration, in a step before the phase. */
+export const progressStored = defineTask<{ readonly progress: Progress | undefined }, string>({
   name: 'rabbit-migration-progress',
   title: ({ progress }) => `progress: ${progress?.phase ?? 'finished'}`,
   logStyle: { isAuxiliary: true },
@@ -92,7 +78,4 @@ export const progressType: TaskType<{ readonly progress: Progress | undefined },
       ? sh`rm -f ${PROGRESS_FILE}`
       : sh`mkdir -p ${posix.dirname(PROGRESS_FILE)}
 ${atomicWrite(PROGRESS_FILE, `${textOf(progress)}\n`, { mode: '0600' })}`,
-};
-
-/** Stores the progress on a host, or removes it if it is undefined. Give it to all hosts of the migration, in a step before the phase. */
-export const progressStored = defineTask(progressType);
+});

@@ -1,4 +1,5 @@
 import { brokerReader } from '../../rabbitmq/erlang/reader.ts';
+import type { Binding, Exchange } from '../../rabbitmq/facts/entities.ts';
 import type { Policy } from '../../rabbitmq/facts/snapshot.ts';
 
 /** Arguments, or the definition of a policy. Only for the report: JSON does not keep the types of AMQP. */
@@ -27,26 +28,6 @@ export interface ObservedQueue {
   readonly bytes: number;
   readonly persistentMessages: number;
   readonly persistentBytes: number;
-}
-
-export interface ObservedExchange {
-  readonly vhost: string;
-  readonly name: string;
-  readonly type: string;
-  readonly durable: boolean;
-  readonly auto_delete: boolean;
-  readonly internal: boolean;
-  readonly arguments: Table;
-}
-
-/** Not those of the default exchange. */
-export interface ObservedBinding {
-  readonly vhost: string;
-  readonly source: string;
-  readonly destination: string;
-  readonly destination_type: 'queue' | 'exchange';
-  readonly routing_key: string;
-  readonly arguments: Table;
 }
 
 export interface ObservedConsumer {
@@ -99,8 +80,9 @@ export interface ClusterState {
   /** The protocols that its nodes listen for, as in `stomp/ssl`. */
   readonly listeners?: readonly string[];
   readonly queues: readonly ObservedQueue[];
-  readonly exchanges: readonly ObservedExchange[];
-  readonly bindings: readonly ObservedBinding[];
+  readonly exchanges: readonly Exchange[];
+  /** Not those of the default exchange. */
+  readonly bindings: readonly Binding[];
   readonly policies: readonly Policy[];
   readonly operatorPolicies: readonly Policy[];
   /** Dynamic shovels and federation upstreams. */

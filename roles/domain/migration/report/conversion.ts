@@ -42,10 +42,12 @@ export function decide(
     queue.type === 'classic' && whyClassic(queue) === undefined && isWanted(queue);
   const rejectsToDlx = (queue: ObservedQueue) =>
     settingOf(queue, 'overflow', clusterState) === 'reject-publish-dlx';
-  const byProcess = new Map<string, readonly ObservedQueue[]>();
-  for (const queue of clusterState.queues)
-    if (queue.type === 'quorum' || (isCandidate(queue) && !rejectsToDlx(queue)))
-      byProcess.set(processOf(queue), [...(byProcess.get(processOf(queue)) ?? []), queue]);
+  const byProcess = Map.groupBy(
+    clusterState.queues.filter(
+      (queue) => queue.type === 'quorum' || (isCandidate(queue) && !rejectsToDlx(queue)),
+    ),
+    processOf,
+  );
   return clusterState.queues.map((queue) => {
     if (!isCandidate(queue)) return plan(queue, false, [], target);
     const obstacles = rejectsToDlx(queue) ? [overflow] : ofName(queue, byProcess.get(processOf(queue)) ?? []);

@@ -1,4 +1,4 @@
-import type { ClusterState, ObservedBinding } from './cluster-state.ts';
+import type { ClusterState } from './cluster-state.ts';
 import { KNOWN, remarksOf } from './known.ts';
 import { type Evaluated, idOf, keyOf, type PlannedQueue, type Target } from './model.ts';
 
@@ -12,14 +12,13 @@ export function evaluateExchanges(
   const converted = new Set(
     queues.flatMap(({ queue, converts }) => (converts ? keyOf(queue.vhost, queue.name) : [])),
   );
-  const made = new Map<string, ObservedBinding[]>();
-  for (const binding of clusterState.bindings) {
-    const { vhost, source, destination, destination_type: kind } = binding;
-    if (!isNew && !(kind === 'queue' && converted.has(keyOf(vhost, destination)))) continue;
-    const own = made.get(keyOf(vhost, source)) ?? [];
-    own.push(binding);
-    made.set(keyOf(vhost, source), own);
-  }
+  const made = Map.groupBy(
+    clusterState.bindings.filter(
+      ({ vhost, destination, destination_type: kind }) =>
+        isNew || (kind === 'queue' && converted.has(keyOf(vhost, destination))),
+    ),
+    ({ vhost, source }) => keyOf(vhost, source),
+  );
   const brief = new Set(
     clusterState.queues.flatMap(({ vhost, name, exclusive, autoDelete }) =>
       exclusive || autoDelete || name.startsWith('amq.') ? keyOf(vhost, name) : [],

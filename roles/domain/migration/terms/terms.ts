@@ -89,11 +89,9 @@ export const isBinding = (term: Term): term is BindingTerm => term.kind === 'bin
 
 /** The bindings of each consistent-hash exchange, in the order of its ring, by the identity of the exchange. */
 export function ringsOf(terms: readonly Term[]): ReadonlyMap<string, readonly BindingTerm[]> {
-  const rings = new Map<string, BindingTerm[]>();
   const placed = terms.filter(isBinding).filter(({ place }) => place !== undefined);
-  for (const binding of placed.sort((a, b) => Number(a.place) - Number(b.place))) {
-    const [source] = endsOf(binding);
-    rings.set(source, [...(rings.get(source) ?? []), binding]);
-  }
-  return rings;
+  return Map.groupBy(
+    placed.sort((a, b) => Number(a.place) - Number(b.place)),
+    (binding) => endsOf(binding)[0],
+  );
 }

@@ -1,4 +1,4 @@
-import { defineTask, lines, type TaskType } from '../../../../lib/index.ts';
+import { defineTask, lines } from '../../../../lib/index.ts';
 import { brokerWriter } from '../erlang/call.ts';
 import { queueTitle } from '../facts/health.ts';
 import { underLock } from '../scripts/commands.ts';
@@ -33,7 +33,7 @@ export function movesOf(found: DeadLetters) {
  * A broker that leads no quorum queue that gets unconfirmed dead letters. They are sent to the leader that the cluster's tables name,
  * and maintenance mode just stops that leader: all are dropped until the tables name the next one.
  */
-const handedOverType: TaskType<Record<never, never>, DeadLetters | undefined> = {
+const handedOver = defineTask<Record<never, never>, DeadLetters | undefined>({
   name: 'rabbit-dead-letters-handed-over',
   title: () => 'other brokers lead the queues that get dead letters',
   // A broker that gives no answer may lead such queues. One that is stopped leads none.
@@ -45,9 +45,7 @@ const handedOverType: TaskType<Record<never, never>, DeadLetters | undefined> = 
       to: 'another',
     })),
   apply: (_want, _changes, found) => lines(underLock, found && moveLeaders(movesOf(found))),
-};
-
-const handedOver = defineTask(handedOverType);
+});
 
 /** To run directly before a broker enters maintenance mode. */
 export function deadLettersHandedOver(on?: string) {

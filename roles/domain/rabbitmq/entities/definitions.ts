@@ -10,12 +10,12 @@ import {
 import { resourceNames } from '../../resources.ts';
 import { combined } from './combined.ts';
 import { decoded, parsedJson } from './definitions-text.ts';
-import { type Entity, leftOut } from './entity.ts';
+import { type Entity, leftOut, type WantedUser } from './entity.ts';
 import { isRecordPart } from './managed-item.ts';
 import { definedParameter, definedPolicy, exportedParameter } from './parameter.ts';
 import { permission, topicPermission } from './permission.ts';
 import { binding, exchange, queue } from './topology.ts';
-import { user, type WantedUser } from './user.ts';
+import { user } from './user.ts';
 import { vhost } from './vhost.ts';
 
 type Item = Readonly<Record<string, unknown>>;

@@ -175,11 +175,7 @@ function isDurableClassic({ type, durable, auto_delete, arguments: args }: Wante
 
 /** Makes a search that reads each list only once, because a list can have thousands of items. */
 function searchBy<K>(keyOf: (item: K) => string) {
-  const indexOf = memoize((all: readonly K[]) => {
-    const index = new Map<string, readonly K[]>();
-    for (const item of all) index.set(keyOf(item), [...(index.get(keyOf(item)) ?? []), item]);
-    return index;
-  });
+  const indexOf = memoize((all: readonly K[]): ReadonlyMap<string, readonly K[]> => Map.groupBy(all, keyOf));
   // The index contains only items of this list.
   return <T extends K>(all: readonly T[], wanted: K) =>
     (indexOf(all).get(keyOf(wanted)) ?? []) as readonly T[];

@@ -8,8 +8,6 @@ import { sorted } from './compare.ts';
 import { absent, type Entity, type WantedUser } from './entity.ts';
 import { entityName } from './entity-name.ts';
 
-export type { WantedUser };
-
 /**
  * A user in the broker's internal database. Omitted properties stay unchanged. A new user without a password can't log
  * in with one.

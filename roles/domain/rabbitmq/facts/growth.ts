@@ -1,4 +1,5 @@
 import type { Reply, Script } from '../../../../lib/index.ts';
+import { few } from '../../few.ts';
 import { brokerReader } from '../erlang/reader.ts';
 import { queueTitle } from './health.ts';
 
@@ -46,6 +47,5 @@ export function synchronised({ node, queues }: Growth): true | string {
 
 /** The names of the first five queues, and the number of the others. */
 export function listed(queues: readonly Pick<Share, 'vhost' | 'name'>[]): string {
-  const names = queues.slice(0, 5).map(queueTitle);
-  return queues.length > 5 ? `${names.join(', ')} and ${queues.length - 5} more` : names.join(', ');
+  return few(queues.map(queueTitle));
 }

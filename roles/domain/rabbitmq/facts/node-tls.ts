@@ -1,7 +1,8 @@
+import type { X509Certificate } from 'node:crypto';
 import { defineFact, sh } from '../../../../lib/index.ts';
 import { pathOf } from '../../certificates/chain.ts';
 import { dateFlaw } from '../../certificates/dates.ts';
-import { readableCertificates, subjectOf } from '../../certificates/pem.ts';
+import { asChains, readableCertificates, subjectOf } from '../../certificates/pem.ts';
 import { askCertificates } from '../../certificates/renewal.ts';
 
 const DIRECTORY = '/etc/rabbitmq';
@@ -29,8 +30,12 @@ export function normalized(pem: string): string {
 
 /** A clause about the certificate in a node's chain that is not valid now. Other nodes and the tools verify the whole chain. */
 export function expiryOf(tls: NodeTls | undefined): string | undefined {
-  const [own, ...issuers] = tls ? readableCertificates(tls.chain + tls.authorities) : [];
-  return (own ? pathOf([own, ...issuers]) : [])
+  return nodePath(tls)
     .map((each) => dateFlaw(each, `the certificate ${subjectOf(each)} for TLS between nodes`))
     .find((flaw) => flaw?.isFatal)?.text;
+}
+
+/** The node's certificate and its issuers; empty without TLS. */
+export function nodePath(tls: NodeTls | undefined): readonly X509Certificate[] {
+  return tls ? asChains(readableCertificates(tls.chain + tls.authorities)).flatMap(pathOf) : [];
 }

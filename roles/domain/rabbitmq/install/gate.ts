@@ -1,4 +1,5 @@
 import { type Gate, type GateContext, type HostView, messageOf, PlayError } from '../../../../lib/index.ts';
+import { byHost } from '../../per-host.ts';
 import { cookieSettings } from '../../settings/rabbitmq/cookie.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { unavailable } from '../../unavailable.ts';
@@ -80,18 +81,16 @@ export const compatibleVersions: Gate = {
 export async function unavailableBrokers(context: GateContext): Promise<ReadonlyMap<string, string>> {
   const { next, query, roles } = context;
   const missing = await query(next, brokerMissing);
-  const reasons = next.map(async (host) => {
+  return byHost(next, async (host) => {
     const names = packagesOf(host, roles);
-    if (names.length === 0 || (names.join() === BROKER_SERVICE && !missing.get(host.name))) return [];
+    if (names.length === 0 || (names.join() === BROKER_SERVICE && !missing.get(host.name))) return undefined;
     if (wantedBroker(host, names[0] ?? '') || (await query([host], askBroker)).get(host.name)?.foreign)
-      return [];
+      return undefined;
     const problem = await unavailable(context, host, names);
-    if (problem === undefined) return [];
+    if (problem === undefined) return undefined;
     const isPinned = (await query([host], askPin)).get(host.name)?.content;
-    const reason = `${host.name}: ${problem}; ${isPinned ? `delete ${PIN_FILE}, which allows only the series of an earlier installation` : 'enable a repository that has them, or set rabbit_source'}`;
-    return [[host.name, reason] as const];
+    return `${host.name}: ${problem}; ${isPinned ? `delete ${PIN_FILE}, which allows only the series of an earlier installation` : 'enable a repository that has them, or set rabbit_source'}`;
   });
-  return new Map((await Promise.all(reasons)).flat());
 }
 
 /** The packages that these roles install. */

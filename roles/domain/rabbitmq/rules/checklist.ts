@@ -1,4 +1,5 @@
 import { formatSize } from '../../../../lib/index.ts';
+import { withHosts } from '../../per-host.ts';
 import type { Checklist } from '../facts/checklist.ts';
 
 const GB = 1e9;
@@ -32,10 +33,9 @@ export function checklistNotes(
   listed: readonly string[] = [],
 ): readonly string[] {
   const isCluster = members > 1;
-  const hosts = new Map<string, readonly string[]>();
-  for (const [host, answer] of answers) {
-    if (answer === undefined) continue;
-    for (const text of [
+  const notes = [...answers].flatMap(([host, answer]) => {
+    if (answer === undefined) return [];
+    return [
       !listed.includes('rabbit_config_disk_reserve') && diskNote(answer),
       memoryNote(answer),
       isCluster && filesNote(answer),
@@ -46,13 +46,11 @@ export function checklistNotes(
       guestNote(answer),
       anonymousNote(answer),
       tlsNote(answer),
-    ]) {
-      if (text) hosts.set(text, [...(hosts.get(text) ?? []), host]);
-    }
-  }
+    ].flatMap((text) => (text ? [[host, text] as const] : []));
+  });
   const deprecated = new Set([...answers.values()].flatMap((answer) => answer?.deprecated ?? []));
   return [
-    ...[...hosts].map(([text, names]) => `${names.join(', ')}: ${text}`),
+    ...withHosts(notes),
     ...[...deprecated]
       .sort()
       .map(

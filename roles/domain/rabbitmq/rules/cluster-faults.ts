@@ -56,7 +56,7 @@ export function clusterFaults(observed: ObservedCluster): readonly string[] {
 export function metadataRepair(host: string, isKhepri: boolean): string {
   const next = isKhepri
     ? `If that persists, stop its broker, run ts-play forget-node.ts --node ${host}, and then ts-play site.ts -e '{"rabbit_allow_data_loss": ["${host}"]}'`
-    : restart(host);
+    : `Run as root on ${host}: systemctl restart ${BROKER_SERVICE}`;
   return `${next}, so that it copies their metadata`;
 }
 
@@ -91,8 +91,4 @@ function memberReason(
 
 function unlistedReason(node: string): string {
   return `${node} is a member, but it is down and not in the inventory. If it is permanently lost: ts-play forget-node.ts -i INVENTORY --node ${node}`;
-}
-
-function restart(host: string): string {
-  return `Run as root on ${host}: systemctl restart ${BROKER_SERVICE}`;
 }

@@ -1,13 +1,4 @@
-import {
-  action,
-  defineFact,
-  defineTask,
-  lines,
-  type Script,
-  sh,
-  type Task,
-  type TaskType,
-} from '../../../../lib/index.ts';
+import { action, defineFact, defineTask, lines, type Script, sh, type Task } from '../../../../lib/index.ts';
 import type { Broker } from '../../haproxy/facts/servers.ts';
 import {
   bookkeeping,
@@ -112,7 +103,8 @@ ${snapshotScript}`,
   parse: (reply) => ({ ...parseSnapshot(reply), marked: /^marked$/m.test(reply.stdout) }),
 });
 
-const brokerBackType: TaskType<Record<never, never>, Stopped> = {
+/** Starts a broker that a run has stopped. */
+export const brokerBack = defineTask<Record<never, never>, Stopped>({
   name: 'put-back-broker',
   title: () => 'put back the broker',
   label: () => 'start the broker',
@@ -133,10 +125,7 @@ const brokerBackType: TaskType<Record<never, never>, Stopped> = {
       writer.awaitStartup(300),
       sh`rm -f ${BROKER_MARK}`,
     ),
-};
-
-/** Starts a broker that a run has stopped. */
-export const brokerBack = defineTask(brokerBackType);
+});
 
 export function serverOn(broker: Broker, on: string): Component {
   return { ...serverBehind(broker), title: `${broker.name} behind the HAProxy of ${on}` };

@@ -1,4 +1,4 @@
-import type { HostView, StepContext, Task } from '../../../../lib/index.ts';
+import type { HostView, StepContext } from '../../../../lib/index.ts';
 import { epmdSocket } from '../../host-names/epmd.ts';
 import { askHostsFile } from '../../host-names/hosts-file.ts';
 import { movesOf } from '../../host-names/moves.ts';
@@ -8,6 +8,7 @@ import { askPrivatePorts } from '../../rabbitmq/facts/private-ports.ts';
 import { askBroker } from '../../rabbitmq/facts/snapshot.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import type { Phases } from '../sequence.ts';
+import { runOn } from './phases.ts';
 
 /** Adapts the phases of a broker's restart. */
 export type Moving = (host: string, phases: Phases) => Phases;
@@ -26,14 +27,14 @@ export async function movingOf<V>(context: StepContext<V>, brokers: readonly Hos
     const [move, node] = [moves.get(name), nodes.get(name)?.node];
     // Without the role rabbit-config, the broker keeps its address.
     if (!move || !node || !(context.check || ports.get(name)?.misplaced.length)) return phases;
-    const at = (on: string, task: Task): Task => ({ ...task, options: { ...task.options, on } });
+
     const tasksFor = (address: string) => [
-      at(name, epmdSocket({ address })),
+      ...runOn(name, [epmdSocket({ address })]),
       ...writing.flatMap((host) => {
         const file = files.get(host.name);
         const entry = { name, hostname: hostOfNode(node), address };
         const tasks = file ? [entryTask(host, file.rows, entry), ...templateTasks(host, file, entry)] : [];
-        return tasks.map((task) => at(host.name, task));
+        return runOn(host.name, tasks);
       }),
     ];
     return {

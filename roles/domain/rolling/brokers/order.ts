@@ -1,7 +1,7 @@
 import type { HostView, StepContext } from '../../../../lib/index.ts';
 import { byHost } from '../../per-host.ts';
 import { askHealth } from '../../rabbitmq/facts/health.ts';
-import { askBroker, isRunning, knownMembers, type Snapshot } from '../../rabbitmq/facts/snapshot.ts';
+import { askBroker, isAlone, isRunning, knownMembers, type Snapshot } from '../../rabbitmq/facts/snapshot.ts';
 import { askUnfinished } from '../../rabbitmq/rollback/previous-settings.ts';
 import { missingMembers as missingQueueMembers } from '../../rabbitmq/rules/queue-members.ts';
 import { lossOfRestart } from '../../rabbitmq/rules/safety.ts';
@@ -119,6 +119,5 @@ function missingMembers(nodes: ReadonlyMap<string, Snapshot>): readonly string[]
 /** Whether no other node depends on this one. A broker that does not answer may be a member of a cluster. */
 export function isStandalone(node: Snapshot | undefined): boolean {
   if (node === undefined) return false;
-  const members = knownMembers(node);
-  return members.every((member) => member === node.node) && (isRunning(node) || members.length > 0);
+  return isAlone(node) && (isRunning(node) || knownMembers(node).length > 0);
 }

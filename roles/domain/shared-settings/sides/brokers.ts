@@ -1,8 +1,8 @@
 import { defineFact, type HostView, sh } from '../../../../lib/index.ts';
-import { hasSigned, pathOf } from '../../certificates/chain.ts';
+import { hasSigned } from '../../certificates/chain.ts';
 import { readableCertificates, readPem } from '../../certificates/pem.ts';
 import { readCookie } from '../../rabbitmq/facts/cookie.ts';
-import { askNodeTls, type NodeTls, normalized } from '../../rabbitmq/facts/node-tls.ts';
+import { askNodeTls, type NodeTls, nodePath, normalized } from '../../rabbitmq/facts/node-tls.ts';
 import { askBroker } from '../../rabbitmq/facts/snapshot.ts';
 import { WEAK_COOKIE } from '../../rabbitmq/rules/weak-cookie.ts';
 import { WRITTEN } from '../../rabbitmq/scripts/config-files.ts';
@@ -78,8 +78,7 @@ export const nodeTls = writtenSide<NodeTls, NodeTls>({
 /** Whether a node accepts a connection from another node. */
 export function acceptsNode(own: NodeTls, other: NodeTls): boolean {
   if (!own || !other) return own === other;
-  const [certificate, ...issuers] = readableCertificates(other.chain + other.authorities);
-  const path = certificate ? pathOf([certificate, ...issuers]) : [];
+  const path = nodePath(other);
   return readableCertificates(own.authorities).some((authority) =>
     path.some((each) => hasSigned(authority, each)),
   );

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Reply, RoleHost, StepContext, Task } from '../../../../lib/index.ts';
 import { Handoffs, handoffContext } from '../../../../lib/run/prepare/steps/handoffs.ts';
-import { installedTasks } from '../../../../roles/domain/build/installed.ts';
-import { type ProgramOrigin, provide } from '../../../../roles/domain/build/provide.ts';
+import { installedTasks, type ProgramOrigin, provide } from '../../../../roles/domain/build/provide.ts';
 import { knownHost } from '../../../known-host.ts';
 
 const FOLDERS = ['2.6.12-aaaaaaaaaaaa', '3.0.11-bbbbbbbbbbbb', '3.0.11-cccccccccccc'];

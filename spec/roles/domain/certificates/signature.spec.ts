@@ -4,7 +4,7 @@ import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { hasWeakSignature } from '../../../../roles/domain/certificates/signature.ts';
+import { hasWeakSignature } from '../../../../roles/domain/certificates/strength.ts';
 
 describe('the signature of a certificate from openssl @ci', () => {
   let directory: string;

@@ -1,22 +1,18 @@
 import assert from 'node:assert/strict';
 import type { HostView } from '../../../../lib/index.ts';
-import type {
-  ObservedBinding,
-  ObservedExchange,
-  ObservedQueue,
-  Table,
-} from '../../../../roles/domain/migration/report/cluster-state.ts';
+import type { ObservedQueue, Table } from '../../../../roles/domain/migration/report/cluster-state.ts';
 import { keptDefaultTypes } from '../../../../roles/domain/migration/report/default-type.ts';
 import type { Target } from '../../../../roles/domain/migration/report/model.ts';
+import type { Binding, Exchange } from '../../../../roles/domain/rabbitmq/facts/entities.ts';
 import { client, evaluated, filled, policy } from './judged.ts';
 import { queue } from './surveyed.ts';
 
 const IN_PLACE = { way: 'in-place', version: '4.0.5' } as const;
 const DELAY = { 'x-message-ttl': 1000, 'x-expires': 11_000, 'x-dead-letter-exchange': '' };
-const exchange = (name: string, type = 'direct', table: Table = {}): ObservedExchange => ({
+const exchange = (name: string, type = 'direct', table: Table = {}): Exchange => ({
   ...{ vhost: '/', name, type, durable: true, auto_delete: false, internal: false, arguments: table },
 });
-const binding = (source: string, table: Table = {}): ObservedBinding => ({
+const binding = (source: string, table: Table = {}): Binding => ({
   ...{ vhost: '/', source, destination: 'q', destination_type: 'queue', routing_key: '', arguments: table },
 });
 /** A queue under one policy. */
