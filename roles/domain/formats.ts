@@ -1,4 +1,4 @@
-import { PlayError, Secret } from '../../lib/index.ts';
+import { inputError, Secret } from '../../lib/index.ts';
 
 /*
  * One function for each format that the roles write. It returns a value in the form in which the program reads it unchanged, or
@@ -53,9 +53,9 @@ export function rabbitValue(value: string | Secret, name: string): string {
   const quote = 'put it in single quotes (RabbitMQ 4.0 and later), or choose another one';
   const bare = text.replaceAll(/^[ \t]+|[ \t]+$/g, '');
   refuse(/^$/, bare, name, 'rabbitmq.conf');
-  if (text.includes('#')) throw refusal(`${name} contains #, which starts a comment`, quote);
+  if (text.includes('#')) throw inputError(`${name} contains #, which starts a comment`, { next: quote });
   if (value instanceof Secret && bare !== text)
-    throw refusal(`${name} begins or ends with a space, which the broker would drop`, quote);
+    throw inputError(`${name} begins or ends with a space, which the broker would drop`, { next: quote });
   return text;
 }
 
@@ -77,19 +77,15 @@ export function yamlValue(text: string): string {
 function refuse(forbidden: RegExp, text: string, name: string, format: string): void {
   const [found] = text.match(forbidden) ?? [];
   if (found === undefined) return;
-  if (found === '') throw refusal(`${name} is empty, which ${format} does not allow`, 'give it a value');
-  throw refusal(
-    `${name} contains ${described(found)}, which can't be written to ${format}`,
-    'remove this character from the value',
-  );
+  if (found === '')
+    throw inputError(`${name} is empty, which ${format} does not allow`, { next: 'give it a value' });
+  throw inputError(`${name} contains ${described(found)}, which can't be written to ${format}`, {
+    next: 'remove this character from the value',
+  });
 }
 
 function described(character: string): string {
   if (/[\r\n]/.test(character)) return 'a line break';
   if (character === ' ') return 'a space';
   return /\p{C}/u.test(character) ? 'a control character' : character;
-}
-
-function refusal(what: string, next: string): PlayError {
-  return new PlayError({ kind: 'input', what, next });
 }

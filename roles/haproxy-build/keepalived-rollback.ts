@@ -1,11 +1,13 @@
 // HAProxy changes first, and a rollback of Keepalived does not undo that. So HAProxy must also work with Keepalived's previous files.
+
 import { type HostView, PlayError, type StepContext } from '../../lib/index.ts';
 import { askDeployedHaproxy, type DeployedHaproxy } from '../domain/haproxy/facts/deployed.ts';
 import { listensOn } from '../domain/haproxy/facts/greeting.ts';
 import { askDeployedKeepalived, type DeployedKeepalived } from '../domain/keepalived/deployed.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
+import { bindAddressesOf } from '../domain/settings/haproxy.ts';
 import { managesKeepalived } from '../domain/settings/keepalived.ts';
-import { bindAddressesOf, wantedHealthPorts } from '../domain/shared-settings/sides/haproxy.ts';
+import { wantedHealthPorts } from '../domain/shared-settings/sides/haproxy.ts';
 
 /** @throws PlayError `failed` if a rollback of Keepalived after this change of HAProxy would cause an outage */
 export async function requireSafeRollback<V>({ hosts, query }: StepContext<V>): Promise<void> {

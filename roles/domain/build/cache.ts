@@ -34,7 +34,7 @@ export async function lookUp(cacheDir: string, print: string): Promise<Artifact 
     return isLabel(label) && label.sha256 === sha256 ? { path, sha256 } : 'damaged';
   } catch (error) {
     // Without a label the copy was interrupted: the archive doesn't count.
-    return isMissing(error) ? undefined : 'damaged';
+    return (error as NodeJS.ErrnoException).code === 'ENOENT' ? undefined : 'damaged';
   }
 }
 
@@ -59,8 +59,4 @@ async function sha256Of(path: string): Promise<string> {
 
 function isLabel(value: unknown): value is Label {
   return typeof value === 'object' && value !== null && 'sha256' in value;
-}
-
-function isMissing(error: unknown): boolean {
-  return typeof error === 'object' && error !== null && 'code' in error && error.code === 'ENOENT';
 }

@@ -7,7 +7,6 @@ import {
   type Reply,
   sh,
   type Task,
-  type TaskType,
 } from '../../../lib/index.ts';
 import type { Recipe } from './recipe.ts';
 
@@ -62,7 +61,7 @@ function trialOf({ stdout, stderr }: Reply, { source, sha256 }: Recipe): Trial {
   return hasBegun ? found() : found(`no answer within ${SECONDS} s`);
 }
 
-const refusalType: TaskType<Readonly<Record<'name' | 'what' | 'why' | 'next', string>>, undefined> = {
+const failedDownload = defineTask<Readonly<Record<'name' | 'what' | 'why' | 'next', string>>, undefined>({
   name: 'failed-download',
   title: ({ name }) => `download the source of ${name}`,
   fact: () => ({ name: 'nothing', script: sh`:`, parse: () => undefined }),
@@ -70,7 +69,7 @@ const refusalType: TaskType<Readonly<Record<'name' | 'what' | 'why' | 'next', st
     throw new PlayError({ kind: 'failed', what, why, next });
   },
   apply: () => sh`false`,
-};
+});
 
 /**
  * The task that fails in place of a build whose source can't be downloaded. As a task, it follows the tags of the build.
@@ -81,5 +80,5 @@ export function refusal(host: string, { name }: Recipe, url: string, why: string
 or set ${name}_source to the path of the archive on the controller, or to its URL on a mirror`;
   const trouble = { what: `${host} can't download ${url}`, why, next };
   if (isCheck) throw new PlayError({ kind: 'failed', ...trouble });
-  return defineTask(refusalType)({ name, ...trouble }, { tags: ['build'] });
+  return failedDownload({ name, ...trouble }, { tags: ['build'] });
 }

@@ -8,7 +8,7 @@ import { listensOn, servedAddresses } from '../haproxy/facts/greeting.ts';
 import { type Front, frontsOf } from '../haproxy/fronts.ts';
 import { proxyPem } from '../haproxy/pem.ts';
 import { virtualAddresses } from '../keepalived/instances.ts';
-import { haproxySettings } from '../settings/haproxy.ts';
+import { bindAddressesOf, haproxySettings } from '../settings/haproxy.ts';
 import { configSettings } from '../settings/rabbitmq/config.ts';
 import { addressOf, amqpListening, pluginListeners, portOf } from '../settings/rabbitmq/listeners.ts';
 import { wantedListeners } from './listeners.ts';
@@ -108,7 +108,5 @@ function tlsOf(servers: readonly HostView[], protocol: Front['protocol']): Tls {
 function addressesOf(proxy: HostView): readonly string[] {
   const virtual = servedAddresses(proxy, virtualAddresses([proxy]));
   if (virtual.length > 0) return virtual;
-  if (listensOn(proxy, proxy.address)) return [proxy.address];
-  const listed = proxy.setting(haproxySettings, 'haproxy_front_addresses');
-  return listed.length > 0 ? listed : [proxy.setting(haproxySettings, 'haproxy_front_bind')];
+  return listensOn(proxy, proxy.address) ? [proxy.address] : bindAddressesOf(proxy);
 }

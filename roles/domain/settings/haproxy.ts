@@ -35,3 +35,9 @@ export function warnAboutOthers(
 export function backendsOf(proxy: HostView, { group }: Pick<StepContext<unknown>, 'group'>) {
   return group(proxy.setting(haproxySettings, 'haproxy_backend_group'));
 }
+
+/** The addresses on which a proxy accepts clients. */
+export function bindAddressesOf({ setting }: HostView): readonly string[] {
+  const listed = setting(haproxySettings, 'haproxy_front_addresses');
+  return listed.length > 0 ? listed : [setting(haproxySettings, 'haproxy_front_bind')];
+}

@@ -1,5 +1,5 @@
 import { defineFact, type Fact, type HostView } from '../../../../lib/index.ts';
-import { haproxySettings, managesHaproxy } from '../../settings/haproxy.ts';
+import { bindAddressesOf, haproxySettings, managesHaproxy } from '../../settings/haproxy.ts';
 import { bracketed } from '../names.ts';
 import { type Attempt, askReach } from './reach.ts';
 
@@ -34,9 +34,7 @@ export function askGreetings(endpoints: readonly Endpoint[]): Fact<ReadonlyMap<s
 
 /** Whether a proxy accepts clients at this address. */
 export function listensOn(proxy: HostView, address: string): boolean {
-  const listed = proxy.setting(haproxySettings, 'haproxy_front_addresses');
-  const bound = listed.length > 0 ? listed : [proxy.setting(haproxySettings, 'haproxy_front_bind')];
-  return bound.some((each) => ['*', '0.0.0.0', '::', address].includes(each));
+  return bindAddressesOf(proxy).some((each) => ['*', '0.0.0.0', '::', address].includes(each));
 }
 
 /** The ports for clients that a proxy has, at one address. */

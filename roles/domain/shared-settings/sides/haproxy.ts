@@ -7,7 +7,7 @@ import { serviceLink } from '../../haproxy/services.ts';
 import { askMade, ownItems } from '../../ownership/on-host.ts';
 import { removesLeftovers } from '../../ownership/recording.ts';
 import { HAPROXY, LEFTOVERS } from '../../role-parts.ts';
-import { haproxySettings, managesHaproxy } from '../../settings/haproxy.ts';
+import { bindAddressesOf, haproxySettings, managesHaproxy } from '../../settings/haproxy.ts';
 import { type Context, factOf, type Side, writtenSide } from '../model.ts';
 import type { PluginPort } from './plugins.ts';
 import { type Credentials, credentialsOf } from './users.ts';
@@ -39,11 +39,6 @@ export function wantedHealthPorts({ setting }: HostView): readonly number[] {
 export const healthPorts = side((found) => found.healthPorts, wantedHealthPorts);
 
 export const clientPorts = side(({ fronts }) => fronts, frontsOf);
-
-export function bindAddressesOf({ setting }: HostView): readonly string[] {
-  const listed = setting(haproxySettings, 'haproxy_front_addresses');
-  return listed.length > 0 ? [...listed] : [setting(haproxySettings, 'haproxy_front_bind')];
-}
 
 export const bindAddresses = side(({ addresses }) => addresses, bindAddressesOf);
 
