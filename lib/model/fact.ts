@@ -37,7 +37,7 @@ export interface Fact<T> extends Probe {
   /** Seconds for which a step or a gate waits for it. Default: 60. */
   readonly timeLimit?: number | undefined;
   /**
-   * The exit codes other than 0 that are not a failure, such as `[1]` for `grep`. Any other code causes the warning `failed-fact`.
+   * The exit codes other than 0 that are not a failure, such as `[1]` for `grep`. Any other code breaks the rule `failed-fact`.
    * Default: all codes but 126 and 127 if `parse` reads `code`; otherwise 1 for the state of a task, and none for a query.
    */
   readonly exitCodes?: readonly number[] | undefined;

@@ -29,12 +29,12 @@ export interface StepContext<V, Hosts = readonly HostView[]> extends HandoffCont
   readonly earlierTasks?:
     | (() => ReadonlyMap<string, { readonly given: readonly Task[] }> | undefined)
     | undefined;
-  /** All hosts of a group, also those outside the play. An unknown group is empty, with the warning `unknown-group`. */
+  /** All hosts of a group, also those outside the play. An unknown group breaks the rule `unknown-group`, or is empty if that is allowed. */
   group(name: string): Hosts;
   /**
    * Reads a fact from hosts in parallel, also from those outside the play. The result maps host names to values, in the order of
-   * `hosts`. If a host can't be read, it is missing from the result, with the warning `incomplete-query`; a host of the
-   * play is also removed from the play. `allow` applies to this query only.
+   * `hosts`. If a host can't be read, that breaks the rule `incomplete-query`. If the rule is allowed, the host is missing from the
+   * result. A host of the play is also removed from the play. `allow` applies to this query only.
    */
   query<T>(
     hosts: readonly { readonly name: string }[],

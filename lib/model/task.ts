@@ -119,7 +119,7 @@ export function uploadedPath(upload: { readonly sha256: string }): string {
 export interface TaskType<Want, State> {
   /** The type's name, as in `file`. */
   readonly name: string;
-  /** The keys of its arguments, from `keysOf`. With them, a misspelt key is refused, and another unknown one gets a warning. */
+  /** The keys of its arguments, from `keysOf`. With them, a misspelt key is refused, and another unknown one breaks the rule `unknown-key`. */
   readonly keys?: Keys;
   /**
    * The schema of its arguments, written like the `vars` of a role: JSON Schema, or a library such as Zod. The arguments are then

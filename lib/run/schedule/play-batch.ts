@@ -21,7 +21,7 @@ import { stepKey } from './once-records.ts';
 import { FORKS, PlayHosts } from './play-hosts.ts';
 import { differingTasks, readFact } from './read-facts.ts';
 import type { Running } from './running.ts';
-import { completeQuery, strictWarn, withLostHosts } from './strict-context.ts';
+import { completeQuery, withLostHosts } from './strict-context.ts';
 
 /**
  * The default for the maximum number of hosts in parallel. It is higher than for playbooks: an ad hoc command mostly
@@ -102,7 +102,7 @@ export class PlayBatch {
     try {
       const unread = new Map<string, PlayError>();
       const mode = this.mode(placeOf(plannedStep), shells, unread, plannedStep);
-      const warn = strictWarn(this.running, plannedStep);
+      const warn = strictly(this.warn, plannedStep);
       const lost = plannedStep.hasContext ? this.#lostHosts(plannedStep) : [];
       const own: StepMode = {
         ...mode,
@@ -134,7 +134,7 @@ export class PlayBatch {
         hosts: this.hosts.left,
         step: { context, reads },
       };
-      for (const [host, error] of await taskMistakes(call, strictly(this.warn, plannedStep)))
+      for (const [host, error] of await taskMistakes(call, warn))
         this.hosts.drop(host, error.at(placeOf(plannedStep)));
       return { plannedStep, tasks, layout, first, awaits };
     } catch (thrown) {
@@ -155,7 +155,7 @@ export class PlayBatch {
   reading({ name }: InventoryHost, shells: Shells, plannedStep: PlannedStep): Reading {
     const { signal } = this.running.options;
     return {
-      settle: (code) => orAborted(this.facts.settle(code, strictWarn(this.running, plannedStep)), signal),
+      settle: (code) => orAborted(this.facts.settle(code, strictly(this.warn, plannedStep)), signal),
       // Meanwhile a play in another branch may have set its own facts.
       query: (fact) =>
         readFact(shells, name, fact, this.running, plannedStep).finally(() => this.facts.gather([])),
@@ -188,7 +188,7 @@ export class PlayBatch {
           ),
       playHosts: this.planned.allHosts,
       pending: (name) => this.running.pendingChanges(name).pending,
-      group: (name) => this.planned.views.group(name, strictWarn(this.running, plannedStep)),
+      group: (name) => this.planned.views.group(name, strictly(this.warn, plannedStep)),
     };
   }
 

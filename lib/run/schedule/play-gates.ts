@@ -1,7 +1,7 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { Gate, GateMoment } from '../../model/flow/gate.ts';
 import { isInProcessPlay } from '../../model/in-process.ts';
-import type { AllowOption } from '../../model/results/strict.ts';
+import { type AllowOption, strictly } from '../../model/results/strict.ts';
 import type { PlayError } from '../../util/errors.ts';
 import { defaultCacheDir } from '../options.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
@@ -12,7 +12,7 @@ import { checkGates } from './gates.ts';
 import { PlayBatch } from './play-batch.ts';
 import { readAhead } from './play-run.ts';
 import type { Running } from './running.ts';
-import { completeQuery, strictWarn, warnOnce } from './strict-context.ts';
+import { completeQuery, warnOnce } from './strict-context.ts';
 
 /**
  * Checks the gates of a play and of its roles.
@@ -29,26 +29,27 @@ export async function checkPlayGates(
   waits = true,
   earlier: readonly PlannedPlay[] = [],
 ): Promise<boolean> {
+  const all = gatesOf(planned);
+  taskCache().hasUntrackedState ||= all.length > 0;
+  const check = running.options.check ?? false;
+  // Check mode changes nothing, so a gate can't evaluate the state after a batch. Only the first checks are useful.
+  if (all.length === 0 || (check && (moment === 'between' || moment === 'after'))) return true;
+  const { name, roles, views, allHosts } = planned;
+  const batch = new PlayBatch(planned, [], running);
   const unread = new Map<string, PlayError>();
-  const gates = gatesOf(planned).map((gate): Gate => {
-    const owners = planned.roles.flatMap(({ use }) => (use.gates?.includes(gate) ? use : []));
+  const queryOf = (owner?: AllowOption) => batch.mode({ role: 'gates' }, batch.shells, unread, owner).query;
+  const gates = all.map((gate): Gate => {
+    const owners = roles.flatMap(({ use }) => (use.gates?.includes(gate) ? use : []));
     const owner = { allow: [gate, planned.play, ...owners].flatMap(({ allow = [] }) => allow) };
-    const warn = strictWarn(running, owner);
-    const group = (name: string) => planned.views.group(name, warn);
+    const raise = strictly(batch.warn, owner);
+    const group = (name: string) => views.group(name, raise);
     return {
       ...gate,
       ...(!waits && { within: 0 }),
       check: (context) =>
-        gate.check({ ...context, group, raise: warn, query: completeQuery(queryOf(owner), unread, warn) }),
+        gate.check({ ...context, group, raise, query: completeQuery(queryOf(owner), unread, raise) }),
     };
   });
-  taskCache().hasUntrackedState ||= gates.length > 0;
-  const check = running.options.check ?? false;
-  // Check mode changes nothing, so a gate can't evaluate the state after a batch. Only the first checks are useful.
-  if (gates.length === 0 || (check && (moment === 'between' || moment === 'after'))) return true;
-  const { name, roles, views, allHosts } = planned;
-  const batch = new PlayBatch(planned, [], running);
-  const queryOf = (owner?: AllowOption) => batch.mode({ role: 'gates' }, batch.shells, unread, owner).query;
   const context = {
     ...handoffContext(running.handoffs),
     query: queryOf(),

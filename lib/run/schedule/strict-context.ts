@@ -1,6 +1,6 @@
 // `group` and `query` for steps and gates. A result that lacks hosts breaks a rule.
 
-import { type AllowOption, isIncompleteAllowed, strictly } from '../../model/results/strict.ts';
+import { isIncompleteAllowed } from '../../model/results/strict.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
 import { type WarningCode, withDeclaration } from '../../model/results/warning-codes.ts';
 import type { PlayError } from '../../util/errors.ts';
@@ -8,13 +8,8 @@ import { someOf } from '../../util/text/some-of.ts';
 import type { StepMode, StepView } from '../prepare/steps/step-context.ts';
 import type { Running } from './running.ts';
 
-/** The most hosts that a warning names. */
+/** The most hosts that an error names. */
 const MOST_NAMES = 10;
-
-/** The function that reports the warnings of a step or a gate, each once in a run. */
-export function strictWarn(running: Running, owner: AllowOption): CodedWarn {
-  return strictly((text, code) => warnOnce(running, text, code), owner);
-}
 
 /** Shows a warning with its declaration, unless the run has already shown it. */
 export function warnOnce({ shownWarnings, emit }: Running, text: string, code: WarningCode, host = ''): void {
@@ -23,7 +18,7 @@ export function warnOnce({ shownWarnings, emit }: Running, text: string, code: W
   shownWarnings.add(host + text);
 }
 
-/** Adds the warning `incomplete-query` to a query. @param unread where the query stores its errors, by host */
+/** Adds the rule `incomplete-query` to a query. @param unread where the query stores its errors, by host */
 export function completeQuery(
   query: StepMode['query'],
   unread: ReadonlyMap<string, PlayError>,
@@ -44,7 +39,7 @@ export function completeQuery(
 }
 
 /**
- * Adds the warning `incomplete-query` to queries of a step's `hosts`, which lack the hosts that the play has lost.
+ * Adds the rule `incomplete-query` to queries of a step's `hosts`, which lack the hosts that the play has lost.
  * @param lost the step's hosts that are unreachable or have failed
  */
 export function withLostHosts(
