@@ -8,7 +8,7 @@ import { policySettings } from '../domain/settings/rabbitmq/policy.ts';
 import { lintPolicies } from './lint.ts';
 import { completeMembers } from './members.ts';
 import { relaxChecks } from './migrated.ts';
-import { possiblePolicy } from './possible.ts';
+import { possiblePolicy } from './refuse.ts';
 import { reportUnreplicated, setPolicy } from './steps.ts';
 import { validate } from './validate.ts';
 

@@ -1,19 +1,19 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Change, HostView, Task } from '../../lib/index.ts';
+import type { Change, HostView, StepContext, Task } from '../../lib/index.ts';
 import { madeInCluster } from '../domain/ownership/in-cluster.ts';
+import { can } from '../domain/rabbitmq/capabilities.ts';
 import { type ClusterBody, runningMembers } from '../domain/rabbitmq/cluster-step.ts';
 import { canConfirm } from '../domain/rabbitmq/dead-letters/strategy.ts';
 import { type PolicyChange, warnOfLostMirrors } from '../domain/rabbitmq/entities/lost-mirrors.ts';
 import type { Live, Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
+import { DELIVERY_LIMIT } from '../domain/rabbitmq/rules/delivery-limit.ts';
 import { missingLosses } from '../domain/rabbitmq/rules/intent.ts';
 import { competing, overlapping } from '../domain/rabbitmq/rules/overlap.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
-import type { Vars } from '../domain/settings/rabbitmq/policy.ts';
-import { copyName } from '../domain/settings/rabbitmq/policy.ts';
+import { copyName, type Vars } from '../domain/settings/rabbitmq/policy.ts';
 import { advise } from './advice.ts';
 import { askKept, defaultQueueType } from './default-queue-type.ts';
-import { asMigrated, type Compiled, compile, copyOf, hasConfirms } from './definition.ts';
-import { withExistingLimit } from './delivery-limit.ts';
+import { asMigrated, type Compiled, compile, copyOf, hasConfirms, isQuorum } from './definition.ts';
 import { resizedPolicies } from './inheriting.ts';
 import { withOtherVhosts } from './other-vhosts.ts';
 import { operatorPolicy, policy } from './policy.ts';
@@ -53,6 +53,27 @@ export const setPolicy: ClusterBody<Vars> = async (cluster, context) => {
     ...resizedPolicies(host, live, playHosts.length),
   ];
 };
+
+/**
+ * The variables, with the limit that earlier releases set by default if the policy has it. Consumers may depend on it to get rid of
+ * bad messages, so it stays until the inventory decides.
+ */
+export function withExistingLimit(
+  own: Vars,
+  live: Live | undefined,
+  { warn }: Pick<StepContext<Vars>, 'warn'>,
+): Vars {
+  if (own.ha_policy_delivery_limit !== undefined || !live?.version) return own;
+  if (can(live.version, 'noDeliveryLimit') || !isQuorum(own, live.version)) return own;
+  const current = live.policies?.find(
+    ({ vhost, name }) => vhost === own.ha_policy_vhost && name === own.ha_policy_name,
+  );
+  if (current?.definition['delivery-limit'] !== DELIVERY_LIMIT) return own;
+  warn(
+    `the policy ${own.ha_policy_name} keeps delivery-limit ${DELIVERY_LIMIT}, so a queue without a dead-letter exchange drops messages that are returned more often: set ha_policy_delivery_limit to -1 for no limit, or to ${DELIVERY_LIMIT}`,
+  );
+  return { ...own, ha_policy_delivery_limit: DELIVERY_LIMIT };
+}
 
 /** Reports the queues that the policy does not replicate. */
 export const reportUnreplicated: ClusterBody<Vars> = async ({ host, live, nodes }, context) => {

@@ -25,17 +25,18 @@ import { CHECK, checkScriptTask } from '../domain/keepalived/check-script.ts';
 import { askDeployedKeepalived } from '../domain/keepalived/deployed.ts';
 import { priorities, rankOf } from '../domain/keepalived/priority.ts';
 import { type Component, returnScript, takeOut } from '../domain/markers/out-of-service.ts';
+import { afterProxies } from '../domain/rolling/brokers/both-sides.ts';
 import { serverOn } from '../domain/rolling/brokers/components.ts';
 import type { ProxyChange } from '../domain/rolling/proxies/change.ts';
 import { ALWAYS } from '../domain/rolling/sequence.ts';
 import { type Route, routesOf, tryRoutes } from '../domain/routes/links.ts';
+import { askListeners } from '../domain/routes/listeners.ts';
 import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 import { type KeepalivedVars, keepalivedSettings, managesKeepalived } from '../domain/settings/keepalived.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import { askCheckedBroker, listensForVips, reachesBroker } from './client-tests.ts';
 import { requireSafeRollback } from './keepalived-rollback.ts';
 import { testLogins } from './logins.ts';
-import { mismatchedRoutes } from './mismatched-routes.ts';
 import { verifiedReload } from './reload.ts';
 
 const FILES = [CONFIG, USERS, PEM, CHECK_LOGIN, UNIT, ADMIN_UNIT, PROFILE, ...OLD_WORKER_FILES];
@@ -78,6 +79,24 @@ export async function haproxyChange(context: StepContext<HaproxyVars>): Promise<
       };
     },
   };
+}
+
+/**
+ * The routes to brokers that get the proxy's new setting for the PROXY protocol only with a later restart. Their ports stay open, so
+ * a health check may pass although each client fails. A proxy that has no other broker has no such routes.
+ */
+export async function mismatchedRoutes(
+  context: Pick<StepContext<unknown>, 'query' | 'received'>,
+  routes: readonly Route[],
+): Promise<readonly Route[]> {
+  const waiting = await context.received(afterProxies, () => new Map());
+  const brokers = new Set(routes.map(({ broker }) => broker).filter(({ name }) => waiting.has(name)));
+  const running = await context.query([...brokers], askListeners);
+  const isMismatched = ({ broker, wanted }: Route) =>
+    running.get(broker.name)?.proxyProtocol === !wanted.proxyProtocol;
+  const hasOther = ({ proxy }: Route) =>
+    routes.some((route) => route.proxy.name === proxy.name && !isMismatched(route));
+  return routes.filter((route) => isMismatched(route) && hasOther(route));
 }
 
 /** While no broker serves clients, a failed connection says nothing about the new configuration. */

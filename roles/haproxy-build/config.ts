@@ -1,4 +1,4 @@
-import type { HostView } from '../../lib/index.ts';
+import { type HostView, type Secret, secret } from '../../lib/index.ts';
 import { haproxyWord } from '../domain/formats.ts';
 import { BACKEND } from '../domain/haproxy/names.ts';
 import { CHROOT, SOCKET } from '../domain/haproxy/paths.ts';
@@ -62,4 +62,12 @@ function hardStop(vars: HaproxyVars, position: number): string {
 /** The sections of others, as they were given. */
 function extra({ haproxy_extra_config: text }: HaproxyVars): string {
   return text === undefined ? '' : `\n# From haproxy_extra_config.\n${text.trimEnd()}\n`;
+}
+
+/** The content of users.cfg: the login for the stats page. */
+export function haproxyUsers(user: string, password: Secret): Secret {
+  return secret`# Written by ts-play (role haproxy-build): changes made here are lost.
+userlist stats
+    user ${haproxyWord(user, 'haproxy_stats_user')} insecure-password ${haproxyWord(password, 'haproxy_stats_password')}
+`;
 }

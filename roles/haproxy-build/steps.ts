@@ -1,10 +1,10 @@
-import type { Step, StepContext } from '../../lib/index.ts';
+import { defineFact, nameOfStep, type Step, type StepContext, sh, step } from '../../lib/index.ts';
 import { provide } from '../domain/build/provide.ts';
 import { clusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { haproxyNeeds } from '../domain/firewall/proxies.ts';
 import { protectionTasks } from '../domain/firewall/step.ts';
 import { answersFact } from '../domain/haproxy/facts/answers.ts';
-import { PID_FILE, UNIT, USERS } from '../domain/haproxy/paths.ts';
+import { CONFIG, PID_FILE, UNIT, USERS } from '../domain/haproxy/paths.ts';
 import { versionedVars } from '../domain/haproxy/versions.ts';
 import { excludeFromUpdates } from '../domain/ownership/automatic-updates.ts';
 import { createdOnHost } from '../domain/ownership/on-host.ts';
@@ -81,4 +81,21 @@ export async function checkAnswers(context: StepContext<HaproxyVars>): Promise<v
     ...context.hosts.map((host) => context.query([host], answersFact(host.vars.haproxy_health_port))),
     warnAboutInterruptions(context),
   ]);
+}
+
+const hasHaproxy = defineFact<boolean>({
+  name: 'whether HAProxy is installed',
+  script: sh`if [ -e ${CONFIG} ]; then echo yes; fi`,
+  parse: ({ stdout }) => stdout.trim() === 'yes',
+});
+
+/** The same step, but only for hosts that have HAProxy. */
+export function onExisting(original: Step<HaproxyVars>): Step<HaproxyVars> {
+  return step(nameOfStep(original) ?? 'update', async (context) => {
+    const installed = await context.query(context.hosts, hasHaproxy);
+    const hosts = context.hosts.filter(({ name }) => installed.get(name));
+    if (hosts.length === 0) return;
+    const layout = await original({ ...context, hosts });
+    return (host) => (installed.get(host.name) ? layout(host) : []);
+  });
 }

@@ -7,6 +7,7 @@ import {
   type Script,
   service,
   sh,
+  sysctl,
   type Task,
   user,
 } from '../../lib/index.ts';
@@ -32,11 +33,8 @@ import { passwordProtection } from '../domain/passwords.ts';
 import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 import { certificateOf } from './certificate.ts';
 import { checkLogin } from './check.ts';
-import { haproxyConfig } from './config.ts';
-import { networkTasks } from './network.ts';
-import { haproxyProfile } from './profile.ts';
+import { haproxyConfig, haproxyUsers } from './config.ts';
 import { gentleReload, inTurn, notedRestart, verifiedReload } from './reload.ts';
-import { haproxyUsers } from './secrets.ts';
 import { haproxyUnit } from './unit.ts';
 import { keepLoaded, keepLoadedPrivate } from './update.ts';
 
@@ -149,6 +147,14 @@ export function serviceTasks(
   ];
 }
 
+/** Lets HAProxy listen on addresses that the host does not currently have. */
+export function networkTasks({ haproxy_front_addresses: addresses }: HaproxyVars): readonly Task[] {
+  const families = new Set(addresses.map((address) => (address.includes(':') ? 'ipv6' : 'ipv4')));
+  return [...families].map((family) =>
+    sysctl({ name: `net.${family}.ip_nonlocal_bind`, value: 1 }, { tags: ['config'] }),
+  );
+}
+
 export function configTask(
   vars: HaproxyVars,
   backends: readonly HostView[],
@@ -200,6 +206,14 @@ function profileTask(vars: HaproxyVars): Task {
         { path: PROFILE, content: haproxyProfile(vars.haproxy_root), ...PUBLIC, ...keepUnmanaged },
         { tags },
       );
+}
+
+/** /etc/profile.d/haproxy.sh. Only for interactive shells: systemd does not read it. */
+export function haproxyProfile(root: string): string {
+  return `# Written by ts-play (role haproxy-build): changes made here are lost.
+export HAPROXY_HOME=${homeFolder(root)}
+export PATH="$PATH:$HAPROXY_HOME/sbin"
+`;
 }
 
 /** A list of users alone is not a valid configuration, so it is checked together with a minimal one. */

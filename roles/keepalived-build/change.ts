@@ -10,6 +10,7 @@ import {
   type StepContext,
   sh,
   type Task,
+  until,
 } from '../../lib/index.ts';
 import { CHECK } from '../domain/keepalived/check-script.ts';
 import { RESET, socketFilter } from '../domain/keepalived/connections.ts';
@@ -30,7 +31,6 @@ import {
 import { connectionFunctions } from '../domain/rolling/release.ts';
 import { ALWAYS } from '../domain/rolling/sequence.ts';
 import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
-import { checkPasses } from './check-passes.ts';
 import { keepalivedConfig } from './config.ts';
 import { ADMIN_UNIT, AUTH, CONFIG, homeFolder, UNIT } from './paths.ts';
 import { askSites } from './site.ts';
@@ -146,6 +146,21 @@ function cycleOf(
       sh`rm -f ${markOf(waiting)}`,
     ),
   };
+}
+
+/** Waits until Keepalived's check succeeds. While it fails, the host can't hold a virtual IP. */
+export function checkPasses(host: string): Task {
+  return until(
+    {
+      that: `Keepalived's check of HAProxy passes on ${host}`,
+      probe: sh`timeout 3 ${CHECK} haproxy 2>&1`,
+      holds: ({ code, stdout }) =>
+        code === 0 || stdout.split('\n').at(-1) || 'HAProxy does not report that it is healthy',
+      within: 5,
+      next: 'check that HAProxy runs, and that keepalived_check_port is unset or equal to haproxy_health_port',
+    },
+    ALWAYS,
+  );
 }
 
 /**

@@ -2,9 +2,8 @@ import { sh } from '../../lib/index.ts';
 import { needs } from '../domain/build/packages.ts';
 import type { ProgramOrigin } from '../domain/build/provide.ts';
 import type { Recipe } from '../domain/build/recipe.ts';
-import { requireSource } from '../domain/build/source.ts';
+import { requireSource, type Upstream } from '../domain/build/source.ts';
 import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
-import { KEEPALIVED } from './upstream.ts';
 
 /** Where Keepalived comes from. */
 export function keepalivedOrigin(vars: KeepalivedVars): ProgramOrigin {
@@ -13,6 +12,19 @@ export function keepalivedOrigin(vars: KeepalivedVars): ProgramOrigin {
   if (folder !== undefined) return { kind: 'installed', root, name: 'keepalived', folder };
   return { kind: 'source', recipe: keepalivedRecipe(vars) };
 }
+
+/** Keepalived's releases. The sums are those of the upstream archives in the signed source indexes of Debian 12, 13 and forky. */
+export const KEEPALIVED: Upstream = {
+  name: 'keepalived',
+  url: (version) => `https://www.keepalived.org/software/keepalived-${version}.tar.gz`,
+  sums: {
+    '2.2.7': 'c61940d874154a560a54627ecf7ef47adebdf832164368d10bf242a4d9b7d49d',
+    '2.3.3': '2288c5c7609fa452782b7acefa19acce742d0204dc17f54d36da46b10f8b590c',
+    '2.3.4': '6afd95ddb7d3e0d3b8b8e5b3a489144131b61a01b06d29e883d0c44acc8a36bf',
+  },
+  findSum: () =>
+    'Keepalived publishes MD5 sums at https://www.keepalived.org/download.html; download the archive, compare it, and run sha256sum on it',
+};
 
 /** How to build Keepalived. */
 export function keepalivedRecipe(vars: KeepalivedVars): Recipe {

@@ -1,8 +1,11 @@
-import { defineHandoff, type Step, type StepBody, type StepContext } from '../../lib/index.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { defineHandoff, type Step, type StepBody, type StepContext, sh } from '../../lib/index.ts';
 import { provide } from '../domain/build/provide.ts';
+import { suspicion } from '../domain/client-test/suspicion.ts';
 import { keepalivedNeeds } from '../domain/firewall/proxies.ts';
 import { protectionTasks } from '../domain/firewall/step.ts';
 import { recordOf, writeRecord } from '../domain/former-proxies/fact.ts';
+import { askGreetings, missingGreeting, virtualEndpoints } from '../domain/haproxy/facts/greeting.ts';
 import { allVips, virtualAddresses } from '../domain/keepalived/instances.ts';
 import { addressFact, awaitVips, electionSeconds, misplaced } from '../domain/keepalived/vip.ts';
 import { excludeFromUpdates } from '../domain/ownership/automatic-updates.ts';
@@ -12,7 +15,6 @@ import { hasResource } from '../domain/resources.ts';
 import { type ProxySteps, proxySteps } from '../domain/rolling/proxies/steps.ts';
 import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 import { together } from '../domain/together.ts';
-import { checkClientPath } from './client-path.ts';
 import { keepAddresses } from './networkd.ts';
 import { CONFIG, PID_FILE, UNIT } from './paths.ts';
 import { keepalivedOrigin } from './recipe.ts';
@@ -94,4 +96,32 @@ export async function checkAddresses(context: StepContext<KeepalivedVars>): Prom
     : 0;
   await awaitVips(context, allVips(first.vars), left);
   await checkClientPath(context);
+}
+
+/** Milliseconds before the second try: HAProxy may not have seen a broker yet that has just started. */
+const PAUSE = 3000;
+
+/**
+ * Warns if a proxy gets no AMQP greeting through a virtual address. It is no error, because brokers may still have to restart.
+ * The role rabbit-clients decides that at the end.
+ */
+async function checkClientPath<V>(context: StepContext<V>): Promise<void> {
+  const { hosts, playHosts, query, warn, handOff } = context;
+  const [first] = hosts;
+  if (first === undefined) return;
+  const endpoints = virtualEndpoints(first, virtualAddresses(hosts));
+  const greetings = askGreetings(endpoints);
+  // The look ahead of a first run must not wait for an address that no host has yet.
+  const script = sh`if [ -e ${PID_FILE} ]; then
+${greetings.script}
+fi`;
+  const missing = async (fresh: boolean) => {
+    const answers = await query(playHosts, { ...greetings, script, fresh });
+    return endpoints.flatMap((endpoint) => missingGreeting(endpoint, answers) ?? []);
+  };
+  if ((await missing(false)).length === 0) return;
+  await sleep(PAUSE);
+  const texts = await missing(true);
+  for (const text of texts) warn(text);
+  handOff(suspicion, texts.length > 0);
 }

@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import {
   directory,
   file,
@@ -11,8 +12,11 @@ import {
 import { ownUnitLoaded } from '../domain/build/own-unit.ts';
 import { type Origin, reloadOlder, restartOlder } from '../domain/build/refresh.ts';
 import { checkScriptTask } from '../domain/keepalived/check-script.ts';
+import { RESET } from '../domain/keepalived/connections.ts';
 import { keepUnmanaged } from '../domain/own-files.ts';
+import { createdOnHost } from '../domain/ownership/on-host.ts';
 import { passwordProtection } from '../domain/passwords.ts';
+import { connectionFunctions } from '../domain/rolling/release.ts';
 import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 import { keepalivedAuth, keepalivedConfig, type Site } from './config.ts';
 import {
@@ -26,7 +30,6 @@ import {
   UNIT,
   UNIT_DIR,
 } from './paths.ts';
-import { resetTasks } from './reset-script.ts';
 import { configTest, keepalivedUnit } from './unit.ts';
 
 /** The handlers of a host. Both do nothing if Keepalived was started after the change. */
@@ -124,5 +127,27 @@ export function serviceTasks(host: RoleHost<KeepalivedVars>, site: Site): readon
       { notify: reload, tags },
     ),
     service({ name: 'keepalived', state: 'started', enabled: true }, { tags: ['service'] }),
+  ];
+}
+
+/** Without an address, the filter would select all connections of the host. */
+const SCRIPT = sh`[ "$#" -gt 0 ] || exit 2
+filter=''
+for vip; do filter="\${filter:+$filter or }src $vip"; done
+${connectionFunctions(sh`"$filter"`)}
+end_connections`;
+
+/** Writes the script of `keepalived_reset_connections`. */
+export function resetTasks(host: RoleHost<KeepalivedVars>): readonly Task[] {
+  if (!host.vars.keepalived_reset_connections) return [];
+  const content = `#!/bin/sh
+# Written by ts-play (role keepalived-build): changes made here are lost.
+# Ends the TCP connections to the virtual IPs that are its arguments.
+${SCRIPT.reveal()}
+`;
+  const [access, options] = [{ owner: 'root', group: 'root', mode: '0755' }, { tags: ['config'] }];
+  return [
+    directory({ path: posix.dirname(RESET), ...access }, options),
+    ...createdOnHost(host, [file({ path: RESET, content, ...access }, options)], /^/),
   ];
 }

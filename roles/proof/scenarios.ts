@@ -1,9 +1,8 @@
 import { inputError, type Script, sh } from '../../lib/index.ts';
 import { failedError } from '../domain/errors.ts';
 import { type ClusterState, holdersOf, leaderOf } from './cluster-state.ts';
-import type { Fault } from './fault.ts';
+import { type Fault, hostPaused } from './fault.ts';
 import type { RunParams } from './params.ts';
-import { hostPaused } from './pause.ts';
 import { queuesFor } from './queues.ts';
 
 /** One or more faults that the proof injects, or playbooks that it runs under load. */

@@ -1,13 +1,13 @@
 import { withHosts } from '../domain/per-host.ts';
 import { isRunning, type Live } from '../domain/rabbitmq/facts/snapshot.ts';
+import { unpackagedText } from '../domain/rabbitmq/facts/unpackaged.ts';
 import type { Cluster } from '../domain/rabbitmq/rules/clusters.ts';
 import { chooseAdministrator } from './administrator.ts';
-import { isProxy } from './proxies/facts.ts';
+import { type Front, isProxy } from './proxies/facts.ts';
 import { type Adopted, few } from './render.ts';
 import type { Seen } from './seen.ts';
 import { operatedPolicies, shadowedPolicies } from './shadowed/policies.ts';
 import { shadowedSettings } from './shadowed/settings.ts';
-import { versionsOf } from './versions.ts';
 
 /** What a person should know about a cluster, and what its variables don't express. */
 export function notesOf(
@@ -39,6 +39,37 @@ export function notesOf(
       lines: [...unexpressed.proxies].map(([text, hosts]) => `${hosts.join(', ')}: ${text}`),
     },
   ];
+}
+
+/** The versions of all programs, and how each is installed. Hosts with the same ones share a line. */
+function versionsOf(
+  { software, fronts, brokers: nodes }: Seen,
+  brokers: readonly string[],
+): readonly string[] {
+  const products = brokers.flatMap((host) => {
+    const { broker, erlang, isErlangPackaged = false } = software.get(host) ?? {};
+    const { foreign: unpackaged, live } = nodes.get(host) ?? {};
+    const installed = broker ? `${broker.version} from a ${broker.from}` : 'without a package';
+    const own = unpackaged && live ? `${live.version} ${unpackagedText(unpackaged)}` : installed;
+    const beam = erlang ?? 'of an unknown version';
+    return software.has(host)
+      ? [
+          [
+            host,
+            `RabbitMQ ${own}, Erlang ${beam} ${isErlangPackaged ? 'from' : 'without'} a package`,
+          ] as const,
+        ]
+      : [];
+  });
+  const proxies = [...fronts].flatMap(([host, { haproxy, keepalived }]) => {
+    const found = [programOf('HAProxy', haproxy), programOf('Keepalived', keepalived)].flat();
+    return found.length === 0 ? [] : [[host, found.join(', ')] as const];
+  });
+  return withHosts([...products, ...proxies]);
+}
+
+function programOf(name: string, front: Front | undefined): readonly string[] {
+  return front ? [`${name} ${front.version ?? 'of an unknown version'} (${front.program})`] : [];
 }
 
 function changes({ brokers }: Seen, { hosts }: Cluster, live: Live): readonly string[] {

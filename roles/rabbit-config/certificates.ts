@@ -11,10 +11,12 @@ import {
   type Warn,
 } from '../domain/certificates/pair.ts';
 import { type Chain, certificatesIn, isEncrypted, keyIn, readPem } from '../domain/certificates/pem.ts';
+import { BROKER_CHAIN, safeRenewal } from '../domain/certificates/renewal.ts';
 import { refuseWeak } from '../domain/certificates/strength.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
-import { passedThrough } from '../domain/routes/client-ports.ts';
-import { clientsSettings } from '../domain/settings/clients.ts';
+import { BROKER_CONFIG } from '../domain/role-parts.ts';
+import { authoritiesOf, brokerFiles, passedThrough } from '../domain/routes/client-ports.ts';
+import { clientsSettings, keepsDeployedNames } from '../domain/settings/clients.ts';
 import { backendsOf } from '../domain/settings/haproxy.ts';
 import { configSettings, type Vars } from '../domain/settings/rabbitmq/config.ts';
 import { isAdvancedManaged } from './advanced.ts';
@@ -52,7 +54,7 @@ function checkFiles(host: RoleHost<Vars>, warn: Warn, groups: Groups): Files | u
   const proxies = passthroughProxies(host, groups);
   const required = proxies.length > 0 ? names : [];
   const known = [host.name, host.address, ...names, ...virtualAddresses(proxies)];
-  const authorities = authoritiesOf(host.vars, warn);
+  const authorities = readAuthorities(host.vars, warn);
   const chain = checkPair(
     { certificate, key: () => keyOf(host.vars, keyPath, warn), authorities, required, known },
     warn,
@@ -77,7 +79,7 @@ function keyOf(own: Vars, path: string, warn: Warn) {
 }
 
 /** A bundle may have authorities that have expired, as long as one has not. */
-function authoritiesOf(own: Vars, warn: Warn): readonly X509Certificate[] {
+function readAuthorities(own: Vars, warn: Warn): readonly X509Certificate[] {
   if (own.rabbit_config_tls_ca === undefined) return [];
   const pem = readPem('rabbit_config_tls_ca', own.rabbit_config_tls_ca);
   const all = certificatesIn(pem);
@@ -119,3 +121,14 @@ function checkNode(
       `the certificate in ${origin} is only for ${namesOf(own)}: the other nodes reject ${host.name} unless that is the host in its node's name`,
     );
 }
+
+/** Rejects a certificate for the brokers that has a new root, or lacks a needed intermediate certificate or name. */
+export const keepsCertificate = safeRenewal({
+  part: BROKER_CONFIG,
+  paths: BROKER_CHAIN,
+  override: 'rabbit_config_tls_allow_incomplete_chain',
+  allowsIncompleteChain: ({ setting }) => setting(configSettings, 'rabbit_config_tls_allow_incomplete_chain'),
+  keepsNames: (host, context) => keepsDeployedNames(host) && passthroughProxies(host, context).length > 0,
+  wanted: brokerFiles,
+  authorities: (host) => authoritiesOf([host]),
+});

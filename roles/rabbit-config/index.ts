@@ -29,6 +29,7 @@ import { hasPrivatePorts } from '../domain/settings/rabbitmq/listeners.ts';
 import { isLeftToRelease } from '../domain/settings/release-defaults/select.ts';
 import { fittedSharedSettings, sharedSettings } from '../domain/shared-settings/gate.ts';
 import { advancedTasks, isAdvancedManaged } from './advanced.ts';
+import { keepsCertificate } from './certificates.ts';
 import { diskLimitFits } from './disk-limit.ts';
 import { emptiedFiles, isConfWritten } from './emptied.ts';
 import { detectorTasks } from './failover/detector.ts';
@@ -51,7 +52,6 @@ import { possibleConfig, refuseConfig, versionsOf } from './possible.ts';
 import { privatePorts } from './private-ports.ts';
 import { reachedByProxies } from './reached.ts';
 import { readByBroker } from './read-by-broker.ts';
-import { keepsCertificate } from './renewal.ts';
 import { configTasks, readSecrecy } from './tasks.ts';
 import { validate } from './validate.ts';
 

@@ -1,13 +1,16 @@
 import type { GateContext, HostView } from '../../lib/index.ts';
-import { askSections } from '../domain/haproxy/facts/sections.ts';
+import { askDeployedHaproxy } from '../domain/haproxy/facts/deployed.ts';
+import { askSections, type Section } from '../domain/haproxy/facts/sections.ts';
+import { serverName } from '../domain/haproxy/names.ts';
+import { serviceLink } from '../domain/haproxy/services.ts';
 import { proxiesBefore, type Route, routesOf, wantedLink } from '../domain/routes/links.ts';
+import { brokerListeners, isClash } from '../domain/routes/listener-table.ts';
 import { askListeners, type Running, wantedListeners } from '../domain/routes/listeners.ts';
 import { haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
 import { configSettings } from '../domain/settings/rabbitmq/config.ts';
+import { pluginListeners, portOf } from '../domain/settings/rabbitmq/listeners.ts';
 import { hostsWithConf } from './emptied.ts';
 import type { PrefetchingGate } from './fitting-defaults.ts';
-import { portsInUse } from './ports-in-use.ts';
-import { servicesCutOff } from './services-reached.ts';
 
 /** Nothing has changed before the preflight, so an earlier answer is still right. */
 const askCurrent = { ...askListeners, fresh: false };
@@ -66,6 +69,53 @@ export const reachedByProxies: PrefetchingGate = {
     ];
   },
 };
+
+/** Why the proxies would lose a plugin of these brokers with their restarts. They change only after the brokers. */
+export async function servicesCutOff(
+  { query }: Pick<GateContext, 'query'>,
+  brokers: readonly HostView[],
+  proxies: readonly HostView[],
+): Promise<readonly string[]> {
+  const found = await query([...new Set(proxies)], askSections);
+  const reasons = brokers.flatMap((host) =>
+    [...found.values()].flat().map((section) => cutOff(section, host)),
+  );
+  return [...new Set(reasons.filter((reason) => reason !== undefined))];
+}
+
+function cutOff({ service, links }: Section, broker: HostView): string | undefined {
+  const link = links.get(serverName(broker.name));
+  if (link === undefined) return undefined;
+  const wanted = serviceLink(service, broker);
+  if (wanted === undefined || !pluginListeners(broker, service).tcp.flatMap(portOf).includes(link.port))
+    return `rabbitmq_${service} would no longer listen on port ${link.port}, which the proxies use. ${service === 'management' ? withoutPorts(service) : 'First run this with the new listener before the old one in rabbit_config_settings, then remove the old one'}`;
+  return wanted.proxyProtocol === link.proxyProtocol
+    ? undefined
+    : `${service}.proxy_protocol changes, and the proxies can't follow one broker at a time. ${withoutPorts(service)}`;
+}
+
+function withoutPorts(service: string): string {
+  return `First run this with the old value, and without haproxy_${service}_port and haproxy_${service}_tls_port; their clients are disconnected. Then set them and the new value`;
+}
+
+/** Why brokers could not open a port that the HAProxy on their host is about to release. The brokers restart before HAProxy changes. */
+export async function portsInUse(
+  context: Pick<GateContext, 'query' | 'group'>,
+  brokers: readonly HostView[],
+): Promise<readonly string[]> {
+  const deployed = await context.query(brokers, askDeployedHaproxy);
+  return brokers.flatMap((broker) => {
+    const { isRunning = false, fronts = [], addresses = [] } = deployed.get(broker.name) ?? {};
+    return (isRunning ? brokerListeners(broker, context) : []).flatMap((listener) =>
+      fronts
+        .filter(({ port }) => addresses.some((address) => isClash({ address, port }, listener)))
+        .map(
+          ({ port, variable }) =>
+            `${listener.owner} needs port ${port} of ${broker.name}, which HAProxy still uses for ${variable}. First change HAProxy, in a run with the broker's previous settings or with --role haproxy-build; then run site.ts with the new settings`,
+        ),
+    );
+  });
+}
 
 /** A change of the PROXY protocol or of TLS after which the clients of a running proxy can't connect. */
 function mismatch({ proxy, broker, link, wanted }: Route, now: Running | undefined): string | undefined {

@@ -29,8 +29,7 @@ import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts'
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { entitiesSettings, type Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
-import { lintUsers } from './lint.ts';
-import { lintQueues } from './lint-queues.ts';
+import { lintQueues, lintUsers } from './lint.ts';
 import { undeclaredPolicies, withMirroring } from './mirroring.ts';
 import { pluginsOff } from './plugins-off.ts';
 import { impossible, possibleEntities } from './possible.ts';

@@ -1,7 +1,8 @@
 import type { RoleHost } from '../../lib/index.ts';
+import { few } from '../domain/few.ts';
 import { combined, combinedIfMany } from '../domain/rabbitmq/entities/combined.ts';
 import { definitions, readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
-import type { Entity } from '../domain/rabbitmq/entities/entity.ts';
+import { type Entity, leftOut, lookupsOf } from '../domain/rabbitmq/entities/entity.ts';
 import {
   absentKinds,
   type Kinds,
@@ -12,11 +13,10 @@ import {
 import { permission } from '../domain/rabbitmq/entities/permission.ts';
 import type { IsTaken } from '../domain/rabbitmq/entities/taken-by-join.ts';
 import type { Entities } from '../domain/rabbitmq/facts/entities.ts';
-import { hasResource } from '../domain/resources.ts';
+import { hasResource, resourceNames } from '../domain/resources.ts';
 import type { Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import { featureFlags } from './feature-flags.ts';
-import { entitiesOfFile } from './files.ts';
 
 /** What a run adds to the variables. */
 export interface Circumstances {
@@ -61,6 +61,26 @@ export function wantedEntities(own: Vars, { isTaken }: Circumstances = {}): read
     definitions(path, entitiesOfFile(path, isManaged)),
   );
   return [...first, ...files, ...last];
+}
+
+/**
+ * The entities of a definitions file, without those that the inventory manages. Those get a warning if the cluster has other values
+ * than the file.
+ */
+function entitiesOfFile(path: string, isTaken: IsTaken): readonly Entity[] {
+  const all = readDefinitions(path);
+  const taken = new Set(all.filter((each) => resourceNames(each).some(isTaken)));
+  if (taken.size === 0) return all;
+  const warning = (state: Entities) => {
+    const titles = [...taken]
+      .filter((each) => each.refusal?.(state) || each.differences(state).length > 0)
+      .map(({ title }) => title);
+    return titles.length === 0 ? [] : [`the inventory takes precedence over ${path} for: ${few(titles)}`];
+  };
+  return [
+    ...all.filter((each) => !taken.has(each)),
+    { ...leftOut(path, warning), lookups: lookupsOf([...taken]) },
+  ];
 }
 
 /** Each entity in the variables, without those in files. */

@@ -16,13 +16,21 @@ import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { together } from '../domain/together.ts';
-import { recordAddresses } from './addresses.ts';
 import { sameAdministrator } from './administrator.ts';
 import { canConnect } from './connected.ts';
 import { limitFile } from './limit.ts';
 import { lintCluster } from './lint.ts';
 import { spreadRecord } from './record.ts';
-import { enablePlugins, hostNames, install, join, nameAndUsers, openPorts, start } from './steps.ts';
+import {
+  enablePlugins,
+  hostNames,
+  install,
+  join,
+  nameAndUsers,
+  openPorts,
+  recordAddresses,
+  start,
+} from './steps.ts';
 import { validate } from './validate.ts';
 
 export { withOptionalProxies } from '../domain/cluster-groups.ts';

@@ -83,3 +83,8 @@ for port in ${ports}; do
   }
 done`;
 }
+
+/** The type that a member can have. Ram nodes are a feature of Mnesia: with Khepri every node is a disc node. */
+export function possibleType(wanted: NodeType, founder: Snapshot): NodeType {
+  return founder.disk.khepri ? 'disc' : wanted;
+}

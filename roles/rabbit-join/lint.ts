@@ -1,11 +1,12 @@
 import type { Finding, LintContext, LintUse, RoleHost } from '../../lib/index.ts';
+import { endOfLife, type Lifetimes } from '../domain/end-of-life.ts';
+import { wantedBroker, wantedSeries } from '../domain/rabbitmq/install/source.ts';
+import { limitChanges } from '../domain/rabbitmq/rules/queue-keys.ts';
 import { clientTargets } from '../domain/settings/rabbitmq/client-targets.ts';
 import type { Vars } from '../domain/settings/rabbitmq/join.ts';
 import { partitionHandlingOf } from '../domain/settings/rabbitmq/partition-handling.ts';
-import { listedByLint } from '../domain/settings/release-defaults/review.ts';
+import { listedByLint, reviewDefaults } from '../domain/settings/release-defaults/review.ts';
 import { lintAccess } from './lint-access.ts';
-import { lintDefaults } from './lint-defaults.ts';
-import { lintVersion } from './lint-version.ts';
 
 type Use = LintUse<Vars>;
 
@@ -29,6 +30,35 @@ export function lintCluster(uses: readonly Use[], context: LintContext): readonl
       ]),
     ];
   });
+}
+
+/**
+ * The ends of community support, from https://www.rabbitmq.com/release-information. The newest series is left out, because there is
+ * none to upgrade to.
+ */
+const LIFETIMES: Lifetimes = {
+  program: 'RabbitMQ',
+  until: { '4.1': '2026-01', '4.2': '2026-07', '4.3': '2026-11' },
+  next: 'upgrade the brokers with upgrade-rolling.ts or blue-green.ts, unless you get fixes from a distribution or under a commercial licence',
+};
+
+/** Checks the version that the variables choose. That of the distribution's package is known only to the host. */
+function lintVersion(use: LintUse<Vars>, host: RoleHost<Vars>): readonly Finding[] {
+  const variable = host.vars.rabbit_version === undefined ? 'rabbit_source' : 'rabbit_version';
+  const wanted = wantedBroker(host, host.vars.rabbit_packages[0] ?? '');
+  const version = wanted?.version ?? wantedSeries(wanted);
+  return version === undefined ? [] : endOfLife(LIFETIMES, version, use.at(host.name, variable));
+}
+
+/** Lists the newest defaults that the inventory does not get. */
+function lintDefaults({ hosts, at }: LintUse<Vars>, context: LintContext): readonly Finding[] {
+  const { changes, off } = reviewDefaults(hosts, context, { ha_policy_inherit: limitChanges });
+  const spot = { ...at(hosts[0]?.name ?? '', 'rabbit_defaults'), hosts: hosts.map(({ name }) => name) };
+  return Object.entries({ 'defaults-old': changes, 'defaults-off': off }).flatMap(([rule, note]) =>
+    note
+      ? { ...spot, severity: 'hint', rule, what: note.title, why: note.lines.join('\n'), next: note.next }
+      : [],
+  );
 }
 
 function size(use: Use, first: RoleHost<Vars>, context: LintContext): readonly Finding[] {

@@ -1,4 +1,7 @@
 import { type Step, type StepBody, service } from '../../lib/index.ts';
+import { hasClusterAddress, networkOf } from '../domain/cluster-address/choose.ts';
+import { addressesRecorded } from '../domain/cluster-address/record.ts';
+import { findAddresses, wholeCluster } from '../domain/cluster-address/resolve.ts';
 import { brokerNeeds } from '../domain/firewall/broker.ts';
 import { protectionTasks } from '../domain/firewall/step.ts';
 import { servicePlugins } from '../domain/haproxy/services.ts';
@@ -42,11 +45,10 @@ import {
   refuseWithoutFounder,
   warnAboutUnavailable,
 } from './founding.ts';
-import { guestTasks } from './guest.ts';
+import { possibleType } from './join.ts';
 import { limitOf } from './limit.ts';
 import { member } from './membership.ts';
-import { possibleType } from './node-type.ts';
-import { brokerUser } from './user.ts';
+import { brokerUser, guestTasks } from './user.ts';
 
 export const openPorts: Step<Vars> = (context) => protectionTasks(context, brokerNeeds);
 
@@ -199,3 +201,15 @@ export const nameAndUsers = clusterStep<Vars>(
     ),
   },
 );
+
+/** Every broker records the addresses that were found on the hosts, for later runs in which a host is unreachable. */
+export const recordAddresses: Step<Vars> = async (context) => {
+  if (!context.playHosts.some(hasClusterAddress)) return () => [];
+  const hosts = wholeCluster(context, context.playHosts);
+  const found = await findAddresses(context, hosts);
+  const entries = hosts.flatMap((host) => {
+    const address = found.get(host.name);
+    return address === undefined ? [] : { host: host.name, address, network: networkOf(host) ?? '' };
+  });
+  return () => (entries.length === 0 ? [] : [addressesRecorded({ entries })]);
+};

@@ -1,4 +1,4 @@
-import { type Change, defineTask, lines, type Script, type Secret } from '../../lib/index.ts';
+import { type Change, defineTask, lines, type Script, type Secret, type Task } from '../../lib/index.ts';
 import { userEdits } from '../domain/rabbitmq/entities/user.ts';
 import { askBroker, type BrokerUser, type Live, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { hasPassword } from '../domain/rabbitmq/rules/password.ts';
@@ -7,6 +7,7 @@ import { recordPassword } from '../domain/rabbitmq/scripts/password-record.ts';
 import { liveOf } from '../domain/rabbitmq/tasks/running.ts';
 import { writer } from '../domain/rabbitmq/writer/writer.ts';
 import { resource } from '../domain/resources.ts';
+import type { Vars } from '../domain/settings/rabbitmq/join.ts';
 import { passwordRefusal } from './administrator.ts';
 
 export type BrokerUserWant =
@@ -75,4 +76,33 @@ function withoutPermission(
 ): readonly string[] {
   if (permissions === 'keep' && live.users?.some(({ name }) => name === user)) return [];
   return vhostsWithoutAll(live, user);
+}
+
+/** The maximum number of connections in the warning. */
+const MAX_LISTED = 5;
+
+/**
+ * Removes the user guest, unless clients are connected as guest: the broker closes all connections of a user that is
+ * deleted.
+ * @param connections null if they are unknown
+ */
+export function guestTasks(
+  own: Vars,
+  connections: readonly string[] | null,
+  warn: (text: string) => void,
+): readonly Task[] {
+  if (own.rabbit_guest !== 'remove' || own.rabbit_admin_user === 'guest') return [];
+  if (connections === null) {
+    warn(
+      'the user guest was not removed, because a member did not report its connections: run this again when all members answer',
+    );
+    return [];
+  }
+  if (connections.length === 0) return [brokerUser({ name: 'guest', state: 'absent' })];
+  const listed = connections.slice(0, MAX_LISTED).join(', ');
+  const rest = connections.length > MAX_LISTED ? ` and ${connections.length - MAX_LISTED} more` : '';
+  warn(
+    `the user guest was not removed, because that would close its connections: ${listed}${rest}; give these clients another user and run this again, or set rabbit_guest: keep`,
+  );
+  return [];
 }

@@ -1,8 +1,8 @@
-import { BACKEND, serverName } from '../domain/haproxy/names.ts';
+import { BACKEND, isServiceBackend, serverName } from '../domain/haproxy/names.ts';
 import { SOCKET } from '../domain/haproxy/paths.ts';
 import { splitBrainAdvice } from '../domain/keepalived/vip.ts';
 import { reachAgain } from '../domain/rabbitmq/states/explain.ts';
-import type { Problem } from './causes.ts';
+import { type Problem, withStep } from './causes.ts';
 import { isUp } from './losses.ts';
 import { drainedHosts } from './out-of-service.ts';
 import type { Seen } from './seen.ts';
@@ -79,4 +79,21 @@ export function pathProblems({ paths, fronts }: Seen): readonly Problem[] {
       ...(!fronts.has(host) && { brief: 'omitted' }),
     };
   });
+}
+
+/** One problem for each HAProxy frontend that accepts no more connections. */
+export function fullFrontends({ fronts }: Seen): readonly Problem[] {
+  return [...fronts].flatMap(([host, { full = [] }]) =>
+    full.map(({ frontend, limit }) =>
+      withStep(
+        `HAProxy of ${host} has reached its limit of ${limit} connections for ${frontend}, so new clients wait`,
+        `close connections, or raise ${settingOf(frontend)}`,
+      ),
+    ),
+  );
+}
+
+function settingOf(frontend: string): string {
+  if (frontend === BACKEND) return 'haproxy_maxconn';
+  return isServiceBackend(frontend) ? 'haproxy_service_maxconn' : "the frontend's maxconn";
 }

@@ -11,6 +11,7 @@ import {
   step,
   type Task,
 } from '../../../lib/index.ts';
+import { replacing } from '../../domain/formerly.ts';
 import { answersFact } from '../../domain/haproxy/facts/answers.ts';
 import { hasWorkingServer } from '../../domain/haproxy/facts/servers.ts';
 import { virtualAddresses } from '../../domain/keepalived/instances.ts';
@@ -18,9 +19,7 @@ import { awaitVips } from '../../domain/keepalived/vip.ts';
 import { endingConnections } from '../../domain/rolling/release.ts';
 import { CLUSTER_ROLE, PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 import { haproxySettings, managesHaproxy } from '../../domain/settings/haproxy.ts';
-import { forgetDrain } from '../support/drain-forgotten.ts';
-import { refuseInPlay } from '../support/leaving.ts';
-import { params } from './params.ts';
+import { forgetDrain, refuseInPlay } from '../support/leaving.ts';
 
 /** Stops a proxy after moving its virtual IPs to another proxy. For a play on the proxies that stay. */
 export const proxyLeave = defineOperation({
@@ -28,7 +27,19 @@ export const proxyLeave = defineOperation({
   ...CLUSTER_ROLE,
   description:
     'Moves the virtual IPs of a proxy to the remaining proxies, then stops HAProxy and Keepalived on that host.',
-  params,
+  params: {
+    type: 'object',
+    additionalProperties: false,
+    required: ['host'],
+    properties: replacing(['proxy_leave_'], {
+      host: {
+        type: 'string',
+        minLength: 1,
+        description:
+          'The proxy to remove, by its name in the inventory. The play must run on the remaining hosts only.',
+      },
+    }),
+  },
   validate: ({ host }, _hosts, { playHosts }) => refuseInPlay(playHosts, host),
   steps: ({ host }) => [
     step('move the virtual addresses away', async (context) => {

@@ -1,3 +1,4 @@
+import { readFileSync, renameSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import {
@@ -10,12 +11,13 @@ import {
   workingDirectory,
 } from '../../../lib/index.ts';
 import { failedError } from '../../domain/errors.ts';
+import { few } from '../../domain/few.ts';
 import { clusterOf } from '../../domain/rabbitmq/cluster-step.ts';
 import { printDefinitions } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
+import { readRestorable } from '../support/backup-reader.ts';
 import { backupsIn, saveBackup, tagOf } from '../support/backups.ts';
 import { sourceOf } from './source.ts';
-import { verifyBackup } from './verify.ts';
 
 /** Saves virtual hosts, users, permissions, policies, queues and so on in a new file on the controller. Changes no host. */
 export const rabbitBackup = defineOperation({
@@ -64,6 +66,27 @@ export const rabbitBackup = defineOperation({
     }),
   ],
 });
+
+/**
+ * Reads a new backup from the disk as restore.ts does. A file that fails is renamed, so that it does not hide earlier backups.
+ * @param path undefined in check mode, which verifies the document instead
+ * @throws PlayError `failed` if it can't be restored into an empty cluster
+ */
+function verifyBackup(path: string | undefined, document: string): void {
+  try {
+    const { missingExchanges } = readRestorable(path === undefined ? document : readFileSync(path, 'utf8'));
+    if (missingExchanges.length > 0)
+      throw new Error(`its bindings need exchanges that it lacks: ${few(missingExchanges)}`);
+  } catch (error) {
+    if (path !== undefined) renameSync(path, `${path}.rejected`);
+    throw new PlayError({
+      kind: 'failed',
+      what: `restore.ts could not restore the exported definitions${path ? `, so they are saved as ${path}.rejected` : ''}`,
+      why: messageOf(error),
+      next: 'correct or delete the named item on the broker, and run this again; earlier backups are unchanged',
+    });
+  }
+}
 
 const COUNTED = ['vhosts', 'users', 'policies', 'exchanges', 'queues', 'bindings'];
 

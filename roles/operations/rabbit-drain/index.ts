@@ -7,11 +7,22 @@ import {
   type Play,
   type RoleUse,
   type VarsOf,
+  type VarsSchema,
 } from '../../../lib/index.ts';
 import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
+import { proxyGroupParam } from '../support/proxy-group.ts';
 import { drainGates, mayReturn } from './gates.ts';
-import { params } from './params.ts';
 import { drainSteps, undrainSteps } from './steps.ts';
+
+const params = {
+  type: 'object',
+  additionalProperties: false,
+  required: ['node'],
+  properties: {
+    node: { type: 'string', minLength: 1, description: 'The broker or proxy, by its name in the inventory.' },
+    proxy_group: proxyGroupParam,
+  },
+} as const satisfies VarsSchema;
 
 type Params = VarsOf<typeof params>;
 

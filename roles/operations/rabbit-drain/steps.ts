@@ -21,9 +21,12 @@ import { bookkeeping, putBack, takeOut } from '../../domain/markers/out-of-servi
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
 import { askBroker, hasLostMembership } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { balanceSteps, noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
+import { memberFaults } from '../../domain/rabbitmq/rules/raft.ts';
 import { reactionOf } from '../../domain/rabbitmq/states/reactions.ts';
 import { readStates } from '../../domain/rabbitmq/states/read.ts';
 import type { BrokerState } from '../../domain/rabbitmq/states/state.ts';
+import { membersComplete, membersReady } from '../../domain/rabbitmq/tasks/members-complete.ts';
+import { membersRunning } from '../../domain/rabbitmq/tasks/members-running.ts';
 import {
   type Baseline,
   baselineForOperation,
@@ -47,8 +50,8 @@ import {
   returnToService,
 } from '../../domain/rolling/sequence.ts';
 import { managesHaproxy } from '../../domain/settings/haproxy.ts';
+import { policySettings } from '../../domain/settings/rabbitmq/policy.ts';
 import { handOver, isFaulty, withoutRecords } from './faulty.ts';
-import { repairMembers } from './members.ts';
 
 /** The first half of the rolling sequence. */
 export function drainSteps(proxyGroup: string): readonly Step<NoVars>[] {
@@ -96,6 +99,22 @@ export function undrainSteps(proxyGroup: string): readonly Step<NoVars>[] {
       return () => tasks;
     }),
     ...balanceSteps<NoVars>(false),
+  ];
+}
+
+/** With Khepri, a broker on a new data disk rejoins its cluster by itself, but not all of its Raft members start. */
+async function repairMembers(
+  host: HostView,
+  { query, check }: Pick<StepContext<unknown>, 'query' | 'check'>,
+): Promise<readonly Task[]> {
+  if (host.setting(policySettings, 'ha_policy_members') === 'keep') return [];
+  const health = (await query([host], askHealth)).get(host.name);
+  if (!health?.running) return [];
+  if (!memberFaults(health).some(({ node, fault }) => node === health.node && fault === 'stopped')) return [];
+  return [
+    membersRunning({}, { timeLimit: 1800 }),
+    membersComplete({}, { timeLimit: 1800 }),
+    ...(check ? [] : [membersReady(health.node)]),
   ];
 }
 

@@ -1,17 +1,43 @@
-import { defineOperation, PlayError, service, step } from '../../../lib/index.ts';
+import { defineOperation, defineTask, lines, PlayError, service, sh, step } from '../../../lib/index.ts';
 import { failedError } from '../../domain/errors.ts';
-import { askEvidence, type Evidence, refuseSilent } from '../../domain/rabbitmq/facts/evidence.ts';
+import {
+  askEvidence,
+  type Evidence,
+  FORGOTTEN_FOLDER,
+  refuseSilent,
+} from '../../domain/rabbitmq/facts/evidence.ts';
 import { askHealth, type Health, queueTitle } from '../../domain/rabbitmq/facts/health.ts';
 import { hostOfNode, isOnHost } from '../../domain/rabbitmq/facts/node-names.ts';
 import { lastStopped, membersOf, minorityOf } from '../../domain/rabbitmq/rules/blocked.ts';
 import { askForNewest } from '../../domain/rabbitmq/rules/waiting.ts';
-import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
+import { BROKER_SERVICE, underLock } from '../../domain/rabbitmq/scripts/commands.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
-import { forgotten } from '../../domain/rabbitmq/tasks/forgotten.ts';
+import { forgotten, type NodeWant } from '../../domain/rabbitmq/tasks/forgotten.ts';
 import { withoutMembers } from '../../domain/rabbitmq/tasks/without-members.ts';
+import { writer } from '../../domain/rabbitmq/writer/writer.ts';
 import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
-import { forgottenOffline } from './offline.ts';
 import { params } from './params.ts';
+
+/** Removes a node from the cluster on the disk of a stopped node, which can then start first. The others follow. */
+const forgottenOffline = defineTask<NodeWant, Evidence>({
+  name: 'rabbit-forgotten-offline',
+  title: ({ node }) => `forget ${node}, offline`,
+  fact: () => askEvidence,
+  diff: ({ members }, { node }) =>
+    members.includes(node) ? [{ what: 'membership', from: node, to: 'none' }] : [],
+  apply: ({ node }) =>
+    lines(
+      underLock,
+      sh`if ! output=$(${writer.forget(node, { offline: true })} 2>&1); then
+  case $output in
+    *not_a_cluster_node* | *'not in the cluster'*) ;;
+    *) printf '%s\n' "$output" >&2; exit 1 ;;
+  esac
+fi`,
+      sh`mkdir -p ${FORGOTTEN_FOLDER}`,
+      sh`: >${`${FORGOTTEN_FOLDER}/${node}`}`,
+    ),
+});
 
 /** Makes the remaining nodes forget a lost node. */
 export const rabbitForget = defineOperation({

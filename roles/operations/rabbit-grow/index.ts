@@ -1,5 +1,6 @@
 import {
   defineOperation,
+  type Gate,
   type NoVars,
   type StepContext,
   step,
@@ -7,26 +8,49 @@ import {
   until,
 } from '../../../lib/index.ts';
 import { failedError } from '../../domain/errors.ts';
+import { replacing } from '../../domain/formerly.ts';
 import { growthScript, parseGrowth, synchronised } from '../../domain/rabbitmq/facts/growth.ts';
 import type { Health } from '../../domain/rabbitmq/facts/health.ts';
-import { healthOf } from '../../domain/rabbitmq/gates/cluster.ts';
+import { askBroker } from '../../domain/rabbitmq/facts/snapshot.ts';
+import { healthOf, obstacles } from '../../domain/rabbitmq/gates/cluster.ts';
+import { noDrainedPlayHosts } from '../../domain/rabbitmq/gates/drained.ts';
 import { getsFirstLeader } from '../../domain/rabbitmq/leaders/balance.ts';
 import { balanceSteps, noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
 import { afterJoining } from '../../domain/rabbitmq/rules/queue-members.ts';
 import { type MembersWant, membersComplete } from '../../domain/rabbitmq/tasks/members-complete.ts';
-import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
+import { CLUSTER_ROLE, PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 import { warnAboutOthers } from '../../domain/settings/haproxy.ts';
-import { params } from './params.ts';
 
 export { inventoryPlay } from '../../../lib/index.ts';
-export { readyToGrow } from './gates.ts';
 
 /** Adds queue replicas to a new cluster member. */
 export const rabbitGrow = defineOperation({
   name: 'rabbit-grow',
   ...CLUSTER_ROLE,
   description: 'Adds queue replicas to a new broker, and waits until they are synchronized.',
-  params,
+  params: {
+    type: 'object',
+    additionalProperties: false,
+    required: ['node'],
+    properties: replacing(['rabbit_grow_'], {
+      node: {
+        type: 'string',
+        minLength: 1,
+        description: 'The new broker, by its name in the inventory.',
+      },
+      within: {
+        type: 'integer',
+        minimum: 1,
+        default: 900,
+        description: 'Seconds to wait until the new replicas are synchronized.',
+      },
+      rebalance: {
+        type: 'boolean',
+        default: true,
+        description: 'Rebalance the queue leaders if the new node leads no queue.',
+      },
+    }),
+  },
   validate({ node }, _hosts, { playHosts }) {
     if (!playHosts.some(({ name }) => name === node)) {
       throw new Error(`node is ${node}, which is not a host of this play`);
@@ -81,4 +105,24 @@ function waitForAll(node: string, within: number): Task {
     every: 2,
     next: `check the listed queues, then run it again with more time: -e within=${within * 4}`,
   });
+}
+
+/**
+ * A gate that checks the cluster's health before a host joins. The new host itself is ignored: a killed run may have
+ * left it half joined.
+ */
+export function readyToGrow(host: string): Gate {
+  return {
+    name: `the cluster is healthy before ${host} joins`,
+    allow: PARTIAL_CLUSTER,
+    at: ['before'],
+    async check(context) {
+      const drained = await noDrainedPlayHosts.check(context);
+      if (drained.length > 0) return drained;
+      const newNode = (await context.query([{ name: host }], askBroker)).get(host);
+      if (newNode === undefined) return [`${host} can't be reached`];
+      const playHosts = context.playHosts.filter(({ name }) => name !== host);
+      return obstacles({ query: context.query, playHosts }, 'scale-out', [newNode.node]);
+    },
+  };
 }

@@ -25,13 +25,11 @@ import { withoutMembers } from '../../domain/rabbitmq/tasks/without-members.ts';
 import { notTheLastServer } from '../../domain/rolling/brokers/last-server.ts';
 import { CLUSTER_ROLE, selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { warnAboutOthers } from '../../domain/settings/haproxy.ts';
-import { forgetDrain } from '../support/drain-forgotten.ts';
-import { refuseInPlay } from '../support/leaving.ts';
+import { forgetDrain, refuseInPlay } from '../support/leaving.ts';
 import { leavesDeadLetters, readLeavingNode } from './gates.ts';
 import { isOurs, type LeavingNode } from './leaver.ts';
 import { membersKept } from './members-kept.ts';
 import { appStopped, reset } from './membership.ts';
-import { params } from './params.ts';
 import { reasonsAgainst, transientQueueWarnings } from './reasons.ts';
 import { stay } from './stay.ts';
 
@@ -64,7 +62,31 @@ export const rabbitLeave = defineOperation({
   name: 'rabbit-leave',
   ...CLUSTER_ROLE,
   description: 'Removes a running or dead broker from its cluster.',
-  params,
+  params: {
+    type: 'object',
+    additionalProperties: false,
+    required: ['node'],
+    properties: {
+      node: {
+        type: 'string',
+        minLength: 1,
+        replaces: ['rabbit_leave_host'],
+        description:
+          'The host to remove, by its name in the inventory. The play must run on the remaining hosts only.',
+      },
+      lose: {
+        type: 'array',
+        items: { type: 'string' },
+        default: [],
+        description: 'Queues that exist only on the broker being removed, and that you agree to lose.',
+      },
+      proxy_group: {
+        type: 'string',
+        default: 'proxies',
+        description: 'The inventory group of the proxies.',
+      },
+    },
+  },
   gates: ({ node, proxy_group }) => [
     restartable(node),
     notTheLastServer(node, proxy_group),

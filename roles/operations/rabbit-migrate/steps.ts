@@ -6,11 +6,13 @@ import {
   type Step,
   type StepContext,
   step,
+  type Task,
   type VarsOf,
 } from '../../../lib/index.ts';
 import { failedError } from '../../domain/errors.ts';
 import { few } from '../../domain/few.ts';
 import { answerOf, answersOf } from '../../domain/migration/answer.ts';
+import { brokerJob } from '../../domain/migration/move/job.ts';
 import { shovelReady } from '../../domain/migration/move/messages.ts';
 import { relaxedChecks } from '../../domain/migration/move/relaxed-checks.ts';
 import { ownedPolicies } from '../../domain/migration/progress/owned-policies.ts';
@@ -21,7 +23,6 @@ import { keptDefaultTypes } from '../../domain/migration/report/default-type.ts'
 import { showReport } from '../../domain/migration/report/gate.ts';
 import { clusterOf } from '../../domain/rabbitmq/cluster-step.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
-import { convert, resume } from './convert.ts';
 import type { params } from './params.ts';
 import { type Conversion, conversionsOf } from './plan.ts';
 import { showResult } from './result.ts';
@@ -62,6 +63,35 @@ export const finishEarlier = ({ open }: Params): Step<NoVars> =>
     const tasks = vhosts.flatMap(({ vhost }) => resume(progress?.startedAt ?? '', vhost, open));
     return ({ name }) => (name === actor ? [shovelReady(), ...tasks] : []);
   });
+
+/**
+ * Closes the virtual host, replaces its queues and opens it again. The broker finishes this even if the run is killed.
+ * @param id names the migration, for its counts
+ */
+function convert(id: string, conversion: Conversion): readonly Task[] {
+  const { vhost, queues, policies, classicByDefault } = conversion;
+  const data = { id, vhost, plan: JSON.stringify({ queues, policies, classicByDefault }), onlyOpen: false };
+  return brokerJob({
+    title: `migrate the virtual host ${vhost}`,
+    start: 'convert:start',
+    data,
+    next: CONTINUE_IN_PLACE,
+  });
+}
+
+/**
+ * Continues with the plan in the record of the virtual host.
+ * @param onlyOpen declares the missing queues, opens it, and then moves its messages back, so that consumers can make room for them
+ */
+function resume(id: string, vhost: string, onlyOpen: boolean): readonly Task[] {
+  return brokerJob({
+    title: `${onlyOpen ? 'open' : 'finish'} the virtual host ${vhost}`,
+    start: 'convert:start',
+    data: { id, vhost, onlyOpen },
+    next: onlyOpen ? 'remove the cause and run this again; the messages wait meanwhile' : CONTINUE_IN_PLACE,
+    interrupts: onlyOpen,
+  });
+}
 
 /** Shows what the migration means, and plans it. */
 export const report = ({ vhost, accept, classic }: Params): Step<NoVars> =>

@@ -1,9 +1,14 @@
 import { createHash } from 'node:crypto';
 import {
   action,
+  type Change,
+  defineFact,
   defineHandoff,
+  type Fact,
   type HostView,
   type NoVars,
+  type Pending,
+  packageUpgrade,
   reboot,
   type Step,
   type StepContext,
@@ -22,7 +27,6 @@ import { hasSubstitute, isOnlyProxy } from '../../domain/rolling/brokers/proxies
 import { leaveService, type Phases, returnToService } from '../../domain/rolling/sequence.ts';
 import { factOf } from '../../domain/shared-settings/model.ts';
 import { askIsDone, broker, cycleRecord, haproxy } from './components.ts';
-import { askRebootReasons, askUpdates, systemUpdates } from './needs.ts';
 import type { params } from './params.ts';
 
 /** What a run does with each host. */
@@ -47,6 +51,31 @@ const cycles = defineHandoff<ReadonlyMap<string, PlannedCycle>>({
   from: 'the operation rabbit-reboot',
   scope: 'play',
 });
+
+/** A new version of these must take the way of upgrade-rolling.ts. */
+const OF_THE_BROKER = ['rabbitmq-server*', 'erlang*', 'esl-erlang*'];
+
+/** Installs the system's updates. */
+function systemUpdates(): Task {
+  return packageUpgrade({ except: OF_THE_BROKER });
+}
+
+/** What a task would change now. @param pending the earlier tasks that check mode did not apply */
+function changesOf(task: Task, pending: readonly Pending[] = []): Fact<readonly Change[]> {
+  return defineFact({
+    name: task.title,
+    fresh: true,
+    timeLimit: 600,
+    script: task.probe.script,
+    parse: (reply) => task.assess(reply, pending).changes,
+  });
+}
+
+/** By the package lists that the host has. */
+const askUpdates = () => changesOf(systemUpdates());
+
+/** Why the task `reboot` would restart the host. */
+const askRebootReasons = (pending: readonly Pending[]) => changesOf(reboot(), pending);
 
 /** The steps for one host at a time. A host that needs nothing stays in service. */
 export function rebootSteps(job: Job): readonly Step<NoVars>[] {

@@ -1,20 +1,46 @@
-import { defineOperation, step } from '../../../lib/index.ts';
-import { bookkeeping, putBack, takeOut } from '../../domain/markers/out-of-service.ts';
+import { defineFact, defineOperation, type StepContext, sh, step } from '../../../lib/index.ts';
+import { replacing } from '../../domain/formerly.ts';
+import { bookkeeping, OUT_FOLDER, putBack, recordOf, takeOut } from '../../domain/markers/out-of-service.ts';
 import { noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
 import { whileDown } from '../../domain/rolling/brokers/components.ts';
 import { rollingStep } from '../../domain/rolling/brokers/operation-step.ts';
 import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
-import { params } from './params.ts';
-import { rolled, rolledHosts } from './progress.ts';
+import { proxyGroupParam } from '../support/proxy-group.ts';
 
 export { type Roll, rollOver } from '../../domain/rolling/brokers/operation-plays.ts';
+
+/** The record on a host that it is done in the current rolling restart, which may take several runs. */
+const rolled = recordOf('rolled', 'record of the rolling restart');
+
+/** Records expire after a day (1440 minutes): a later run restarts all hosts again. */
+const askRolled = defineFact<boolean>({
+  name: 'record of an unfinished rolling restart',
+  fresh: true,
+  script: sh`find ${`${OUT_FOLDER}/rolled`} -mmin -1440 2>/dev/null`,
+  parse: ({ stdout }) => stdout.trim() !== '',
+});
+
+/** Hosts that are done in an unfinished rolling restart. */
+async function rolledHosts<V>(
+  { query }: Pick<StepContext<V>, 'query'>,
+  hosts: readonly { readonly name: string }[],
+): Promise<ReadonlySet<string>> {
+  const answers = await query(hosts, askRolled);
+  return new Set([...answers].flatMap(([name, was]) => (was ? [name] : [])));
+}
 
 /** Drains and restarts one broker at a time. For a play with `serial: 1`, see {@link rollOver}. */
 export const rabbitRestart = defineOperation({
   name: 'rabbit-restart',
   ...CLUSTER_ROLE,
   description: 'Restarts brokers one at a time, draining each one first.',
-  params,
+  params: {
+    type: 'object',
+    additionalProperties: false,
+    properties: replacing(['rabbit_restart_', 'restart_'], {
+      proxy_group: proxyGroupParam,
+    }),
+  },
   steps: ({ proxy_group }) => [
     step('look for an interrupted run', async (context) => {
       const done = await rolledHosts(context, context.hosts);

@@ -1,28 +1,36 @@
 import {
+  action,
   check,
   defineOperation,
+  type HostView,
   type NoVars,
   PlayError,
   type Step,
   type StepBody,
+  type StepContext,
   sh,
   step,
+  type Task,
 } from '../../../lib/index.ts';
 import { failedError } from '../../domain/errors.ts';
 import { few } from '../../domain/few.ts';
+import { bookkeeping } from '../../domain/markers/out-of-service.ts';
 import { clusterOf, runningMembers } from '../../domain/rabbitmq/cluster-step.ts';
 import { definitions } from '../../domain/rabbitmq/entities/definitions.ts';
 import { askEntities, type Entity, entityTask } from '../../domain/rabbitmq/entities/entity.ts';
+import { entityName } from '../../domain/rabbitmq/entities/entity-name.ts';
+import type { Entities } from '../../domain/rabbitmq/facts/entities.ts';
 import { completeCluster } from '../../domain/rabbitmq/gates/one-cluster.ts';
+import { recordPassword } from '../../domain/rabbitmq/scripts/password-record.ts';
 import { BEFORE_RESTORE, definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
+import { hasResource } from '../../domain/resources.ts';
 import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
+import { joinSettings } from '../../domain/settings/rabbitmq/join.ts';
 import { readRestorable } from '../support/backup-reader.ts';
 import { adaptDefinitions, askRuntime } from './adapt.ts';
-import { recordAdministrator } from './administrator.ts';
 import { readBackup } from './backup.ts';
 import { clusterIdOf, compare, describe, otherCluster } from './lost.ts';
 import { refuseLacking } from './needs.ts';
-import { params } from './params.ts';
 import { onController, onHosts } from './source.ts';
 
 /** Restores virtual hosts, users, permissions, policies, queues and so on from saved definitions. */
@@ -30,7 +38,33 @@ export const rabbitRestore = defineOperation({
   name: 'rabbit-restore',
   ...CLUSTER_ROLE,
   description: 'Restores missing users, queues and other definitions from a manual or automatic backup.',
-  params,
+  params: {
+    type: 'object',
+    additionalProperties: false,
+    properties: {
+      from: {
+        type: 'string',
+        minLength: 1,
+        description: 'A backup file on the controller, or a directory whose newest backup is restored.',
+      },
+      file: {
+        type: 'string',
+        pattern: '^[^/]+$|^/.+',
+        description:
+          'The backup to restore: a file name in `/var/lib/ts-play/rabbitmq/definitions`, or a path on a host. If `from` is set, give a file name in the `from` directory. Default: the newest.',
+      },
+      changed: {
+        type: 'boolean',
+        default: false,
+        description: 'Also restore objects that exist with different values, such as passwords and policies.',
+      },
+      other_cluster: {
+        type: 'boolean',
+        default: false,
+        description: 'Accept definitions of another cluster, for example after all brokers were built again.',
+      },
+    },
+  },
   gates: () => completeCluster,
   validate({ from, file }, _hosts, { designOnly }) {
     if (from !== undefined && !designOnly) readBackup(from, file);
@@ -89,6 +123,32 @@ export const rabbitRestore = defineOperation({
     }),
   ],
 });
+
+interface Restore {
+  /** The acting host. */
+  readonly host: HostView;
+  /** The hosts whose brokers run. */
+  readonly members: readonly string[];
+  readonly restored: readonly Entity[];
+  readonly state: Entities;
+}
+
+/** If a restore sets the administrator's password: warns, and records that ts-play has set it, so that site.ts may change it. */
+function recordAdministrator(
+  { warn }: Pick<StepContext<unknown>, 'warn'>,
+  { host, members, restored, state }: Restore,
+): readonly Task[] {
+  const name = host.setting(joinSettings, 'rabbit_admin_user');
+  const changes =
+    restored.find((each) => hasResource(each, entityName('user', name)))?.differences(state) ?? [];
+  if (!changes.some(({ what }) => what === 'user' || what === 'password')) return [];
+  warn(
+    `the administrator ${name} gets the password from the restored file. If rabbit_admin_password has changed since then, run ts-play site.ts to set the current password again`,
+  );
+  return members.map((on) =>
+    bookkeeping(action({ title: `record the password of ${name}`, run: recordPassword(name) }, { on })),
+  );
+}
 
 /** A plain import puts all queues on one broker, and classic queues cannot be moved afterwards. */
 function withSpreadQueues(entity: Entity): Entity {

@@ -1,5 +1,6 @@
 import { defineHandoff, defineOperation, type Gate, step, type Task, until } from '../../../lib/index.ts';
 import { failedError } from '../../domain/errors.ts';
+import { replacing } from '../../domain/formerly.ts';
 import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
 import { disksMounted } from '../../domain/rabbitmq/location/mounts.ts';
 import {
@@ -18,7 +19,6 @@ import { stateRefusals } from '../../domain/rabbitmq/states/refusals.ts';
 import { brokerStopped } from '../../domain/rabbitmq/tasks/broker-stopped.ts';
 import { CLUSTER_ROLE, PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 import { blockedError } from './advice.ts';
-import { params } from './params.ts';
 import { stopStaleSide } from './rejoin.ts';
 import { brokerStarting, runs } from './start.ts';
 import { bootForced, forcedMinority, mayForce, nodesNamed } from './without.ts';
@@ -49,7 +49,35 @@ export const rabbitStart = defineOperation({
   name: 'rabbit-start',
   ...CLUSTER_ROLE,
   description: 'Starts all nodes of a stopped cluster at the same time.',
-  params,
+  params: {
+    type: 'object',
+    additionalProperties: false,
+    properties: {
+      rejoin: {
+        type: 'string',
+        description:
+          'The hosts on the minority side of a partition, separated by commas. ts-play moves their messages to the majority side, and then restarts the brokers on these hosts.',
+      },
+      without: {
+        type: 'string',
+        description:
+          'The missing hosts that the brokers wait for or need for a majority, separated by commas. The cluster starts without them, and loses the changes that only these hosts have. Not possible with Khepri.',
+      },
+      newest: {
+        type: 'string',
+        description:
+          'With `without`: the available host whose broker ran last. Required only if the disks do not tell.',
+      },
+      ...replacing(['rabbit_start_', 'start_'], {
+        within: {
+          type: 'integer',
+          minimum: 1,
+          default: 330,
+          description: 'Seconds to wait until the nodes have found each other and started.',
+        },
+      }),
+    },
+  },
   gates: () => [disksMounted, joined],
   steps: ({ within, rejoin, without, newest }) => [
     step('stop the stale side of a partition', (context) => stopStaleSide(context, rejoin)),

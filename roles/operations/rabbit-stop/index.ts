@@ -8,6 +8,7 @@ import {
   type StepContext,
   step,
 } from '../../../lib/index.ts';
+import { replacing } from '../../domain/formerly.ts';
 import { bookkeeping } from '../../domain/markers/out-of-service.ts';
 import { keepsRetries } from '../../domain/rabbitmq/dead-letters/gate.ts';
 import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
@@ -16,18 +17,29 @@ import { runningHosts } from '../../domain/rabbitmq/gates/cluster.ts';
 import { restartable } from '../../domain/rabbitmq/gates/unpackaged.ts';
 import { readStates } from '../../domain/rabbitmq/states/read.ts';
 import { stateRefusals } from '../../domain/rabbitmq/states/refusals.ts';
+import { STOP_RECORD } from '../../domain/rabbitmq/states/start-conditions.ts';
 import { brokerStopped } from '../../domain/rabbitmq/tasks/broker-stopped.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { CLUSTER_ROLE, PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 import { type Placed, stopOrder } from './order.ts';
-import { params } from './params.ts';
 
 /** Stops a whole cluster, one node at a time, and records the order. */
 export const rabbitStop = defineOperation({
   name: 'rabbit-stop',
   ...CLUSTER_ROLE,
   description: 'Stops a whole cluster, one node at a time, and records the order.',
-  params,
+  params: {
+    type: 'object',
+    additionalProperties: false,
+    properties: replacing(['rabbit_stop_', 'stop_'], {
+      record: {
+        type: 'string',
+        pattern: '^/.+',
+        default: STOP_RECORD,
+        description: 'The file on each host that records the stop order.',
+      },
+    }),
+  },
   gates: () => [restartable(), keepsRetries],
   steps: ({ record }) => [
     step('record the order', async (context) => {

@@ -6,14 +6,15 @@ import {
   step,
   type Task,
 } from '../../../lib/index.ts';
+import { replacing } from '../../domain/formerly.ts';
 import { runningHosts } from '../../domain/rabbitmq/gates/cluster.ts';
 import { askPin, seriesPin } from '../../domain/rabbitmq/install/series-pin.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { whileDown } from '../../domain/rolling/brokers/components.ts';
 import { rollingStep } from '../../domain/rolling/brokers/operation-step.ts';
 import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
+import { proxyGroupParam } from '../support/proxy-group.ts';
 import { warnOfErlangUpdate } from './erlang-update.ts';
-import { params } from './params.ts';
 import { type Target, targetsOf } from './target.ts';
 
 export { onlyErlang } from './erlang-update.ts';
@@ -34,7 +35,27 @@ export const rabbitUpgrade = defineOperation({
   name: 'rabbit-upgrade',
   ...CLUSTER_ROLE,
   description: 'Upgrades brokers one at a time, draining each one first.',
-  params,
+  params: {
+    type: 'object',
+    additionalProperties: false,
+    properties: replacing(['rabbit_upgrade_', 'upgrade_'], {
+      version: {
+        type: 'string',
+        pattern: '^[0-9A-Za-z.:+~-]+$',
+        description:
+          "The version to upgrade to: a RabbitMQ version or a full package version. Default: the newest that the inventory allows in the host's package lists.",
+      },
+      packages: {
+        type: 'array',
+        items: { type: 'string' },
+        minItems: 1,
+        default: ['rabbitmq-server'],
+        description:
+          'The packages to upgrade. List RabbitMQ first. The other packages, such as Erlang, get their newest version.',
+      },
+      proxy_group: proxyGroupParam,
+    }),
+  },
   steps({ packages, version, proxy_group }) {
     // Depends on the installed version, so that a new run continues an interrupted one.
     const due = (context: StepContext<NoVars>) => targetsOf(context, packages, version);

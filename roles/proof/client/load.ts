@@ -1,8 +1,8 @@
+import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Opened } from './connection.ts';
 import { Consumer } from './consumer.ts';
 import { type Figures, figuresOf } from './figures.ts';
-import { watchFront } from './front.ts';
 import { Placement } from './placement.ts';
 import { Publisher } from './publisher.ts';
 import {
@@ -80,6 +80,28 @@ export async function startLoad(spec: ClientSpec, onEvent?: (event: ClientEvent)
       return { ...figuresOf(spec, events, to), ...(brokers !== undefined && { brokers }) };
     },
   };
+}
+
+/** Milliseconds between two connection attempts, and the timeout of each. */
+const INTERVAL = 200;
+const TIMEOUT = 1000;
+
+/** Connects to a port again and again, and records whether it answered. @returns a function that stops this */
+function watchFront(
+  { hostname, port }: { readonly hostname: string; readonly port: number },
+  record: (event: readonly ['front', number, boolean]) => void,
+): () => void {
+  const timer = setInterval(() => {
+    const socket = connect({ host: hostname, port, timeout: TIMEOUT });
+    const end = (answered: boolean) => {
+      socket.destroy();
+      record(['front', Date.now(), answered]);
+    };
+    socket.once('connect', () => end(true));
+    socket.once('timeout', () => end(false));
+    socket.once('error', () => end(false));
+  }, INTERVAL);
+  return () => clearInterval(timer);
 }
 
 function publishersOf({ publishers }: ClientSpec, queue: QueueSpec): readonly string[] {

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { action, directory, secret, sh, until } from '../../../lib/index.ts';
+import { bookkeeping } from '../../domain/markers/out-of-service.ts';
 import { readStates } from '../../domain/rabbitmq/states/read.ts';
 import { stateRefusals } from '../../domain/rabbitmq/states/refusals.ts';
 import { writer } from '../../domain/rabbitmq/writer/writer.ts';
@@ -8,7 +9,6 @@ import type { ClusterState } from '../cluster-state.ts';
 import { undoFaults, watch } from '../fault.ts';
 import { CONTROL_VHOST } from '../queues.ts';
 import { CLIENT, entering, labOf } from '../site.ts';
-import { auxiliary } from './auxiliary.ts';
 import { waitForRecovery } from './recovery.ts';
 import { type Context, type Run, type RunStep, runningBroker } from './run.ts';
 import { markRun } from './unstarted.ts';
@@ -31,7 +31,7 @@ export const cleanUp: RunStep = ({ work, hosts }) =>
     ...hosts.map(({ name }) =>
       action({ title: 'end the faults of an earlier run', run: undoFaults }, { on: name }),
     ),
-  ].map(auxiliary);
+  ].map(bookkeeping);
 
 /** Waits for a healthy cluster, then starts the clients and the recording of the virtual address. */
 export const begin: RunStep = async (run, context) => {
@@ -57,7 +57,7 @@ export const begin: RunStep = async (run, context) => {
   const input = secret(JSON.stringify(spec));
   const lab = labOf(run.hosts);
   return [
-    auxiliary(directory({ path: work })),
+    bookkeeping(directory({ path: work })),
     ...(scenario.name === 'control' && first !== undefined
       ? [
           action(
@@ -67,7 +67,7 @@ export const begin: RunStep = async (run, context) => {
         ]
       : []),
     ...proxies.map(({ name }) =>
-      auxiliary(
+      bookkeeping(
         action({ title: `record the holder of ${front.vip}`, run: watch(front.vip, atMost) }, { on: name }),
       ),
     ),

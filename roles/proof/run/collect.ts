@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { action, file, PlayError, sh } from '../../../lib/index.ts';
+import { bookkeeping } from '../../domain/markers/out-of-service.ts';
 import { writer } from '../../domain/rabbitmq/writer/writer.ts';
 import { hasFastFailover } from '../../domain/settings/failover.ts';
 import type { Figures } from '../client/figures.ts';
@@ -9,7 +10,6 @@ import { limitsOf } from '../ledger/limits.ts';
 import type { FaultRecord, RunRecord, Settled } from '../ledger/record.ts';
 import { vipFigures } from '../ledger/vip.ts';
 import { CONTROL_VHOST } from '../queues.ts';
-import { auxiliary } from './auxiliary.ts';
 import { type RunStep, runningBroker } from './run.ts';
 
 /** Writes the record of the run from the files of clients and hosts, then cleans up the hosts. */
@@ -83,10 +83,10 @@ export const collect: RunStep = async (run, context) => {
   };
   const first = runningBroker(state, brokers);
   return [
-    auxiliary(file({ path: `${work}.json`, content: `${JSON.stringify(record)}\n` })),
+    bookkeeping(file({ path: `${work}.json`, content: `${JSON.stringify(record)}\n` })),
     ...hosts
       .filter(({ name }) => notes.has(name))
-      .map(({ name }) => auxiliary(action({ title: 'clean up', run: undoFaults }, { on: name }))),
+      .map(({ name }) => bookkeeping(action({ title: 'clean up', run: undoFaults }, { on: name }))),
     ...(scenario.name === 'control' && first !== undefined
       ? [
           action(

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { action, file, sh } from '../../../lib/index.ts';
+import { bookkeeping } from '../../domain/markers/out-of-service.ts';
 import { inject } from '../fault.ts';
-import { auxiliary } from './auxiliary.ts';
 import { playbook } from './playbook.ts';
 import type { RunStep } from './run.ts';
 
@@ -11,7 +11,7 @@ export const injectFaults: RunStep = async (run) => {
   const playbooks = scenario.playbooks?.(own) ?? [];
   const faults = scenario.faults?.(await run.state(), own) ?? [];
   return [
-    auxiliary(
+    bookkeeping(
       file({
         path: join(work, 'faults.json'),
         content: JSON.stringify(faults.map(({ on, what }) => ({ on, what }))),

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { action, file, sh, type Task } from '../../../lib/index.ts';
+import { bookkeeping } from '../../domain/markers/out-of-service.ts';
 import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
 import { LOST_AFTER } from '../client/spec.ts';
 import { type ClusterState, staleHosts, stuckLeaders } from '../cluster-state.ts';
 import type { Settled } from '../ledger/record.ts';
 import { CLIENT } from '../site.ts';
-import { auxiliary } from './auxiliary.ts';
 import { playbook } from './playbook.ts';
 import { waitForRecovery } from './recovery.ts';
 import type { Context, Run, RunStep } from './run.ts';
@@ -62,14 +62,14 @@ export const settle = [0, ...REPAIRS.map((_, turn) => turn + 1)].map(
         // The clients must run for longer than they may wait.
         const steady = STEADY_SECONDS + (run.scenario.maxWaitAfter ?? 0);
         return [
-          auxiliary(file({ path: join(work, SETTLED), content: JSON.stringify(settled) })),
+          bookkeeping(file({ path: join(work, SETTLED), content: JSON.stringify(settled) })),
           action({ title: `continue for ${steady} s`, run: sh`sleep ${steady}` }),
         ];
       }
       const helped = `${reasons.join('; ')}: ${repair.done}`;
       context.warn(`${run.name}: the cluster did not recover by itself: ${helped}`);
       const note = { path: join(work, helpedFile(turn)), content: JSON.stringify(helped) };
-      return [auxiliary(file(note)), ...repair.tasks];
+      return [bookkeeping(file(note)), ...repair.tasks];
     },
 );
 

@@ -1,6 +1,5 @@
-import { defineFact, type Reply, sh } from '../../../lib/index.ts';
+import { defineFact, type Reply, type Script, sh } from '../../../lib/index.ts';
 import { OLD_WORKER_DROP_IN, USERS } from '../../domain/haproxy/paths.ts';
-import { listConfigs } from './config-files.ts';
 import { showHaproxy, showKeepalived } from './shown.ts';
 
 /** A running HAProxy or Keepalived. */
@@ -29,6 +28,15 @@ export interface Fronts {
   /** The addresses of names in haproxy.cfg, as the host resolves them. */
   readonly resolved: ReadonlyMap<string, readonly string[]>;
 }
+
+/**
+ * Prints the configuration files of the process whose folder in /proc is `$p`, one on a line. HAProxy can have several files and
+ * folders. Of a folder it reads all `*.cfg`, in the order of their names.
+ */
+export const listConfigs: Script = sh`tr '\0' '\n' <"$p/cmdline" | sed -n '/^\(-f\|--use-file\)$/{n;p;}' | while read -r f; do
+    case $f in /*) ;; *) f=$(readlink "$p/cwd")/$f ;; esac
+    if [ -d "$f" ]; then LC_ALL=C ls "\${f%/}"/*.cfg 2>/dev/null; else echo "$f"; fi
+  done`;
 
 export const askFronts = defineFact<Fronts>({
   name: 'running HAProxy and Keepalived',

@@ -1,9 +1,9 @@
+import { BACKEND } from '../../domain/haproxy/names.ts';
 import { parseSections, type Section, type ServerLine, serversIn } from '../../domain/haproxy/parse.ts';
 import { haproxyVars } from '../../domain/settings/haproxy.ts';
 import { frontVars, statsVars } from './binds.ts';
-import { extraConfig } from './extra-config.ts';
-import { brokerPair } from './sections.ts';
 import { serverVars } from './servers.ts';
+import { HIDDEN } from './shown.ts';
 import { fits } from './values.ts';
 
 /** A configuration of others in the terms of ts-play. */
@@ -74,6 +74,71 @@ export function expressHaproxy(text: string, isBroker: (address: string) => bool
     },
     rest: [...lines.rest, ...binds.rest, ...page.rest, ...options.rest, ...extra.rest],
   };
+}
+
+/** The section that accepts the clients, and the one with the brokers. With `listen` they are the same. */
+interface Pair {
+  readonly front: Section;
+  readonly back: Section;
+}
+
+const AMQP_PORTS: readonly (number | undefined)[] = [5671, 5672];
+
+/**
+ * The pair whose servers are brokers, at their AMQP port if possible: others are for the management API.
+ * @param isBroker whether a broker has this address
+ */
+function brokerPair(sections: readonly Section[], isBroker: (address: string) => boolean): Pair | undefined {
+  const ranked = sections.flatMap((back) => {
+    const servers = serversIn(back.lines).filter(({ address }) => isBroker(address));
+    const front = back.kind === 'listen' ? back : frontOf(back, sections);
+    if (servers.length === 0 || front === undefined) return [];
+    const amqp = servers.filter(({ port }) => AMQP_PORTS.includes(port)).length;
+    return [{ front, back, rank: amqp * 1000 + servers.length }];
+  });
+  return ranked.toSorted((a, b) => b.rank - a.rank)[0];
+}
+
+function frontOf({ kind, name }: Section, sections: readonly Section[]): Section | undefined {
+  const uses = (keyword: string) =>
+    sections.find(({ lines }) => lines.some((line) => `${line} `.startsWith(`${keyword} ${name} `)));
+  return kind === 'backend' ? (uses('default_backend') ?? uses('use_backend')) : undefined;
+}
+
+/** The names of sections that haproxy-build writes itself. */
+const TAKEN: ReadonlySet<string> = new Set([BACKEND, 'monitor', 'health', 'metrics', 'stats']);
+
+/**
+ * Sections for other purposes, as the text of haproxy_extra_config. Each is preceded by its `defaults`. Those with hidden
+ * lines, or with a name that haproxy-build uses, are in `rest`.
+ */
+function extraConfig(sections: readonly Section[]) {
+  const others = sections.filter(({ kind }) => kind !== 'global' && kind !== 'defaults');
+  const isComplete = ({ lines }: Section) => lines.every((line) => !line.includes(HIDDEN));
+  const copied = others.filter(
+    (each) => isComplete(each) && (!each.defaults || isComplete(each.defaults)) && !TAKEN.has(each.name),
+  );
+  const text: string[] = [];
+  let defaults: Section | undefined;
+  for (const section of copied) {
+    if (section.defaults !== undefined && section.defaults !== defaults) text.push(written(section.defaults));
+    defaults = section.defaults;
+    text.push(written(section));
+  }
+  return {
+    text: text.length === 0 ? undefined : text.join('\n'),
+    rest: others
+      .filter((each) => !copied.includes(each))
+      .map(({ title, name }) =>
+        TAKEN.has(name)
+          ? `${title}: the whole section, because ts-play uses this name`
+          : `${title}: the whole section, because it may contain secrets`,
+      ),
+  };
+}
+
+function written({ title, lines }: Section): string {
+  return [title, ...lines.map((line) => `    ${line}`)].join('\n');
 }
 
 /** The variables of {@link LINES}, and the lines of these sections that no variable expresses. */

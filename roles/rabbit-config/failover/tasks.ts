@@ -1,11 +1,42 @@
-import { directory, file, type RoleHost, type StepContext, type Task } from '../../../lib/index.ts';
-import type { Snapshot } from '../../domain/rabbitmq/facts/snapshot.ts';
+import {
+  defineTask,
+  directory,
+  file,
+  type RoleHost,
+  type StepContext,
+  type Task,
+  type TaskType,
+} from '../../../lib/index.ts';
+import { brokerWriter } from '../../domain/rabbitmq/erlang/call.ts';
+import { askBroker, type Snapshot } from '../../domain/rabbitmq/facts/snapshot.ts';
+import { FIRST_START } from '../../domain/rabbitmq/tasks/restarted.ts';
+import { hasResource, resource } from '../../domain/resources.ts';
 import type { Vars } from '../../domain/settings/rabbitmq/config.ts';
 import { type PartitionFiles, TICK_KEY } from '../partition-files.ts';
 import { DROP_INS, FAILOVER } from '../paths.ts';
 import { detectorAdvice, detectorTasks } from './detector.ts';
-import { hasOtherTickTime, tickTime } from './tick-time.ts';
 import { foundInDropIn, wantedInDropIn, wantedTickTime } from './wanted.ts';
+
+const setTickTime = brokerWriter<[seconds: number]>('broker_config:set_tick_time');
+
+/** The tick time of a running broker and of all nodes that are connected to it. It changes without a restart. */
+const tickTimeType: TaskType<{ readonly seconds: number }, Snapshot> = {
+  name: 'rabbit-tick-time',
+  title: ({ seconds }) => `connected brokers run with ${TICK_KEY} ${seconds}`,
+  resources: ({ seconds }) => [resource('rabbitmq tick time', String(seconds))],
+  fact: () => askBroker,
+  diff: (node, { seconds }, pending) =>
+    hasOtherTickTime(node, seconds) && !pending.some((each) => hasResource(each, FIRST_START))
+      ? [{ what: TICK_KEY, from: String(node.live?.tickTime), to: String(seconds) }]
+      : [],
+  apply: ({ seconds }) => setTickTime(seconds),
+};
+
+const tickTime = defineTask(tickTimeType);
+
+function hasOtherTickTime(node: Snapshot | undefined, seconds: number): boolean {
+  return (node?.live?.tickTime ?? seconds) !== seconds;
+}
 
 /**
  * The tasks for `rabbit_failover`, by host. A broker that never had `fast` gets none. The drop-in file is written first and removed

@@ -10,7 +10,7 @@ import { CURRENT } from '../../../roles/domain/build/current.ts';
 import { haproxySettings } from '../../../roles/domain/settings/haproxy.ts';
 import { keepalivedSettings } from '../../../roles/domain/settings/keepalived.ts';
 import { HAPROXY } from '../../../roles/haproxy-build/upstream.ts';
-import { KEEPALIVED } from '../../../roles/keepalived-build/upstream.ts';
+import { KEEPALIVED } from '../../../roles/keepalived-build/recipe.ts';
 import { clusterTemplate } from '../../../roles/program/cluster-template.ts';
 import { knownHost } from '../../known-host.ts';
 import { Workplace } from '../command.ts';

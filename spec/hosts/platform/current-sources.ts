@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { machineMirror } from '../../../lib/extras/lab/image/mirror.ts';
 import { CURRENT } from '../../../roles/domain/build/current.ts';
 import { HAPROXY } from '../../../roles/haproxy-build/upstream.ts';
-import { KEEPALIVED } from '../../../roles/keepalived-build/upstream.ts';
+import { KEEPALIVED } from '../../../roles/keepalived-build/recipe.ts';
 import { command } from '../support/lab.ts';
 import { folder } from '../tasks/world.ts';
 

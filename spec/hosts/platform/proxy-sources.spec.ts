@@ -6,7 +6,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { installVars } from '../../../roles/domain/settings/haproxy/install.ts';
 import { HAPROXY } from '../../../roles/haproxy-build/upstream.ts';
-import { KEEPALIVED } from '../../../roles/keepalived-build/upstream.ts';
+import { KEEPALIVED } from '../../../roles/keepalived-build/recipe.ts';
 import { until } from '../../support/polling.ts';
 import { makeAwkward, useBashAsSh } from '../support/awkward.ts';
 import { vipHolders } from '../support/cluster.ts';

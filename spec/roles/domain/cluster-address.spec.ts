@@ -14,7 +14,7 @@ import { warnOfMisplacedVip } from '../../../roles/keepalived-build/misplaced-vi
 import { warnOfOtherNetwork } from '../../../roles/keepalived-build/other-network.ts';
 import { askSites } from '../../../roles/keepalived-build/site.ts';
 import { clusterTemplate } from '../../../roles/program/cluster-template.ts';
-import { recordAddresses } from '../../../roles/rabbit-join/addresses.ts';
+import { recordAddresses } from '../../../roles/rabbit-join/steps.ts';
 import { keepalivedHosts } from '../proxy-scene.ts';
 import { assertMatches, type Facts, first, reply, scene, titlesOf, UNREACHABLE } from '../scene.ts';
 import { known } from './rabbitmq/nodes.ts';

@@ -4,7 +4,7 @@ import { brokerListeners, validateListenerTable } from '../../../roles/domain/ro
 import type { HaproxyVars } from '../../../roles/domain/settings/haproxy.ts';
 import { haproxyConfig } from '../../../roles/haproxy-build/config.ts';
 import { freeAmqpPort, validatePorts } from '../../../roles/haproxy-build/ports.ts';
-import { portsInUse } from '../../../roles/rabbit-config/ports-in-use.ts';
+import { portsInUse } from '../../../roles/rabbit-config/reached.ts';
 import { haproxyWith, known, proxy } from '../haproxy-build/hosts.ts';
 import { packed } from './rabbitmq/packed.ts';
 

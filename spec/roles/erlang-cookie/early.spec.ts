@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { secret } from '../../../lib/index.ts';
 import { brokerMissing } from '../../../roles/domain/rabbitmq/install/installed.ts';
-import { earlyCookie } from '../../../roles/erlang-cookie/early.ts';
+import { earlyCookie } from '../../../roles/erlang-cookie/cookie.ts';
 import { statesOf } from '../../resources.ts';
 import { converge, inEveryShell, whats } from '../../support/sandbox.ts';
 

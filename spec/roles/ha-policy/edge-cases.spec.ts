@@ -5,10 +5,10 @@ import { policySettings, type Vars } from '../../../roles/domain/settings/rabbit
 import { advise } from '../../../roles/ha-policy/advice.ts';
 import { classicLimitWarning, limitsOnlyQuorumQueues } from '../../../roles/ha-policy/classic-limits.ts';
 import { compile, forQuorumQueues } from '../../../roles/ha-policy/definition.ts';
-import { withExistingLimit } from '../../../roles/ha-policy/delivery-limit.ts';
 import { covers, lintPolicies } from '../../../roles/ha-policy/lint.ts';
 import { unreplicatedQueues } from '../../../roles/ha-policy/queues.ts';
 import { refuse } from '../../../roles/ha-policy/refuse.ts';
+import { withExistingLimit } from '../../../roles/ha-policy/steps.ts';
 import {
   startsToSynchronise,
   synchronisation,

@@ -8,7 +8,7 @@ import { compile, copyOf } from '../../../roles/ha-policy/definition.ts';
 import { haPolicy } from '../../../roles/ha-policy/index.ts';
 import { relaxChecks } from '../../../roles/ha-policy/migrated.ts';
 import { policy } from '../../../roles/ha-policy/policy.ts';
-import { possiblePolicy } from '../../../roles/ha-policy/possible.ts';
+import { possiblePolicy } from '../../../roles/ha-policy/refuse.ts';
 import { resourcesOf } from '../../resources.ts';
 import { assessed } from '../../support/decisions.ts';
 import { callsIn } from '../domain/rabbitmq/calls.ts';

@@ -3,9 +3,8 @@ import { secret } from '../../../lib/index.ts';
 import { serverName } from '../../../roles/domain/haproxy/names.ts';
 import type { HaproxyVars } from '../../../roles/domain/settings/haproxy.ts';
 import { checkLogin } from '../../../roles/haproxy-build/check.ts';
-import { haproxyConfig } from '../../../roles/haproxy-build/config.ts';
-import { haproxyProfile } from '../../../roles/haproxy-build/profile.ts';
-import { haproxyUsers } from '../../../roles/haproxy-build/secrets.ts';
+import { haproxyConfig, haproxyUsers } from '../../../roles/haproxy-build/config.ts';
+import { haproxyProfile } from '../../../roles/haproxy-build/tasks.ts';
 import { haproxyUnit } from '../../../roles/haproxy-build/unit.ts';
 import { brokers, haproxyWith, known } from './hosts.ts';
 

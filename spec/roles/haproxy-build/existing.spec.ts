@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { action, type RoleHost, type StepContext, sh } from '../../../lib/index.ts';
 import type { HaproxyVars } from '../../../roles/domain/settings/haproxy.ts';
-import { onExisting } from '../../../roles/haproxy-build/existing.ts';
+import { onExisting } from '../../../roles/haproxy-build/steps.ts';
 import { knownHost } from '../../known-host.ts';
 
 describe('the update of existing proxies', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { afterProxies } from '../../../roles/domain/rolling/brokers/both-sides.ts';
-import { mismatchedRoutes } from '../../../roles/haproxy-build/mismatched-routes.ts';
+import { mismatchedRoutes } from '../../../roles/haproxy-build/change.ts';
 import { haproxyHosts } from '../proxy-scene.ts';
 import { first, scene } from '../scene.ts';
 

@@ -9,7 +9,7 @@ import { haproxyConfig } from '../../../roles/haproxy-build/config.ts';
 import { validatePorts } from '../../../roles/haproxy-build/ports.ts';
 import { validateServices } from '../../../roles/haproxy-build/validate-services.ts';
 import { haproxyLines } from '../../../roles/rabbit-adopt/proxies/haproxy.ts';
-import { servicesCutOff } from '../../../roles/rabbit-config/services-reached.ts';
+import { servicesCutOff } from '../../../roles/rabbit-config/reached.ts';
 import { brokers, haproxyWith, known, proxy } from './hosts.ts';
 
 type Changed = Partial<HaproxyVars>;

@@ -1,8 +1,13 @@
 import assert from 'node:assert/strict';
 import { type Script, sh } from '../../../lib/index.ts';
 import { certificateOf, wantedPem } from '../../../roles/haproxy-build/certificate.ts';
-import { networkTasks } from '../../../roles/haproxy-build/network.ts';
-import { accountTasks, handlers, serviceTasks, unitTasks } from '../../../roles/haproxy-build/tasks.ts';
+import {
+  accountTasks,
+  handlers,
+  networkTasks,
+  serviceTasks,
+  unitTasks,
+} from '../../../roles/haproxy-build/tasks.ts';
 import { accessByPath, haproxyHosts, useSystemd, VIP } from '../proxy-scene.ts';
 import { argumentsOf, first, taskNamed, titlesOf } from '../scene.ts';
 import { pem } from './pem.ts';

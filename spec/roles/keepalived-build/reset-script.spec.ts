@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { sh } from '../../../lib/index.ts';
-import { resetTasks } from '../../../roles/keepalived-build/reset-script.ts';
+import { resetTasks } from '../../../roles/keepalived-build/tasks.ts';
 import { inEveryShell } from '../../support/sandbox.ts';
 import { keepalivedHosts, SECOND_VIP, VIP } from '../proxy-scene.ts';
 import { argumentsOf, first } from '../scene.ts';

@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
 import { type Script, sh, type Task } from '../../../lib/index.ts';
-import { checkPasses } from '../../../roles/keepalived-build/check-passes.ts';
+import { checkPasses } from '../../../roles/keepalived-build/change.ts';
 import { program } from '../../../roles/keepalived-build/paths.ts';
-import { keepalivedOrigin, keepalivedRecipe } from '../../../roles/keepalived-build/recipe.ts';
+import { KEEPALIVED, keepalivedOrigin, keepalivedRecipe } from '../../../roles/keepalived-build/recipe.ts';
 import { rolling } from '../../../roles/keepalived-build/steps.ts';
 import { handlers } from '../../../roles/keepalived-build/tasks.ts';
-import { KEEPALIVED } from '../../../roles/keepalived-build/upstream.ts';
 import { accessByPath, keepalivedHosts, keepalivedScene, useSystemd } from '../proxy-scene.ts';
 import { argumentsOf, first, reply, taskNamed, waitReason } from '../scene.ts';
 

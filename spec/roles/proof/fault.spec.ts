@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { sh } from '../../../lib/index.ts';
-import { askNotes, inject } from '../../../roles/proof/fault.ts';
+import { askNotes, hostPaused, inject } from '../../../roles/proof/fault.ts';
 import { limitsOf } from '../../../roles/proof/ledger/limits.ts';
-import { hostPaused } from '../../../roles/proof/pause.ts';
 import { SCENARIOS, scenarioNamed } from '../../../roles/proof/scenarios.ts';
 import { inEveryShell } from '../../support/sandbox.ts';
 

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { listConfigs } from '../../../roles/rabbit-adopt/proxies/config-files.ts';
+import { listConfigs } from '../../../roles/rabbit-adopt/proxies/facts.ts';
 
 describe('the configuration files of a running HAProxy', () => {
   it('are all its files and those of its folders', () => {

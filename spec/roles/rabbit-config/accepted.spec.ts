@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { secret, sh } from '../../../lib/index.ts';
-import { accepted } from '../../../roles/rabbit-config/accepted.ts';
+import { accepted } from '../../../roles/rabbit-config/tasks.ts';
 import { inEveryShell } from '../../support/sandbox.ts';
 
 inEveryShell('a new rabbitmq.conf', (box) => {

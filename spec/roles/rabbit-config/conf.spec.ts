@@ -4,7 +4,7 @@ import type { Vars } from '../../../roles/domain/settings/rabbitmq/config.ts';
 import { conf, isConfManaged, shownConf } from '../../../roles/rabbit-config/conf.ts';
 import { rabbitConfig } from '../../../roles/rabbit-config/index.ts';
 import { interNodeOptions, refuseMixture } from '../../../roles/rabbit-config/inter-node.ts';
-import { refuseOld } from '../../../roles/rabbit-config/refuse-old.ts';
+import { refuseOld } from '../../../roles/rabbit-config/possible.ts';
 import { configTasks } from '../../../roles/rabbit-config/tasks.ts';
 import { defaultsOf, known, running } from '../domain/rabbitmq/nodes.ts';
 

@@ -4,7 +4,7 @@ import { Handoffs, handoffContext } from '../../../lib/run/prepare/steps/handoff
 import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import type { Vars } from '../../../roles/domain/settings/rabbitmq/join.ts';
 import { rabbitJoin } from '../../../roles/rabbit-join/index.ts';
-import { possibleType } from '../../../roles/rabbit-join/node-type.ts';
+import { possibleType } from '../../../roles/rabbit-join/join.ts';
 import { context, defaultsOf, down, known, running } from '../domain/rabbitmq/nodes.ts';
 
 const { definition } = rabbitJoin;

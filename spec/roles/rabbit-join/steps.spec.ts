@@ -13,10 +13,10 @@ import {
   refuseWithoutFounder,
   warnAboutUnavailable,
 } from '../../../roles/rabbit-join/founding.ts';
-import { guestTasks } from '../../../roles/rabbit-join/guest.ts';
 import { rabbitJoin, rabbitPorts } from '../../../roles/rabbit-join/index.ts';
 import { limitFile, limitOf } from '../../../roles/rabbit-join/limit.ts';
 import { install, join, nameAndUsers, start } from '../../../roles/rabbit-join/steps.ts';
+import { guestTasks } from '../../../roles/rabbit-join/user.ts';
 import { assessed } from '../../support/decisions.ts';
 import { callsIn } from '../domain/rabbitmq/calls.ts';
 import { answer, appStopped, down, running, user } from '../domain/rabbitmq/nodes.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { QueueHealth } from '../../../roles/domain/rabbitmq/facts/health.ts';
 import { droppingNotes, expiryNotes, unlimitedNotes } from '../../../roles/rabbit-status/details.ts';
 import { mqttNotes } from '../../../roles/rabbit-status/mqtt.ts';
-import { smallStreamNotes } from '../../../roles/rabbit-status/streams.ts';
+import { smallStreamNotes } from '../../../roles/rabbit-status/replicas.ts';
 import { withStubs } from '../domain/rabbitmq/erlang/stubbed.ts';
 import { a, b, c, health, queue } from '../domain/rabbitmq/views.ts';
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { requireSource, sourceOf, validateSource } from '../../../../roles/domain/build/source.ts';
 import { HAPROXY } from '../../../../roles/haproxy-build/upstream.ts';
-import { KEEPALIVED } from '../../../../roles/keepalived-build/upstream.ts';
+import { KEEPALIVED } from '../../../../roles/keepalived-build/recipe.ts';
 
 const validate = (text: string, sha256: string, context = {}) =>
   validateSource({ name: 'x', source: sourceOf(text), sha256 }, context);

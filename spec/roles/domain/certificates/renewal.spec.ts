@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { GateContext } from '../../../../lib/index.ts';
 import { keepsCertificate } from '../../../../roles/haproxy-build/certificate.ts';
-import { keepsCertificate as keepsBrokerCertificate } from '../../../../roles/rabbit-config/renewal.ts';
+import { keepsCertificate as keepsBrokerCertificate } from '../../../../roles/rabbit-config/certificates.ts';
 import { known } from '../rabbitmq/nodes.ts';
 import { type Issued, issue } from './issue.ts';
 
