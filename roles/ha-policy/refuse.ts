@@ -1,4 +1,4 @@
-import { type Gate, PlayError } from '../../lib/index.ts';
+import { type Gate, PlayError, type Trouble } from '../../lib/index.ts';
 import { can, reaches, takesKey, takesOperatorKey } from '../domain/rabbitmq/capabilities.ts';
 import { clusterOf } from '../domain/rabbitmq/cluster-step.ts';
 import { keepsAll } from '../domain/rabbitmq/rules/intent.ts';
@@ -6,11 +6,7 @@ import { policySettings, type Vars } from '../domain/settings/rabbitmq/policy.ts
 import { varsOf } from '../domain/vars-of.ts';
 import { asMigrated, isQuorum } from './definition.ts';
 
-interface Refusal {
-  readonly what: string;
-  readonly why: string;
-  readonly next: string;
-}
+type Refusal = Pick<Trouble, 'what' | 'why' | 'next'>;
 
 /**
  * Refuses settings that this version of RabbitMQ rejects, or accepts but never applies. Runs before the first change.

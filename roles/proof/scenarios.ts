@@ -154,9 +154,7 @@ done`,
     name: 'scale',
     title: 'scale-out.ts, then scale-in.ts under load',
     ...PLANNED,
-    playbooks: ({ spare }) => {
-      return ['scale-out.ts', 'scale-in.ts'].map((name) => [name, '-e', `node=${spare}`]);
-    },
+    playbooks: ({ spare }) => ['scale-out.ts', 'scale-in.ts'].map((name) => [name, '-e', `node=${spare}`]),
   },
   // Partitions come last, because the cluster may not recover from them.
   {

@@ -14,10 +14,7 @@ export function notesOf(
   seen: Seen,
   cluster: Cluster,
   live: Live,
-  unexpressed: {
-    readonly entities: readonly string[];
-    readonly proxies: ReadonlyMap<string, readonly string[]>;
-  },
+  unexpressed: { readonly entities: readonly string[]; readonly proxies: readonly string[] },
 ): Adopted['notes'] {
   return [
     { title: 'site.ts would change this:', lines: changes(seen, cluster, live) },
@@ -36,7 +33,7 @@ export function notesOf(
     {
       title:
         'No variable expresses this. It stays as long as haproxy_install and keepalived_install are keep:',
-      lines: [...unexpressed.proxies].map(([text, hosts]) => `${hosts.join(', ')}: ${text}`),
+      lines: unexpressed.proxies,
     },
   ];
 }

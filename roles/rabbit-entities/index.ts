@@ -35,7 +35,7 @@ import { pluginsOff } from './plugins-off.ts';
 import { impossible, possibleEntities } from './possible.ts';
 import { withInheritedKeys } from './queue-keys.ts';
 import { validate } from './validate.ts';
-import { administrators, type Circumstances, hasEntities, wantedEntities, wantedVhosts } from './wanted.ts';
+import { administrators, hasEntities, wantedEntities, wantedVhosts } from './wanted.ts';
 
 /** Manages the objects in a cluster: virtual hosts, users, queues and so on. */
 export const rabbitEntities = defineRole({
@@ -68,10 +68,7 @@ export const rabbitVhosts = defineRole({
 });
 
 /** @param wanted the entities in the variables of a host */
-function entitiesStep(
-  name: string,
-  wanted: (own: Vars, run: Circumstances) => readonly Entity[],
-): Step<Vars> {
+function entitiesStep(name: string, wanted: typeof wantedEntities): Step<Vars> {
   const setEntities: ClusterBody<Vars> = async (cluster, context) => {
     const { host, live } = cluster;
     const { query, check, warn } = context;
@@ -81,11 +78,11 @@ function entitiesStep(
     const mirrored = await withMirroring(context, host, live);
     const own = wanted === wantedEntities ? withInheritedKeys(context, cluster, mirrored) : mirrored;
     const users = [...own.rabbit_entities_users, ...checkUsersOf(host, context)];
-    const entities = wanted({ ...own, rabbit_entities_users: users }, { isTaken });
+    const entities = wanted({ ...own, rabbit_entities_users: users }, isTaken);
     if (entities.length === 0) return;
     const held = askEntities(entities);
     const state = live?.running ? (await query([host], held)).get(host.name) : undefined;
-    refuse(host, entities, state);
+    if (state) refuse(host, entities, state);
     for (const text of state ? entities.flatMap(({ kept }) => kept?.(state) ?? []) : []) warn(text);
     if (state)
       await warnOfLostMirrors(
@@ -149,12 +146,7 @@ function pluginTasks(host: RoleHost<Vars>): readonly Task[] {
 }
 
 /** Reports everything that is impossible, in one error and before an entity is changed. */
-function refuse(
-  { name, vars: own }: RoleHost<Vars>,
-  entities: readonly Entity[],
-  state: Entities | undefined,
-): void {
-  if (state === undefined) return;
+function refuse({ name, vars: own }: RoleHost<Vars>, entities: readonly Entity[], state: Entities): void {
   const reasons = impossible(own, entities, state);
   if (reasons.length === 0) return;
   throw new PlayError({

@@ -18,12 +18,6 @@ import type { Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import { featureFlags } from './feature-flags.ts';
 
-/** What a run adds to the variables. */
-export interface Circumstances {
-  /** What other roles manage. */
-  readonly isTaken?: IsTaken;
-}
-
 /** The virtual hosts in the variables of one host, with their limits, and those in its files. */
 export function wantedVhosts(own: Vars): readonly Entity[] {
   const named = new Set([
@@ -50,8 +44,8 @@ function onlyCreated(entity: Entity): Entity {
   };
 }
 
-/** All entities of one host, ordered so that each comes after those it needs. */
-export function wantedEntities(own: Vars, { isTaken }: Circumstances = {}): readonly Entity[] {
+/** All entities of one host, ordered so that each comes after those it needs. @param isTaken what other roles manage */
+export function wantedEntities(own: Vars, isTaken?: IsTaken): readonly Entity[] {
   const first = combineKinds(kindsOf(own));
   // RabbitMQ 4.3 accepts them only for exchanges that exist.
   const last = combineKinds(topicKinds(own));

@@ -13,6 +13,7 @@ import { askProxyServices } from '../domain/former-proxies/fact.ts';
 import { OLD_WORKER_DROP_IN } from '../domain/haproxy/paths.ts';
 import { askMade, forgottenOnHost, type HostItem, owned, ownItems } from '../domain/ownership/on-host.ts';
 import { ownerOf } from '../domain/ownership/recording.ts';
+import { byHost, layoutByHost } from '../domain/per-host.ts';
 import { LIMITS, limitAbsent } from '../domain/rabbitmq/tasks/limit-absent.ts';
 import { needsRestart, timesOf } from '../domain/rabbitmq/tasks/restarted.ts';
 import { pluginsFor } from '../domain/routes/wanted-plugins.ts';
@@ -34,25 +35,15 @@ export async function onHosts(context: Context): Promise<Layout<Vars> | undefine
       ? new Map<string, Task>()
       : await (await import('./former-proxies.ts')).formerProxyTasks(context, serving);
   if (stops === undefined) return undefined;
-  const found = await Promise.all(
-    context.hosts.map(async (host) => ({
-      host,
-      things: await unlistedOn(host, ownItems(host, records.get(host.name)), context),
-    })),
+  const found = await byHost(context.hosts, (host) =>
+    unlistedOn(host, ownItems(host, records.get(host.name)), context),
   );
-  if ((stops.size === 0 && found.every(({ things: items }) => items.length === 0)) || !isWhole(context))
-    return undefined;
-  if (
-    !hasCurrentPorts(context) &&
-    found.some(({ things: items }) => items.some(({ what }) => what === 'firewall rule'))
-  )
+  const all = [...found.values()].flat();
+  if ((stops.size === 0 && all.length === 0) || !isWhole(context)) return undefined;
+  if (!hasCurrentPorts(context) && all.some(({ what }) => what === 'firewall rule'))
     context.warn('firewall rules that the inventory no longer needs stay until a full run: ts-play site.ts');
-  const tasks = new Map(
-    await Promise.all(
-      found.map(async ({ host, things: items }) => [host.name, await tidy(host, items, context)] as const),
-    ),
-  );
-  return ({ name }) => [stops.get(name) ?? [], tasks.get(name) ?? []].flat();
+  const tasks = await layoutByHost(context.hosts, (host) => tidy(host, found.get(host.name) ?? [], context));
+  return (host) => [stops.get(host.name) ?? [], tasks(host)].flat();
 }
 
 async function tidy(host: HostView, items: readonly HostItem[], context: Context): Promise<readonly Task[]> {

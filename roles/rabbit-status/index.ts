@@ -173,14 +173,7 @@ export const rabbitStatus = defineRole({
         addresses: new Map([...connections].map(([host, { addresses }]) => [host, addresses])),
         unready,
         unmounted: new Map(
-          [...locations].flatMap(
-            ([
-              host,
-              {
-                unmounted: [mount],
-              },
-            ]) => (mount ? [[host, mount]] : []),
-          ),
+          [...locations].flatMap(([host, { unmounted }]) => (unmounted[0] ? [[host, unmounted[0]]] : [])),
         ),
         admissions,
         watchdogs: watchdogFindings(playHosts, proxies.map(addressed), watchdogs),

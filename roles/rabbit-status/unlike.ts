@@ -34,12 +34,10 @@ export function unlikeBrokers(
     }
   }
   for (const key of new Set(setups.flatMap(({ settings }) => Object.keys(settings)))) {
-    const hostsByValue = new Map<string, readonly string[]>();
-    for (const { host, settings } of setups) {
-      const value = settings[key] ?? 'unset';
-      hostsByValue.set(value, [...(hostsByValue.get(value) ?? []), host]);
-    }
-    const each = [...hostsByValue].map(([value, hosts]) => `${value} on ${hosts.join(', ')}`);
+    const byValue = Map.groupBy(setups, ({ settings }) => settings[key] ?? 'unset');
+    const each = [...byValue].map(
+      ([value, same]) => `${value} on ${same.map(({ host }) => host).join(', ')}`,
+    );
     if (each.length > 1) notes.push(`the brokers differ in ${key}: ${each.join('; ')}`);
   }
   return { problems, notes };

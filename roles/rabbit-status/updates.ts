@@ -1,5 +1,6 @@
 import { defineFact, sh } from '../../lib/index.ts';
 import { PROGRAMS } from '../domain/ownership/automatic-updates.ts';
+import { withHosts } from '../domain/per-host.ts';
 import { patternMatches } from '../domain/rabbitmq/policy-pattern.ts';
 
 /** What may update or restart the cluster's programs on a host with apt. */
@@ -64,8 +65,7 @@ export function updateNotes(
   answers: ReadonlyMap<string, Updates> = new Map(),
   listed: readonly string[] = [],
 ): readonly string[] {
-  const hosts = new Map<string, readonly string[]>();
-  for (const [host, { restarted, unattended, pending }] of answers) {
+  const notes = [...answers].flatMap(([host, { restarted, unattended, pending }]) => {
     const risks = [
       ...(unattended.length > 0
         ? [`unattended-upgrades can update and restart ${unattended.join(', ')}`]
@@ -82,7 +82,7 @@ export function updateNotes(
         ({ name, version }) => `${name} ${version} is available: ts-play ${PLAYBOOKS[name]} installs it`,
       ),
     ];
-    for (const text of texts) hosts.set(text, [...(hosts.get(text) ?? []), host]);
-  }
-  return [...hosts].map(([text, names]) => `${names.join(', ')}: ${text}`);
+    return texts.map((text) => [host, text] as const);
+  });
+  return withHosts(notes);
 }

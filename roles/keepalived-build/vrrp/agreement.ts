@@ -136,7 +136,8 @@ function differences(instance: Instance, other: Instance): readonly Finding[] {
   );
 }
 
-function hasVip({ vips }: Instance, vip: string): boolean {
+/** Whether an instance has the address, with any prefix. */
+export function hasVip({ vips }: Instance, vip: string): boolean {
   return vips.some((own) => withoutPrefix(own) === withoutPrefix(vip));
 }
 

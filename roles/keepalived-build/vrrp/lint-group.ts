@@ -1,6 +1,7 @@
 import type { Finding } from '../../../lib/index.ts';
+import { withoutPrefix } from '../../domain/keepalived/deployed.ts';
 import type { Instance, Site, Watch } from '../../domain/keepalived/model.ts';
-import { lintAgreement } from './agreement.ts';
+import { hasVip, lintAgreement } from './agreement.ts';
 import { announcedPriority, electHolder, explainPriority, type Failures, proxyWatches } from './simulate.ts';
 
 /** A failover that takes longer than this many seconds is reported. */
@@ -18,20 +19,13 @@ export function groupsOf(instances: readonly Instance[]): readonly (readonly Ins
   for (const instance of instances) {
     const group = groups.find((members) =>
       members.some(
-        ({ routerId, vips }) =>
-          routerId === instance.routerId &&
-          vips.some((vip) => instance.vips.some((own) => isSameAddress(own, vip))),
+        ({ routerId, vips }) => routerId === instance.routerId && vips.some((vip) => hasVip(instance, vip)),
       ),
     );
     if (group) group.push(instance);
     else groups.push([instance]);
   }
   return groups;
-}
-
-/** Whether two addresses are equal, ignoring their prefixes. */
-export function isSameAddress(a: string, b: string): boolean {
-  return a.replace(/\/.*/, '') === b.replace(/\/.*/, '');
 }
 
 function lintGroup(members: readonly Instance[]): readonly Finding[] {
@@ -222,5 +216,5 @@ function slowFailover(instance: Instance): readonly Finding[] {
 }
 
 function vipsOf({ vips }: Instance): string {
-  return vips.map((vip) => vip.replace(/\/.*/, '')).join(', ');
+  return vips.map(withoutPrefix).join(', ');
 }

@@ -1,5 +1,4 @@
 import {
-  defineFact,
   defineOperation,
   type Gate,
   type GateContext,
@@ -89,9 +88,11 @@ async function isReady(context: GateContext, host: HostView): Promise<string | u
     ? answersFact(host.setting(haproxySettings, 'haproxy_health_port')).script
     : sh`grep -qsx haproxy /proc/[0-9]*/comm`;
   const asked = await context.query([host], {
-    ...readiness,
+    name: 'readiness to take over',
+    fresh: true,
     script: sh`systemctl is-active -q keepalived || { echo 'keepalived does not run'; exit 0; }
 ( ${answers} ) >/dev/null 2>&1 || echo 'HAProxy does not answer'`,
+    parse: ({ stdout }) => stdout,
   });
   const problem = asked.get(host.name) ?? "it can't be reached";
   if (problem !== '') return `${host.name}: ${problem}`;
@@ -100,13 +101,6 @@ async function isReady(context: GateContext, host: HostView): Promise<string | u
   const working = await context.query([host], hasWorkingServer);
   return working.get(host.name) ? undefined : `${host.name}: no broker behind its HAProxy works`;
 }
-
-const readiness = defineFact<string>({
-  name: 'readiness to take over',
-  fresh: true,
-  script: sh`:`,
-  parse: ({ stdout }) => stdout,
-});
 
 /** Whether the leaving host can be reached. If not, it has no virtual address, and a warning is emitted. */
 async function isReachable({ query, warn }: StepContext<NoVars>, host: string): Promise<boolean> {

@@ -79,9 +79,8 @@ export async function refuseLacking(
 }
 
 function grouped(lacks: readonly Lack[], by: keyof Lack, of: keyof Lack) {
-  const groups = new Map<string, Set<string>>();
-  for (const lack of lacks) groups.set(lack[by], (groups.get(lack[by]) ?? new Set<string>()).add(lack[of]));
-  return [...groups].map(([key, values]) => [key, [...values]] as const);
+  const groups = Map.groupBy(lacks, (lack) => lack[by]);
+  return [...groups].map(([key, same]) => [key, [...new Set(same.map((lack) => lack[of]))]] as const);
 }
 
 /** Each node needs the plugin. */

@@ -1,4 +1,4 @@
-import { type Change, defineTask, lines, sh, type TaskType, type until } from '../../../lib/index.ts';
+import { type Change, defineTask, lines, sh, type until } from '../../../lib/index.ts';
 import {
   isRunning,
   parseSnapshot,
@@ -21,7 +21,7 @@ done`;
  * Starts a broker without waiting for it. Members that were stopped together wait for each other, so all have to be
  * started first.
  */
-export const brokerStartingType: TaskType<Record<never, never>, Snapshot> = {
+export const brokerStarting = defineTask<Record<never, never>, Snapshot>({
   name: 'rabbit-begun',
   title: () => 'start the broker',
   resources: () => [resource('rabbitmq application', 'running')],
@@ -32,9 +32,7 @@ export const brokerStartingType: TaskType<Record<never, never>, Snapshot> = {
     return [{ what: 'broker', from: state.live ? 'application stopped' : state.unit, to: 'started' }];
   },
   apply: (_want, _changes, state) => (state.live ? lines(underLock, startApplication(startUnit)) : startUnit),
-};
-
-export const brokerStarting = defineTask(brokerStartingType);
+});
 
 /** The condition for {@link until}: the broker runs. If not, the reason includes the last relevant line of its log. */
 export const runs: Pick<Parameters<typeof until>[0], 'probe' | 'holds'> = {

@@ -1,4 +1,4 @@
-import { defineTask, lines, type TaskType } from '../../../lib/index.ts';
+import { defineTask, lines } from '../../../lib/index.ts';
 import { brokerReader } from '../../domain/rabbitmq/erlang/reader.ts';
 import { underLock } from '../../domain/rabbitmq/scripts/commands.ts';
 import { writer } from '../../domain/rabbitmq/writer/writer.ts';
@@ -26,7 +26,8 @@ export interface Flags {
 
 export const askFlags = brokerReader<[], Flags>('upgrade:flags', { name: 'feature flags', fresh: true });
 
-export const featureFlagsType: TaskType<Record<never, never>, Flags | undefined> = {
+/** Enables all stable feature flags once all nodes have the same version. The next upgrade needs them. */
+export const featureFlags = defineTask<Record<never, never>, Flags | undefined>({
   name: 'rabbit-feature-flags',
   title: () => 'all stable feature flags enabled',
   resources: () => [resource('rabbitmq feature flags', 'all')],
@@ -44,7 +45,4 @@ export const featureFlagsType: TaskType<Record<never, never>, Flags | undefined>
       writer.awaitQueueVersions(),
       ...changes.map(({ what }) => writer.enableFeatureFlag(what)),
     ),
-};
-
-/** Enables all stable feature flags once all nodes have the same version. The next upgrade needs them. */
-export const featureFlags = defineTask(featureFlagsType);
+});

@@ -16,6 +16,7 @@ import {
   type Task,
 } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
+import { byHost, layoutByHost } from '../../domain/per-host.ts';
 import { isErlangRuntime } from '../../domain/rabbitmq/install/installed.ts';
 import { CURRENT, versionFolder } from '../../domain/rabbitmq/install/paths.ts';
 import { onHost, wantedBroker } from '../../domain/rabbitmq/install/source.ts';
@@ -41,18 +42,12 @@ export interface Target {
 const FILES = '/var/cache/ts-play/packages';
 
 /** The hosts on which any of the packages has an update. @throws PlayError `failed` if a host must not get it */
-export async function targetsOf(
+export function targetsOf(
   context: PlanContext & Pick<StepContext<unknown>, 'hosts'>,
   names: readonly string[],
   version: string | undefined,
 ): Promise<ReadonlyMap<string, Target>> {
-  const targets = await Promise.all(
-    context.hosts.map(async (host) => {
-      const target = await targetOf(context, host, names, version);
-      return target ? [[host.name, target] as const] : [];
-    }),
-  );
-  return new Map(targets.flat());
+  return byHost(context.hosts, (host) => targetOf(context, host, names, version));
 }
 
 async function targetOf(
@@ -126,8 +121,8 @@ export function repositoryTasks(host: Pick<HostView, 'name' | 'setting'>): reado
  */
 export function upstreamRepositories(version?: string): RoleUse {
   return selfContainedSteps('rabbit-repositories', [
-    step("add RabbitMQ's repositories", async (context) => {
-      const all = context.hosts.map(async (host) => {
+    step("add RabbitMQ's repositories", (context) =>
+      layoutByHost(context.hosts, async (host) => {
         const wanted = wantedBroker(host, 'rabbitmq-server');
         const next =
           wanted && version === INSTALLED
@@ -136,13 +131,10 @@ export function upstreamRepositories(version?: string): RoleUse {
         const { source } = wanted
           ? await onHost(context, host, { ...wanted, version: next ?? wanted.version })
           : {};
-        return [
-          host.name,
-          source?.kind === 'repositories' && source.upstream ? source.repositories : [],
-        ] as const;
-      });
-      const repositories = new Map(await Promise.all(all));
-      return ({ name }) => repositories.get(name)?.map((each) => packageRepository(each)) ?? [];
-    }),
+        return source?.kind === 'repositories' && source.upstream
+          ? source.repositories.map((each) => packageRepository(each))
+          : [];
+      }),
+    ),
   ]);
 }

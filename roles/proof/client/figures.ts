@@ -2,7 +2,7 @@ import {
   type ClientEvent,
   type ClientSpec,
   messageText,
-  publisherName,
+  publishersOf,
   type QueueSpec,
   RETRY_AFTER,
 } from './spec.ts';
@@ -87,7 +87,7 @@ function queueFigures(
   events: readonly ClientEvent[],
   { from, to }: Period,
 ): QueueFigures {
-  const names = Array.from({ length: publishers }, (_, i) => publisherName(queue, i + 1));
+  const names = publishersOf({ publishers }, queue);
   const own = new Set(names);
   const confirms = new Map<string, number[]>(names.map((name) => [name, []]));
   const confirmed = new Set<string>();

@@ -10,7 +10,7 @@ import {
   type ClientSpec,
   LOST_AFTER,
   messageText,
-  publisherName,
+  publishersOf,
   type QueueSpec,
 } from './spec.ts';
 import { declare, forAllQueues, remove } from './topology.ts';
@@ -102,10 +102,6 @@ function watchFront(
     socket.once('error', () => end(false));
   }, INTERVAL);
   return () => clearInterval(timer);
-}
-
-function publishersOf({ publishers }: ClientSpec, queue: QueueSpec): readonly string[] {
-  return Array.from({ length: publishers }, (_, index) => publisherName(queue, index + 1));
 }
 
 /** Waits until all confirmed messages of the replicated queues have been delivered, and no more messages arrive. */

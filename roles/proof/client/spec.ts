@@ -60,9 +60,9 @@ export const LOST_AFTER = 200;
 /** The milliseconds for which a rejected message waits before it returns. */
 export const RETRY_AFTER = 1000;
 
-/** The name of a queue's publisher: `quorum/1`. */
-export function publisherName({ kind }: QueueSpec, index: number): string {
-  return `${kind}/${index}`;
+/** The names of a queue's publishers, such as `quorum/1`. */
+export function publishersOf({ publishers }: Pick<ClientSpec, 'publishers'>, { kind }: QueueSpec): string[] {
+  return Array.from({ length: publishers }, (_, index) => `${kind}/${index + 1}`);
 }
 
 /** The text of a message: its run, publisher and number. */

@@ -1,7 +1,8 @@
 import type { Ledger } from './ledger.ts';
 import { seconds } from './record.ts';
 
-const HEADS = [
+/** The heads of the table. */
+export const COLUMNS = [
   'scenario',
   'runs',
   'confirmed',
@@ -21,7 +22,7 @@ const HEADS = [
 
 /** The ledger as text, without the timelines. */
 export function renderLedger({ rows, control, against, help }: Ledger): string {
-  const table = [HEADS, ...rowsOf({ rows })];
+  const table = [COLUMNS, ...rowsOf({ rows })];
   const width = (column: number) => Math.max(...table.map((row) => row[column]?.length ?? 0));
   const aligned = table.map((row) =>
     row
@@ -62,8 +63,6 @@ export function rowsOf({ rows }: Pick<Ledger, 'rows'>): readonly (readonly strin
     String(row.helped),
   ]);
 }
-
-export const COLUMNS: readonly string[] = HEADS;
 
 function holders({ most, doubleOnceSettled }: Ledger['rows'][number]['holders']): string {
   return doubleOnceSettled > 0 ? `${most} (${seconds(doubleOnceSettled)} settled)` : String(most);

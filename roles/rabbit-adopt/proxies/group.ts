@@ -1,4 +1,5 @@
 import { OLD_WORKER_DROP_IN } from '../../domain/haproxy/paths.ts';
+import { withHosts } from '../../domain/per-host.ts';
 import { FAST } from '../../domain/settings/failover.ts';
 import { haproxyVars } from '../../domain/settings/haproxy.ts';
 import { keepalivedVars } from '../../domain/settings/keepalived.ts';
@@ -15,7 +16,7 @@ import { installedAs, linesOf } from './values.ts';
 export interface Proxies {
   readonly group: Group;
   /** What no variable expresses, with the hosts that have it. */
-  readonly rest: ReadonlyMap<string, readonly string[]>;
+  readonly rest: readonly string[];
 }
 
 /**
@@ -36,13 +37,9 @@ export function proxiesOf(
     keepalived_reset_connections: has('rabbit_client_failover'),
   };
   const found = [...seen.fronts].filter(([, fronts]) => isProxy(fronts));
-  const rest = new Map<string, readonly string[]>();
-  const note = (host: string, config: string, lines: readonly string[]) => {
-    for (const line of lines) {
-      const text = `${config}: ${line}`;
-      rest.set(text, [...(rest.get(text) ?? []), host]);
-    }
-  };
+  const rest: (readonly [host: string, text: string])[] = [];
+  const note = (host: string, config: string, lines: readonly string[]) =>
+    rest.push(...lines.map((line) => [host, `${config}: ${line}`] as const));
   const addresses = new Map(
     found.flatMap(([host, { keepalived }]) => (keepalived ? [[host, keepalived.text]] : [])),
   );
@@ -88,7 +85,7 @@ export function proxiesOf(
     from: [haproxy && 'HAProxy', keepalived && 'Keepalived'].filter(Boolean).join(' and '),
     vars: [...login(name), ...haproxyOf(name), ...keepalivedOf(name)],
   }));
-  return { group: groupOf('proxies', hosts, failover), rest };
+  return { group: groupOf('proxies', hosts, failover), rest: withHosts(rest) };
 }
 
 const PASSWORD: Line = {

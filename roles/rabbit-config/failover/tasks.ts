@@ -5,7 +5,6 @@ import {
   type RoleHost,
   type StepContext,
   type Task,
-  type TaskType,
 } from '../../../lib/index.ts';
 import { brokerWriter } from '../../domain/rabbitmq/erlang/call.ts';
 import { askBroker, type Snapshot } from '../../domain/rabbitmq/facts/snapshot.ts';
@@ -20,7 +19,7 @@ import { foundInDropIn, wantedInDropIn, wantedTickTime } from './wanted.ts';
 const setTickTime = brokerWriter<[seconds: number]>('broker_config:set_tick_time');
 
 /** The tick time of a running broker and of all nodes that are connected to it. It changes without a restart. */
-const tickTimeType: TaskType<{ readonly seconds: number }, Snapshot> = {
+const tickTime = defineTask<{ readonly seconds: number }, Snapshot>({
   name: 'rabbit-tick-time',
   title: ({ seconds }) => `connected brokers run with ${TICK_KEY} ${seconds}`,
   resources: ({ seconds }) => [resource('rabbitmq tick time', String(seconds))],
@@ -30,9 +29,7 @@ const tickTimeType: TaskType<{ readonly seconds: number }, Snapshot> = {
       ? [{ what: TICK_KEY, from: String(node.live?.tickTime), to: String(seconds) }]
       : [],
   apply: ({ seconds }) => setTickTime(seconds),
-};
-
-const tickTime = defineTask(tickTimeType);
+});
 
 function hasOtherTickTime(node: Snapshot | undefined, seconds: number): boolean {
   return (node?.live?.tickTime ?? seconds) !== seconds;
