@@ -52,10 +52,10 @@ warn() { printf '%s %s\n' ${WARNING} "$1"; }`,
   return { script, report: (stdout) => reportOf(stdout, want, project), stateAfter };
 }
 
-function remove({ removeVolumes }: ComposeWant, { containers, details }: Project): Script {
+function remove({ removeVolumes }: ComposeWant, { containers, hasForeign }: Project): Script {
   return lines(
     sh`begin_deployment`,
-    details.hasForeign ? removeContainers(namesOf(containers)) : down(removeVolumes ? ['--volumes'] : []),
+    hasForeign ? removeContainers(namesOf(containers)) : down(removeVolumes ? ['--volumes'] : []),
     sh`seal "$deployment"`,
   );
 }
@@ -65,7 +65,7 @@ function removeContainers(names: readonly string[]): Script | false {
 }
 
 function deploy(want: ComposeWant, project: Project): Script {
-  const { services, containers, defined, details } = project;
+  const { services, containers, defined, copies, leftovers } = project;
   const plan = planOf(project, want);
   const obsolete = namesOf(containers.filter(({ service }) => !defined.includes(service)));
   const isRolling = servingServices(project).length > 0;
@@ -79,8 +79,8 @@ function deploy(want: ComposeWant, project: Project): Script {
     sh`hashes=${services.map(({ name, hash }) => `${name} ${hash}`).join('\n')} deployment=
 before=$(containers)`,
     isOnlyStarting(plan) ? sh`[ -z "$replaced" ] || begin_deployment` : sh`begin_deployment`,
-    details.copies.length > 0 && lines(sh`entries=${details.copies.join('\n')}`, appendRecord('copies')),
-    removeContainers([...new Set([...(isRolling ? [] : obsolete), ...details.leftovers])]),
+    copies.length > 0 && lines(sh`entries=${copies.join('\n')}`, appendRecord('copies')),
+    removeContainers([...new Set([...(isRolling ? [] : obsolete), ...leftovers])]),
     ...withAddressWarnings(
       project,
       isRolling ? lines(sh`replace() {`, replace, sh`}`, rollServices(want, project)) : replace,
@@ -91,12 +91,12 @@ before=$(containers)`,
 
 /** A running service may have resolved the name of a dependency only at its start. */
 function withAddressWarnings(project: Project, change: Script): readonly Script[] {
-  const { containers, details } = project;
+  const { containers, traits } = project;
   const running = [
     ...new Set(containers.flatMap(({ service, status }) => (status === 'running' ? service : []))),
   ];
   const pairs = running.flatMap((client) =>
-    (details.traits[client]?.dependsOn ?? [])
+    (traits[client]?.dependsOn ?? [])
       // The clients of a rolling service follow it.
       .filter((name) => running.includes(name) && !servingServices(project).includes(name))
       .map((name) => ({ client, name })),
@@ -135,7 +135,7 @@ function selectServices(want: ComposeWant, project: Project): Script {
     const words = (some: typeof steps) => some.map(({ service }) => service).join(' ');
     const replaced = steps.filter(({ action }) => action.endsWith('created'));
     const stopped = namesOf(steps.flatMap((step) => containersToStop(step, project)))
-      .filter((name) => !project.details.leftovers.includes(name))
+      .filter((name) => !project.leftovers.includes(name))
       .join(' ');
     return sh`add_to_plan ${words(steps)} ${words(replaced)} ${stopped}`;
   };
@@ -157,7 +157,7 @@ add_to_plan() { selected=$selected\${1:+ $1} replaced=$replaced\${2:+ $2} stoppe
  * They would not keep the surplus containers of a rolling release.
  */
 function createContainers(project: Project): Script {
-  const { traits } = project.details;
+  const { traits } = project;
   const closure = (names: readonly string[]) =>
     withDependencies(names, (name) => traits[name]?.dependsOn ?? []);
   const names = Object.keys(traits);

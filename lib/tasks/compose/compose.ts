@@ -8,8 +8,7 @@ import { failure } from './failure.ts';
 import { diff } from './plan.ts';
 import { preview } from './preview.ts';
 import { type Project, projectFact } from './state.ts';
-import { awaitRestoredProject } from './undo/check.ts';
-import { undo } from './undo/undo.ts';
+import { awaitRestoredProject, undo } from './undo/undo.ts';
 import { type ComposeWant, mayFetch, validate } from './want.ts';
 import { warnings } from './warnings.ts';
 

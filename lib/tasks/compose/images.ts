@@ -7,7 +7,7 @@ import type { Project } from './state.ts';
 import type { ComposeWant, RegistryLogin } from './want.ts';
 
 export function fetchImages({ pull, build, logins = [] }: ComposeWant, project: Project): Script | false {
-  const { traits } = project.details;
+  const { traits } = project;
   // An image may be the base of a dependent service's image.
   const services = withDependencies(Object.keys(traits), (name) => traits[name]?.dependsOn ?? []).flatMap(
     (name) => project.services.filter((each) => each.name === name),

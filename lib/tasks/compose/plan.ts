@@ -1,8 +1,10 @@
 // Decides what happens to each service, and why.
+
 import { posix } from 'node:path';
 import type { Change } from '../../model/task.ts';
 import { describeConflict } from './conflicts.ts';
 import { withoutImpact } from './failure.ts';
+import type { RollingService } from './rolling/obstacles.ts';
 import type { Container } from './rows.ts';
 import type { Service } from './services.ts';
 import type { Project } from './state.ts';
@@ -46,10 +48,10 @@ function actionOf(service: Service, project: Project): readonly [Step['action'],
     (other) => service.attachedTo.includes(other.name) && isReplaced(other, project),
   );
   if (replaced) return ['recreated', `it is attached to ${replaced.name}`];
-  if (own.every((each) => project.details.leftovers.includes(each.name)))
+  if (own.every((each) => project.leftovers.includes(each.name)))
     return ['recreated', 'its release was interrupted'];
   // A replica that Compose starts would get traffic before it is healthy, and one that it removes would not be drained.
-  const hasPreStop = project.details.rolling?.some((each) => each.name === name && each.hasPreStop);
+  const hasPreStop = project.rolling?.some((each) => each.name === name && each.hasPreStop);
   const isRenewed =
     servingServices(project).includes(name) &&
     (own.length < replicas ||
@@ -69,7 +71,7 @@ function actionOf(service: Service, project: Project): readonly [Step['action'],
     ];
   if (own.some(({ status, health }) => status === 'running' && (isJob || health === 'starting')))
     return ['awaited', isJob ? 'it has not finished' : 'it is not healthy yet'];
-  if (project.details.crashed.includes(name)) return ['awaited', 'Docker has just restarted it'];
+  if (project.crashed.includes(name)) return ['awaited', 'Docker has just restarted it'];
   return undefined;
 }
 
@@ -82,9 +84,7 @@ function followUpOf(service: Service, project: Project): readonly [Step['action'
   const dependency = replaced.find(({ name }) => service.restartsWith.includes(name));
   if (dependency) return ['restarted', `it restarts with ${dependency.name}`];
   // A container gets a new network namespace at each start.
-  const owner = project.services.find(
-    ({ name }) => name === project.details.traits[service.name]?.networkOwner,
-  );
+  const owner = project.services.find(({ name }) => name === project.traits[service.name]?.networkOwner);
   const isStarted =
     owner && (actionOf(owner, project) ?? followUpOf(owner, project))?.[0].endsWith('started');
   return isStarted && !service.isJob ? ['restarted', `it uses the network of ${owner.name}`] : undefined;
@@ -105,32 +105,30 @@ export function isOnlyStarting(plan: readonly Step[]): boolean {
 }
 
 /** Whether a container is neither healthy nor finished, or a rolling release has not finished. */
-export function isFailing({ containers, services, details }: Project): boolean {
+export function isFailing({ containers, services, crashed, rolling }: Project): boolean {
   const isWell = ({ service, status, health, exitCode }: Container) =>
     status === 'running'
-      ? ['healthy', 'none'].includes(health) && !details.crashed.includes(service)
+      ? ['healthy', 'none'].includes(health) && !crashed.includes(service)
       : status === 'exited' &&
         exitCode === 0 &&
         services.find(({ name }) => name === service)?.isJob !== false;
-  const isInterrupted = services.some(
-    ({ name, replicas }) =>
-      details.rolling?.some((each) => each.name === name) &&
-      containers.filter(({ service }) => service === name).length > replicas,
+  const isInterrupted = rolling?.some(
+    ({ name, replicas }) => containers.filter(({ service }) => service === name).length > replicas,
   );
   // A rolling release removes a failed job.
   const lacksJob =
-    details.rolling &&
+    rolling &&
     services.some(({ name, isJob }) => isJob && !containers.some(({ service }) => service === name));
   return isInterrupted || lacksJob || !containers.every(isWell);
 }
 
 /** The services of the option `rolling` that have traffic to keep. */
-export function servingServices({ containers, details }: Project): readonly string[] {
+export function servingServices({ containers, leftovers, rolling = [] }: Project): readonly string[] {
   const isServing = (name: string) =>
     containers.some(
-      (each) => each.service === name && each.status === 'running' && !details.leftovers.includes(each.name),
+      (each) => each.service === name && each.status === 'running' && !leftovers.includes(each.name),
     );
-  return (details.rolling ?? [])
+  return rolling
     .filter(({ name, formerNames }) => [name, ...formerNames].some(isServing))
     .map(({ name }) => name);
 }
@@ -156,9 +154,7 @@ function needsRestart({ status, health }: Container): boolean {
 }
 
 export function diff(project: Project, want: ComposeWant): readonly Change[] {
-  withoutImpact(() => checkProject(project, want));
-  withoutImpact(() => checkImages(project, want));
-  withoutImpact(() => checkRolling(project, want));
+  for (const check of [checkProject, checkImages, checkRolling]) withoutImpact(() => check(project, want));
   return [
     ...planOf(project, want).map((step) => changeOf(step, project)),
     ...project.services.flatMap((service) => {
@@ -182,29 +178,32 @@ function checkImages({ services }: Project, { state, pull, build }: ComposeWant)
 }
 
 function checkRolling(project: Project, want: ComposeWant): void {
-  const { defined, details } = project;
+  const { defined, rolling = [] } = project;
   const unknown = want.state === 'absent' ? undefined : want.rolling?.find((name) => !defined.includes(name));
   if (unknown !== undefined)
     throw new Error(`${unknown} in rolling is none of the services: ${defined.join(', ')}`);
   const rolled = planOf(project, want).flatMap((step) => (isRolled(step, project) ? step.service : []));
-  for (const { name, obstacle } of details.rolling ?? []) {
-    const reason = obstacle ?? (rolled.includes(name) && obstacleOfRelease(name, project));
+  for (const service of rolling) {
+    const { name, obstacle } = service;
+    const reason = obstacle ?? (rolled.includes(name) && obstacleOfRelease(service));
     if (reason) throw new Error(`service ${name} cannot run twice, because ${reason}`);
   }
 }
 
 /** What keeps a rolling service from starting beside its current containers, although its first start works. */
-export function obstacleOfRelease(name: string, { details }: Pick<Project, 'details'>): string | undefined {
-  const volume = details.rolling?.find((each) => each.name === name)?.anonymousVolume;
+export function obstacleOfRelease({
+  anonymousVolume: volume,
+  hasPreStart,
+}: RollingService): string | undefined {
   if (volume)
     return `its new containers would not get the anonymous volume at ${volume}: release it once without rolling, with a named volume or a tmpfs there`;
-  return details.rollout?.withPreStart.includes(name)
+  return hasPreStart
     ? 'Compose skips its pre_start hook while an old container runs: move the command to a job that the service depends on'
     : undefined;
 }
 
 function checkProject(
-  { name, origin, defined, services, conflicts, details }: Project,
+  { name, origin, defined, services, conflicts, hasForeign }: Project,
   want: ComposeWant,
 ): void {
   const { path, project, state, jobs = [] } = want;
@@ -223,7 +222,7 @@ function checkProject(
     throw new Error(
       `${path} has neither containers nor a Compose file, so its volumes are unknown: set project`,
     );
-  if (want.removeVolumes && details.hasForeign)
+  if (want.removeVolumes && hasForeign)
     throw new Error(
       `the project ${name} also has containers from other files, which may use its volumes: omit files or removeVolumes`,
     );

@@ -88,9 +88,7 @@ for directory in ${directories}; do mkdir -p "$root$directory" || exit; done`,
         requireKnown(posix.resolve(path, file));
       const project = parse(reply, want, isRewritten);
       // An earlier task may still bring an image with a health check.
-      const rejected = project.details.rolling?.find(
-        ({ obstacle }) => obstacle && obstacle !== NO_HEALTH_CHECK,
-      );
+      const rejected = project.rolling?.find(({ obstacle }) => obstacle && obstacle !== NO_HEALTH_CHECK);
       if (rejected && inputs.some((id) => texts.has(id)))
         throw failedError(`service ${rejected.name} cannot run twice, because ${rejected.obstacle}`, {
           impact: 'none',

@@ -1,5 +1,5 @@
 // Takes what the task needs from the output of `docker compose config --format json`.
-import { type Hashed, hashOf, labelsOf, withContainerIds } from './hashes.ts';
+import { sha256Of } from '../files/support/checksum.ts';
 import { type ByName, type Inspected, labelOf, parseConfig, type Rows } from './rows.ts';
 import { originalId } from './undo/blueprint.ts';
 
@@ -122,4 +122,44 @@ export function parseServices(rows: Rows, jobs: readonly string[]): readonly Ser
       waitsFor: jobsOf(each),
     };
   });
+}
+
+// Compose labels a container with the SHA-256 of its service's JSON. `config --hash` does not always give this label: `up` first
+// replaces references to services with container IDs, and only older versions include `depends_on` and `profiles`.
+
+interface Hashed {
+  readonly deploy?: { readonly replicas?: number };
+  readonly network_mode?: string;
+  readonly ipc?: string;
+  readonly pid?: string;
+  readonly volumes_from?: readonly string[];
+}
+
+/** Go escapes these characters in JSON. */
+const ESCAPED = /[<>&\u2028\u2029]/g;
+
+function hashOf(value: unknown): string {
+  const escaped = (char: string) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  return sha256Of(JSON.stringify(value).replaceAll(ESCAPED, escaped));
+}
+
+/** The labels that the versions of Compose give to this service, oldest version first. */
+function labelsOf(service: Hashed): readonly [string, string, string] {
+  const deploy = service.deploy && { ...service.deploy, replicas: undefined };
+  const oldest = { ...service, build: undefined, pull_policy: undefined, scale: undefined, deploy };
+  const later = { ...oldest, depends_on: undefined };
+  return [hashOf(oldest), hashOf(later), hashOf({ ...later, profiles: undefined })];
+}
+
+/** @param idOf returns the ID of a service's first container */
+function withContainerIds(service: Hashed, idOf: (service: string) => string): Hashed {
+  const modes = (['network_mode', 'ipc', 'pid'] as const).map((key) => [
+    key,
+    service[key]?.replace(/^service:(.+)/, (_, name: string) => `container:${idOf(name)}`),
+  ]);
+  const volumes = service.volumes_from?.map((source) => {
+    const [first = '', second] = source.split(':');
+    return first === 'container' ? second : idOf(first);
+  });
+  return { ...service, ...Object.fromEntries(modes), volumes_from: volumes };
 }

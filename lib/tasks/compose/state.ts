@@ -1,4 +1,5 @@
 // Turns the output of the probe into the state of a project.
+import { posix } from 'node:path';
 import type { Fact, Reply } from '../../model/fact.ts';
 import { type Conflict, conflictsOf } from './conflicts.ts';
 import { withoutImpact } from './failure.ts';
@@ -6,7 +7,7 @@ import { UPTIME } from './health.ts';
 import { changedDefinitions, emptyVolumes, providedFiles } from './outdated.ts';
 import { probe } from './probe.ts';
 import { type RollingService, rollingServices } from './rolling/obstacles.ts';
-import { type Rollout, rolloutOf } from './rolling/rollout.ts';
+import { type Handover, handoversOf } from './rolling/rollout.ts';
 import {
   type ByName,
   type Container,
@@ -19,10 +20,9 @@ import {
 } from './rows.ts';
 import { parseServices, type Service, type Traits, traitsOf } from './services.ts';
 import { type Blueprint, blueprintsOf } from './undo/blueprint.ts';
-import { isIgnoringOrphans, unmanagedContainers } from './unmanaged.ts';
 import { updatedSettings } from './updated.ts';
 import { unsetVariables } from './variables.ts';
-import type { ComposeWant, Location } from './want.ts';
+import { type ComposeWant, DEFAULT_FILES, type Location, locationOf } from './want.ts';
 
 /** It has no value of an environment variable. */
 export interface Project {
@@ -38,10 +38,6 @@ export interface Project {
   readonly origin: Location | undefined;
   /** Only with `removeVolumes`. */
   readonly volumes: readonly string[];
-  readonly details: Details;
-}
-
-interface Details {
   readonly traits: ByName<Traits>;
   /** Whether the project also has containers from other files. `containers` omits them. */
   readonly hasForeign: boolean;
@@ -58,9 +54,9 @@ interface Details {
   readonly unsetVariables: readonly string[];
   readonly emptyVolumes: readonly string[];
   /** Only with the option `rolling`. */
-  readonly rolling?: readonly RollingService[];
-  /** Likewise. */
-  readonly rollout?: Rollout;
+  readonly rolling: readonly RollingService[] | undefined;
+  /** Empty without that option. */
+  readonly handovers: readonly Handover[];
 }
 
 /** @param isRewritten for check mode: whether an earlier task would replace this file, although the probe has seen the old file */
@@ -117,26 +113,25 @@ export function parse(reply: Reply, want: ComposeWant, isRewritten = (_path: str
     conflicts: conflictsOf(rows),
     origin: rows('container').map(parseOrigin)[0],
     volumes: rows('volume').toSorted(),
-    details: {
-      traits,
-      hasForeign: unmanaged.length > 0,
-      leftovers: leftovers.map((each) => each.name),
-      crashed: restartedServices(running, rows, 1, UPTIME.restarted),
-      staleMounts,
-      copies: providedFiles([...rows('config'), ...rows('last-config')]).flatMap(
-        ({ service, file, target }) => (file ? [] : `${service} ${target}`),
-      ),
-      blueprints: blueprintsOf(
-        all.filter((each) => !leftovers.includes(each)),
-        inspected,
-        jobs,
-      ),
-      remarks: [...new Set(remarks)],
-      unsetVariables:
-        want.state === 'absent' ? [] : unsetVariables(reply.stderr, rows('raw').join('\n'), want.path),
-      emptyVolumes: [...new Set(emptyVolumes(rows, inspected.values()))],
-      ...(rolling && { rolling, rollout: rolloutOf(rows, rolling, [...inspected.values()]) }),
-    },
+    traits,
+    hasForeign: unmanaged.length > 0,
+    leftovers: leftovers.map((each) => each.name),
+    crashed: restartedServices(running, rows, 1, UPTIME.restarted),
+    staleMounts,
+    copies: providedFiles([...rows('config'), ...rows('last-config')]).flatMap(({ service, file, target }) =>
+      file ? [] : `${service} ${target}`,
+    ),
+    blueprints: blueprintsOf(
+      all.filter((each) => !leftovers.includes(each)),
+      inspected,
+      jobs,
+    ),
+    remarks: [...new Set(remarks)],
+    unsetVariables:
+      want.state === 'absent' ? [] : unsetVariables(reply.stderr, rows('raw').join('\n'), want.path),
+    emptyVolumes: [...new Set(emptyVolumes(rows, inspected.values()))],
+    rolling,
+    handovers: rolling ? handoversOf(rows, [...inspected.values()]) : [],
   };
 }
 
@@ -165,7 +160,7 @@ function staleMountsOf(
   container: Inspected,
   rows: Rows,
   isRewritten: (path: string) => boolean,
-): Details['staleMounts'] {
+): Project['staleMounts'] {
   const isReplaced = (target: string) => rows('replaced').includes(`${container.Name.slice(1)} ${target}`);
   return (container.Mounts ?? [])
     .flatMap(({ Source, Destination }) => (isReplaced(Destination) || isRewritten(Source) ? Source : []))
@@ -193,4 +188,37 @@ export function projectFact(want: ComposeWant): Fact<Project> {
     script: probe(want),
     parse: (reply) => withoutImpact(() => parse(reply, want)),
   };
+}
+
+// Several sets of Compose files may share a project name. A task leaves the containers of the other sets alone.
+
+interface Created {
+  readonly service: string;
+  readonly origin: Location;
+}
+
+/** The containers that the task must not remove, although its files do not define their services. */
+function unmanagedContainers<T extends Created>(
+  all: readonly T[],
+  defined: readonly string[],
+  want: ComposeWant,
+  variables: ByName<string | null>,
+): readonly T[] {
+  if (want.state === 'absent' && !want.files) return [];
+  const { path } = locationOf(want);
+  const named = want.files ?? variables['COMPOSE_FILE']?.split(':') ?? DEFAULT_FILES;
+  // With a directory for each release, the previous release has the same files in another directory.
+  const directories = [
+    path,
+    ...all.flatMap(({ service, origin }) => (defined.includes(service) ? origin.path : [])),
+  ];
+  const own = directories.flatMap((directory) => named.map((file) => posix.resolve(directory, file)));
+  const isUnmanaged = ({ origin }: T) =>
+    isIgnoringOrphans(variables) ||
+    origin.files.some((file) => !own.includes(posix.resolve(origin.path, file)));
+  return all.filter((each) => !defined.includes(each.service) && isUnmanaged(each));
+}
+
+function isIgnoringOrphans(variables: ByName<string | null>): boolean {
+  return /^(?:1|t|true|y)$/i.test(variables['COMPOSE_IGNORE_ORPHANS'] ?? '');
 }

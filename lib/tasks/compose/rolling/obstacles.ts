@@ -1,10 +1,15 @@
-// Finds what keeps a service from running twice.
+// Finds what keeps a service from running twice, or makes its requests fail meanwhile.
+
 import { type Script, sh } from '../../../util/sh.ts';
 import { type ByName, type Inspected, labelOf, parseConfig, type Rows } from '../rows.ts';
 import type { Service } from '../services.ts';
 import type { ComposeWant } from '../want.ts';
+import { changedRoutes, type Labels, lacksRetry } from './traefik.ts';
 
 interface Definition {
+  readonly labels?: Labels;
+  readonly pre_start?: readonly object[];
+  readonly pre_stop?: readonly object[];
   readonly container_name?: string;
   readonly network_mode?: string;
   readonly mac_address?: string;
@@ -14,14 +19,18 @@ interface Definition {
 }
 
 /** An enabled service of the option `rolling`. */
-export interface RollingService {
-  readonly name: string;
+export interface RollingService extends Service {
   /** Why it cannot run twice, and the remedy. */
   readonly obstacle: string | undefined;
   /** Whether only its image can give it a health check. */
   readonly needsImageCheck: boolean;
   /** Whether the option `preStop` drains it. Compose does not know that hook when it removes a replica. */
-  readonly hasPreStop?: true;
+  readonly hasPreStop: boolean;
+  readonly hasPreStart: boolean;
+  /** Whether it is behind Traefik, and has neither a retry nor a `pre_stop` hook. */
+  readonly lacksRetry: boolean;
+  /** The objects of Traefik that its containers and the files define differently. */
+  readonly changedRoutes: readonly string[];
   /** The mount point of a volume that only its current containers have. */
   readonly anonymousVolume: string | undefined;
   /** The containers that an interrupted release has kept from traffic. */
@@ -44,6 +53,8 @@ export function rollingServices(
   containers: readonly Inspected[],
 ): readonly RollingService[] {
   const { services: definitions = {} } = parseConfig<{ services?: ByName<Definition> }>(rows('config'));
+  const labels = Object.values(definitions).map((each) => each.labels ?? {});
+  const running = containers.filter(({ State }) => State?.Status === 'running');
   return services
     .filter(({ name }) => names.includes(name))
     .map((service) => {
@@ -62,12 +73,17 @@ export function rollingServices(
           !(labelOf(each, 'service') in definitions) &&
           aliasesOf(each).some((some) => some.some((alias) => aliases.includes(alias))),
       );
+      const formerNames = [...new Set(former.map((each) => labelOf(each, 'service')))];
+      const serving = running.filter((each) => [name, ...formerNames].includes(labelOf(each, 'service')));
       return {
-        name,
-        formerNames: [...new Set(former.map((each) => labelOf(each, 'service')))],
+        ...service,
+        formerNames,
         obstacle: obstacleOf(service, definition, services) ?? (lacksCheck ? NO_HEALTH_CHECK : undefined),
         needsImageCheck,
-        ...(preStop[name] !== undefined && { hasPreStop: true as const }),
+        hasPreStop: preStop[name] !== undefined,
+        hasPreStart: Boolean(definition.pre_start?.length),
+        lacksRetry: !definition.pre_stop?.length && lacksRetry(definition.labels ?? {}, labels),
+        changedRoutes: changedRoutes(serving, name, definition.labels ?? {}),
         anonymousVolume: own
           .flatMap(({ Mounts }) => Mounts ?? [])
           .find(({ Name = '' }) => /^[0-9a-f]{64}$/.test(Name))?.Destination,

@@ -19,7 +19,7 @@ const RESERVE = 10;
 /** It needs the function `replace`, which creates, starts and awaits the services of the plan as without `rolling`. */
 export function rollServices(want: ComposeWant, project: Project): Script {
   const serving = servingServices(project);
-  const waves = wavesOf(serving, project.services, project.details.traits);
+  const waves = wavesOf(serving, project.services, project.traits);
   return lines(
     defineNames,
     sh`rolled=$(among "$replaced" ${serving.join(' ')})`,
@@ -46,17 +46,15 @@ export function rollServices(want: ComposeWant, project: Project): Script {
  * or rolling service gets one of their volumes: `is_displacing SERVICES`. Then `$heirs` must start too, which get their volumes or ports.
  */
 function defineRemoval(project: Project): Script {
-  const { containers, defined, details } = project;
+  const { containers, defined, traits, handovers, rolling = [] } = project;
   const current = [...new Set(containers.map(({ service }) => service))];
   const obsolete = current.filter((name) => !defined.includes(name));
-  const takers = (details.rollout?.handovers ?? []).flatMap(([holder, taker]) =>
-    obsolete.includes(holder) ? taker : [],
-  );
+  const takers = handovers.flatMap(([holder, taker]) => (obsolete.includes(holder) ? taker : []));
   const heirs = withDependencies(
     takers.filter((name) => !current.includes(name)),
-    (name) => (servingServices(project).includes(name) ? [] : (details.traits[name]?.dependsOn ?? [])),
+    (name) => (servingServices(project).includes(name) ? [] : (traits[name]?.dependsOn ?? [])),
   );
-  const renamed = (details.rolling ?? []).flatMap(({ name, formerNames }) =>
+  const renamed = rolling.flatMap(({ name, formerNames }) =>
     formerNames
       .filter((each) => obsolete.includes(each))
       .map((each) => sh`! has "$1" ${name} || printf ' %s' ${each}`),
@@ -98,12 +96,12 @@ cd "$temporary"`,
 }
 
 /** A pull or a build may have added services to the plan, or removed the health check of an image. */
-function defineRejection({ services, details }: Project): Script {
-  const checks = (details.rolling ?? []).flatMap(({ name, needsImageCheck }) => {
+function defineRejection({ rolling = [] }: Project): Script {
+  const checks = rolling.flatMap((service) => {
+    const { name, image, needsImageCheck } = service;
     const reject = (reason: string) =>
       sh`give_up none ${`service ${name} cannot run twice, because ${reason}`}`;
-    const image = services.find((each) => each.name === name)?.image ?? '';
-    const obstacle = obstacleOfRelease(name, { details });
+    const obstacle = obstacleOfRelease(service);
     return [
       obstacle !== undefined && sh`! has "$rolled" ${name} || ${reject(obstacle)}`,
       needsImageCheck &&
@@ -117,7 +115,7 @@ function defineRejection({ services, details }: Project): Script {
  * `update SERVICES` carries out their part of the plan. Without `rolling`, all old containers stop before a new one starts. So
  * `make_way HOLDER TAKER` stops a container that is replaced only later, if another service gets its volume or port now.
  */
-function defineUpdate({ within }: ComposeWant, { services, containers, details }: Project): Script {
+function defineUpdate({ within }: ComposeWant, { services, containers, handovers }: Project): Script {
   const running = services.filter(
     ({ name, isJob }) =>
       !isJob && containers.some((each) => each.service === name && each.status === 'running'),
@@ -137,7 +135,7 @@ update() {
   [ -n "$selected" ] || return 0
   changing=$(among "$selected" ${running.map(({ name }) => name).join(' ')})
   [ -z "$changing" ] || touched="$touched$(except "$touched" "$changing")" cost=outage`,
-    ...(details.rollout?.handovers ?? []).map(([holder, taker]) => sh`  make_way ${holder} ${taker}`),
+    ...handovers.map(([holder, taker]) => sh`  make_way ${holder} ${taker}`),
     sh`  hashes=$(printf '%s\n' "$all_hashes" | while read -r each hash; do ! has "$selected" "$each" || echo "$each $hash"; done)
   [ -n "$is_switched" ] || only=$selected
   replace
@@ -157,13 +155,11 @@ update_remaining() { is_switched=1; update "$services"; }`,
  * replicas of a service, unless it gets their number: `scales SERVICES [SERVICES]` counts them, and adds the replicas of the second list.
  * Compose would also start the old containers that are not running.
  */
-function defineWave({ services, details }: Project): Script {
-  const scales = services
-    .filter(({ name }) => details.rolling?.some((each) => each.name === name))
-    .map(
-      ({ name, replicas }) => sh`  added=0; ! has "\${2-}" ${name} || added=${replicas}
+function defineWave({ rolling = [] }: Project): Script {
+  const scales = rolling.map(
+    ({ name, replicas }) => sh`  added=0; ! has "\${2-}" ${name} || added=${replicas}
   ! has "$1" ${name} || printf ' --scale %s=%s' ${name} $(($(names_of ${name} | wc -w) + added))`,
-    );
+  );
   return lines(
     sh`choose_wave() { wave=$(among "$rolled" "$1"); begun="\${begun-}$wave"; }
 scales() {`,

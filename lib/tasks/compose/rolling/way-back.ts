@@ -80,11 +80,11 @@ resume_halted() {
  * Defines `give_up` for the release. If only a later service has failed, the new containers stay. Otherwise the old containers keep the
  * traffic or get it back, and a pull or build is taken back. The services `$again` have started again, and so have mounted the current files.
  */
-export function defineWayBack({ services, details }: Project): Script {
-  const tags = services
-    .filter(({ name }) => details.rolling?.some((each) => each.name === name))
-    .map(({ image, imageId }) => imageId !== undefined && sh`docker tag ${imageId} ${image}`);
-  const mounts = [...Map.groupBy(details.staleMounts, ({ service }) => service)].map(([service, all]) => {
+export function defineWayBack({ rolling = [], staleMounts }: Project): Script {
+  const tags = rolling.map(
+    ({ image, imageId }) => imageId !== undefined && sh`docker tag ${imageId} ${image}`,
+  );
+  const mounts = [...Map.groupBy(staleMounts, ({ service }) => service)].map(([service, all]) => {
     const files = [...new Set(all.map(({ source }) => source))].join(', ');
     return sh`! has "$again" ${service} || printf %s ${`; until undo, the old containers of ${service} read the changed files ${files}`}`;
   });

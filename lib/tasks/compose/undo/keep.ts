@@ -55,7 +55,7 @@ expire() {
  * has never become healthy, its predecessor is saved in its place.
  */
 export function keepDeployment(project: Project): Script {
-  const { blueprints, copies } = project.details;
+  const { blueprints, copies } = project;
   const text = (items: readonly string[]) => items.map((item) => `${item}\n`).join('');
   const saves = blueprints.map(
     ({ row, template, endpoints, volumes, mounted }) =>

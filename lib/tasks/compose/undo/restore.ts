@@ -3,10 +3,10 @@ import { lines, type Script, sh } from '../../../util/sh.ts';
 import { definePost } from '../api.ts';
 import { defineCompose, makeTemporary, readRow } from '../docker.ts';
 import { defineHealth } from '../health.ts';
+import { BINDS, defineIsReplaced } from '../inspect.ts';
 import { defineHooks } from '../rolling/hooks.ts';
 import { awaitFreedAddresses, defineNames, defineSwitchOver } from '../rolling/switch-over.ts';
 import { type ComposeWant, DEFAULT_WITHIN, locationOf } from '../want.ts';
-import { findOutdated, renameDoubled } from './remount.ts';
 
 const readSaved = sh`read -r id name service image reference role dependencies`;
 
@@ -193,3 +193,28 @@ exists() { docker "$1" inspect "$2" >/dev/null 2>&1; }`,
 seal "$restored"; forget fallback; forget request`,
   );
 }
+
+// A container that has started since a file was changed keeps that version when a rollback restores the file.
+
+/**
+ * Sets `$outdated` to the IDs of these containers. A file that has not changed since the deployment was saved is no part of the rollback.
+ * `must_double` tells whether a saved container is one of them, and can serve until a copy is healthy. The copy needs its own MAC address.
+ */
+function findOutdated(rolling: readonly string[]): Script {
+  return sh`${defineIsReplaced}
+doubled= outdated=$(labelled | while ${readRow}; do
+  docker container inspect --format ${BINDS} "\${name#/}" | while read -r pid target && read -r file; do
+    ! is_replaced || [ "$(stat -L -c %Z "$file")" -lt "$(stat -c %Y tags)" ] || docker container inspect --format '{{.Id}}' "\${name#/}"
+  done
+done | paste -s -d ' ' -)
+must_double() {
+  has "$outdated" "$id" && [ "$role" = start ] || return 1
+  renewed="$renewed $service"
+  has ${rolling.join(' ')} "$service" && ! grep -qE '"(HostPort|IPv[46]Address)":"[1-9a-f]' "$name.json" || return 1
+  sed -i 's/"MacAddress":"[^"]*"/"MacAddress":""/g' "$name.json" "$name.endpoints"
+  doubled="$doubled $id=$name"
+}`;
+}
+
+/** Frees the names for the copies. */
+const renameDoubled = sh`for each in $doubled; do docker rename "\${each%=*}" "ts-play-outdated-\${each#*=}"; done`;
