@@ -14,11 +14,11 @@ export interface KeyFile extends HostText {
   /** The user's `.ssh`. */
   readonly folder: Entry;
   /** The run has logged in as this user, with SSH. */
-  readonly isLogin?: true;
+  readonly isLogin: boolean;
   /** Other users can write to the home. */
-  readonly isHomeOpen?: true;
+  readonly isHomeOpen: boolean;
   /** The home belongs neither to the user nor to root. */
-  readonly isHomeForeign?: true;
+  readonly isHomeForeign: boolean;
 }
 
 /**
@@ -80,9 +80,9 @@ home=\${home##*:}`,
         ...(account !== '' && { account: { uid: Number(uid), gid: Number(gid), home } }),
         folder: parseEntry(folder, `${home}/.ssh`),
         ...parseText(file, path ?? `${home}/.ssh/authorized_keys`),
-        ...(rows.includes(LOGIN) && { isLogin: true }),
-        ...(rows.includes(OPEN_HOME) && { isHomeOpen: true }),
-        ...(rows.includes(FOREIGN_HOME) && { isHomeForeign: true }),
+        isLogin: rows.includes(LOGIN),
+        isHomeOpen: rows.includes(OPEN_HOME),
+        isHomeForeign: rows.includes(FOREIGN_HOME),
       };
     },
   };

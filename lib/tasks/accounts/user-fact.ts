@@ -44,11 +44,7 @@ function parse({ stdout }: Reply, name: string): UserState {
   const missing = rows.flatMap((line) => /^missing (.+)$/.exec(line)?.[1] ?? []);
   const [passwd = '', id = '', home = ''] = rows;
   if (passwd === 'absent')
-    return {
-      missing,
-      ...(rows.includes('former') && { isFormer: true }),
-      ...(rows.includes('password lost') && { hasLostPassword: true }),
-    };
+    return { missing, isFormer: rows.includes('former'), hasLostPassword: rows.includes('password lost') };
   if (rows.includes('password unreadable'))
     throw new Error(`can't read the password of ${name}: that needs root and a local user`);
   if (rows.includes('password incomparable'))
@@ -74,25 +70,15 @@ function parse({ stdout }: Reply, name: string): UserState {
       return printed === undefined ? [] : [[wanted, printed] as const];
     }),
   );
-  const mounts = rows.filter((row) => row.startsWith('.'));
   const hasHome = home === 'home';
   const expires = parseExpiry(stdout, name);
   return {
-    account: {
-      uid: Number(uid),
-      comment,
-      home: dir,
-      shell,
-      group: primary ?? gid,
-      groups,
-      hasHome,
-      ...(expires && { expires }),
-    },
+    account: { uid: Number(uid), comment, home: dir, shell, group: primary ?? gid, groups, hasHome, expires },
     missing,
-    ...(aliases.size > 0 && { aliases }),
-    ...(mounts.length > 0 && { mounts }),
-    ...(rows.includes('foreign home') && { hasForeignHome: true }),
-    ...(rows.includes('password other') && { hasOtherPassword: true }),
-    ...(rows.includes('password locked') && { isLocked: true }),
+    aliases,
+    mounts: rows.filter((row) => row.startsWith('.')),
+    hasForeignHome: rows.includes('foreign home'),
+    hasOtherPassword: rows.includes('password other'),
+    isLocked: rows.includes('password locked'),
   };
 }

@@ -56,16 +56,7 @@ export function userAfter(now: UserState, want: UserWant, pending: readonly Pend
   return {
     ...now,
     hasOtherPassword,
-    account: {
-      uid,
-      comment,
-      home,
-      shell,
-      group,
-      groups: [group, ...groups],
-      hasHome,
-      ...(expires && { expires }),
-    },
+    account: { uid, comment, home, shell, group, groups: [group, ...groups], hasHome, expires },
   };
 }
 

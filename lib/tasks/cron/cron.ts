@@ -21,8 +21,7 @@ import { fingerprint } from '../support/fingerprint.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
 import { abort, printedLines, requireProgram } from '../support/programs.ts';
 import { isNew } from '../support/removable.ts';
-import { replacedJobs, withJob, withVariable } from './crontab.ts';
-import { checkedSchedule } from './schedule.ts';
+import { checkedSchedule, replacedJobs, withJob, withVariable } from './crontab.ts';
 
 interface CronEntry {
   /** The name of the job. If you set `value`, this is the name of the crontab variable instead. */

@@ -16,19 +16,18 @@ export interface Edit {
  * equal already, it is inserted after (or before) the last line that matches, or at the end.
  */
 export function withLine(text: string, edit: Edit & { readonly line: string }): string {
-  const rows = split(text);
-  const texts = rows.map((row) => row.text);
+  const texts = linesOf(text);
   const place = edit.match ? indexOf(texts, edit.match, edit) : -1;
   // An empty line needs an ending to exist.
-  if (place >= 0 && edit.line === '' && rows[place]?.end === '') return spliced(text, place, 1, ['']);
-  if (place >= 0) return join(rows.map((row, i) => (i === place ? { ...row, text: edit.line } : row)));
+  if (place >= 0 && edit.line === '' && place === countLineBreaks(text)) return spliced(text, place, 1, ['']);
+  if (place >= 0) return mapLines(text, (each, index) => (index === place ? edit.line : each));
   if (texts.includes(edit.line)) return text;
   return spliced(text, insertionPoint(texts, edit), 0, [edit.line]);
 }
 
 /** Returns the text without the lines that match or are equal. */
 export function withoutLine(text: string, { line, match }: Edit): string {
-  return join(split(text).filter((row) => row.text !== line && !match?.test(row.text)));
+  return mapLines(text, (each) => (each === line || match?.test(each) ? undefined : each));
 }
 
 /** The lines of a text, without their endings. */
@@ -66,14 +65,14 @@ function lineStart(text: string, count: number, from = 0): number {
   return offset;
 }
 
-/** Returns the text with each line changed, or removed for undefined. The endings stay. */
+/** Returns the text with each line changed, or removed for undefined. Each line keeps its ending, because a file may mix them. */
 export function mapLines(text: string, change: (line: string, index: number) => string | undefined): string {
-  return join(
-    split(text).flatMap((row, index) => {
-      const line = change(row.text, index);
-      return line === undefined ? [] : [{ ...row, text: line }];
-    }),
-  );
+  const rows = (text.match(/[^\n]*\n|[^\n]+/g) ?? []).map((row, index) => {
+    const end = /\r?\n$/.exec(row)?.[0] ?? '';
+    const line = change(row.slice(0, row.length - end.length), index);
+    return line === undefined ? '' : line + end;
+  });
+  return rows.join('');
 }
 
 /** Returns the text with `line` in place of the first line that it stands for, or at the end, and without the others. */
@@ -82,23 +81,6 @@ export function withOnly(text: string, isSame: (line: string) => boolean, line: 
   const first = all.findIndex(isSame);
   if (first < 0 && line !== undefined) return spliced(text, all.length, 0, [line]);
   return mapLines(text, (each, index) => (index === first ? line : isSame(each) ? undefined : each));
-}
-
-/** Each line has its own ending, because a file may mix them. The last one may have none. */
-interface Row {
-  readonly text: string;
-  readonly end: string;
-}
-
-function split(text: string): readonly Row[] {
-  return (text.match(/[^\n]*\n|[^\n]+/g) ?? []).map((row) => {
-    const end = /\r?\n$/.exec(row)?.[0] ?? '';
-    return { text: row.slice(0, row.length - end.length), end };
-  });
-}
-
-function join(rows: readonly Row[]): string {
-  return rows.map(({ text, end }) => text + end).join('');
 }
 
 /** The ending of a new line: the one that most lines have. */

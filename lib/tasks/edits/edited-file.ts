@@ -1,6 +1,6 @@
 import { containsRevealedSecret } from '../../model/arguments/plain-secrets.ts';
 import type { Deferral } from '../../model/flow/deferral.ts';
-import { type MarkRule, unmarked } from '../../model/results/warning.ts';
+import { unmarked } from '../../model/results/warning.ts';
 import type { BuiltInType, Change, Pending } from '../../model/task.ts';
 import { currentStack } from '../../util/caller.ts';
 import type { Origin } from '../../util/secrets/origin.ts';
@@ -19,7 +19,7 @@ import {
   withAttributes,
 } from '../files/support/attributes.ts';
 import { type BackupLocation, validateBackup } from '../files/support/backup.ts';
-import { exists, newEntry } from '../files/support/entry.ts';
+import { exists, isPrivate, newEntry } from '../files/support/entry.ts';
 import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import type { Validate } from '../files/support/replace.ts';
 import { fragmentOrigin, modeWarnings, secretMode } from '../files/support/secret-mode.ts';
@@ -121,10 +121,10 @@ export function editType<Want>(
       ? { ...edit, file: { ...edit.file, mode: secretMode(edit.file.mode, entry, origin) } }
       : edit;
   };
-  const secretWarnings = (state: HostText, want: Want, rule: MarkRule): readonly string[] => {
+  const secretWarnings = (state: HostText, want: Want, rule = unmarked): readonly string[] => {
     const { entry, text } = state;
     const edit = editFor(want, state);
-    const isPublic = exists(entry) && (entry.mode & 0o004) !== 0;
+    const isPublic = exists(entry) && !isPrivate(entry);
     const isCreated = !exists(entry) && edit.ifMissing === 'create' && !isHidden(edit);
     if (edit.file.mode !== undefined || !(isPublic || isCreated)) return [];
     const added = addedLines(text, edit.edit(text)).join('\n');
@@ -174,7 +174,7 @@ export function editType<Want>(
     },
     accounts: (want) => accountsOf(editOf(want).file),
     diff: (state, want, pending) => diff(state, editFor(want, state), pending),
-    warnings: (state, want, rule = unmarked) => secretWarnings(state, want, rule),
+    warnings: secretWarnings,
     resources(want) {
       const edit = editOf(want);
       const { file, part, desired } = edit;
@@ -204,12 +204,12 @@ function diff({ entry, text }: HostText, edit: FileEdit, pending: readonly Pendi
   const path = hostPath(edit.file.path);
   if (edit.ifMissing === 'nothing' && !exists(entry)) return [];
   const next = edit.edit(text);
-  const isPrivate = exists(entry) && (entry.mode & 0o004) === 0 && edit.file.secret !== false;
-  const texts = isHidden(edit) ? {} : shownTexts(edit.file.path, text, next, isPrivate);
+  const hidesValues = isPrivate(entry) && edit.file.secret !== false;
+  const texts = isHidden(edit) ? {} : shownTexts(edit.file.path, text, next, hidesValues);
   if (exists(entry)) {
     const attributes = attributeChanges(entry, edit.file);
     if (next === text) return attributes;
-    const shown = isHidden(edit) ? 'number' : isPrivate ? 'name' : 'text';
+    const shown = isHidden(edit) ? 'number' : hidesValues ? 'name' : 'text';
     const lost = edit.lost?.(text) ?? lostLines(text, next, shown);
     const [from, ...others] = lost;
     const [to, ...later] = edit.isWithinLines ? successorsOf(lost, text, next, shown) : [];

@@ -14,10 +14,8 @@ export interface FileState {
   readonly entry: Entry;
   /** The checksum of a regular file, in hex. */
   readonly sha256?: string | undefined;
-  /** The content of the file, if it differs and may be shown. */
+  /** The content of the file, if it differs and may be shown. That of a secret file must be masked first. */
   readonly text?: string | undefined;
-  /** The same for a secret file, which must be masked before it is shown. */
-  readonly secretText?: string | undefined;
 }
 
 type Wanted = Attributes & {
@@ -41,11 +39,7 @@ export function fileFact(want: Wanted, content: Content | undefined, readsSecret
     // A link that is not followed has no content, like a dangling link.
     script: replacesLink ? lines(sh`if [ -L ${path} ]; then echo dangling; else`, probe, sh`fi`) : probe,
     joint: content && !replacesLink && !isLarge(content) ? jointFile(path, shownSum) : undefined,
-    parse(reply) {
-      const state = parse(reply, want);
-      // Stored plans have a hash of the state without this text.
-      return readsSecret && state.text ? { ...state, text: undefined, secretText: state.text } : state;
-    },
+    parse: (reply) => parse(reply, want),
   });
 }
 

@@ -188,7 +188,7 @@ function validate(want: FileWant): void {
 }
 
 function diff(
-  { entry, sha256, text, secretText }: FileState,
+  { entry, sha256, text }: FileState,
   want: FileWant,
   pending: readonly Pending[],
 ): readonly Change[] {
@@ -206,8 +206,7 @@ function diff(
     throw new Error(`${want.path} is ${entry.kind === 'directory' ? 'a directory' : 'not a regular file'}`);
   if (want.update === false) return [];
   const changes: Change[] = [];
-  if (sha256 !== content?.sha256)
-    changes.push({ what: 'content', ...shownTexts(text ?? secretText, entry, want) });
+  if (sha256 !== content?.sha256) changes.push({ what: 'content', ...shownTexts(text, entry, want) });
   return [...changes, ...attributeChanges(entry, wantedAttributes(want, entry))];
 }
 

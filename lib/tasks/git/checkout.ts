@@ -47,10 +47,10 @@ export interface Checkout {
   readonly hasOldSubmodules: boolean;
   /** The commit of the local tag with the name `ref`, and whether it came from no remote. */
   readonly tag?: { readonly commit: string; readonly isUnpushed: boolean };
-  /** Set if that tag differs from the remote's, also if both name the same commit and only the annotation differs. */
-  readonly isTagOutdated?: true;
-  /** Set if `verify` is true, and git has no means to verify a signature. */
-  readonly lacksVerifier?: true;
+  /** Whether that tag differs from the remote's, also if both name the same commit and only the annotation differs. */
+  readonly isTagOutdated: boolean;
+  /** Whether `verify` is true, and git has no means to verify a signature. */
+  readonly lacksVerifier: boolean;
   /** Undefined if the clone is left as it is. */
   readonly target: Target | undefined;
 }
@@ -163,8 +163,8 @@ function parse(reply: Reply, source: GitSource): Checkout {
     modifiedInSubmodules: all('submodule-modified'),
     hasOldSubmodules: all('submodule').length > 0,
     ...(tagged && { tag: { commit: tagged, isUnpushed: Boolean(unpushed) } }),
-    ...(tagObject && !rows.includes(`${tagObject}\t${tagName(source)}`) && { isTagOutdated: true }),
-    ...(rows.includes('no-verifier') && { lacksVerifier: true }),
+    isTagOutdated: tagObject !== undefined && !rows.includes(`${tagObject}\t${tagName(source)}`),
+    lacksVerifier: rows.includes('no-verifier'),
     target: head && source.update === false ? undefined : targetOf(reply.stdout, source),
   };
 }

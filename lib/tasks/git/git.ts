@@ -20,8 +20,7 @@ import {
   hasVerifier,
   type Target,
 } from './checkout.ts';
-import { localFilesFact } from './local-files.ts';
-import { untrackedPaths } from './untracked.ts';
+import { localFilesFact, untrackedPaths } from './local-files.ts';
 
 /**
  * The cloned files belong to the user who runs the task; choose that user with the `as` option. Each run queries the
@@ -115,7 +114,7 @@ function diff(now: Checkout, { repo, path, force, submodules = true }: GitWant):
   if (!target) return [];
   const commit = { what: 'commit', from: head?.slice(0, 12) ?? 'absent', to: target.commit.slice(0, 12) };
   const isTag = target.name?.startsWith('refs/tags/') === true;
-  const needsTag = isTag && (now.tag === undefined || now.isTagOutdated === true);
+  const needsTag = isTag && (now.tag === undefined || now.isTagOutdated);
   const tag = isTag && now.tag?.commit !== target.commit ? now.tag : undefined;
   if (!head && !tag && !now.unpushed.some((name) => name === target.name)) return [commit];
   const [from, to] = [branchOf(now.branch), branchOf(target.name)];

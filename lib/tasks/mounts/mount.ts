@@ -52,8 +52,8 @@ interface Mounted {
   readonly source: string;
   /** Whether the host takes it for the wanted source, which may have another name. */
   readonly isSource: boolean;
-  /** Present if a boot confines `mount`. */
-  readonly isConfined?: true;
+  /** Whether a boot confines `mount`. */
+  readonly isConfined: boolean;
 }
 
 interface MountState extends HostText {
@@ -169,17 +169,10 @@ else echo other; fi`;
 function parse(reply: Reply, { fstab = FSTAB }: MountWant): MountState {
   const [now = '', same = '', ...file] = printedLines(reply);
   const [type, options = '', source = ''] = now.split(' ');
+  const [isSource, isConfined] = [same.startsWith('same'), same.endsWith('confined')];
   return {
     ...parseText(file, fstab),
-    mounted: type
-      ? {
-          type,
-          options: options.split(','),
-          source,
-          isSource: same.startsWith('same'),
-          ...(same.endsWith('confined') && { isConfined: true }),
-        }
-      : undefined,
+    mounted: type ? { type, options: options.split(','), source, isSource, isConfined } : undefined,
   };
 }
 

@@ -2,9 +2,11 @@ import type { Fact } from '../../model/fact.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { areKnown, chooseVersion } from './managers/apt-get.ts';
 import { stageAptLists } from './managers/apt-repository.ts';
-import { dnfPlan } from './managers/dnf-plan.ts';
+import { ignoreHold } from './managers/dnf-hold.ts';
+import { stageDnf } from './managers/dnf-repository.ts';
 import { parseDnfPlan } from './managers/dnf-table.ts';
 import { type Repository, repositoryOf } from './managers/repository.ts';
+import { withVersion } from './managers/rpm.ts';
 import type { PackageRepositoryWant } from './package-repository.ts';
 
 /**
@@ -54,4 +56,20 @@ plan() {
   [ $# -gt 0 ] && ${areKnown(names)} && apt-get -s -q --ignore-hold --allow-change-held-packages install -- "$@" </dev/null
 }
 plan || { apt-get -q update </dev/null >&2; plan; }`;
+}
+
+/** Prints the table of what an installation would change, and changes nothing. */
+function dnfPlan(
+  names: readonly string[],
+  version: string | undefined,
+  repositories: readonly Repository[],
+): Script {
+  const specs = version === undefined ? names : names.map((name) => withVersion(name, version));
+  // Some systems skip a repository that does not answer.
+  const required = repositories.map(({ name }) => `--setopt=${name}.skip_if_unavailable=False`);
+  return sh`${stageDnf(repositories)}
+dnf --setopt=reposdir="$stage" ${[...required, ignoreHold('dnf')]} --assumeno install ${specs} </dev/null >"$stage/plan" || :
+cat "$stage/plan"
+# Without a table there is an error, or nothing to do.
+grep -qE '^(Transaction Summary|Nothing to do)' "$stage/plan"`;
 }

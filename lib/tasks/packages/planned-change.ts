@@ -12,8 +12,8 @@ interface PlannedState {
   readonly manager: ManagerName;
   /** What the manager's simulation does. */
   readonly planned: readonly Change[];
-  /** Set if apt's lists are missing or older than a week. dnf refreshes its metadata itself. */
-  readonly hasOldLists?: true;
+  /** Whether apt's lists are missing or older than a week. dnf refreshes its metadata itself. */
+  readonly hasOldLists: boolean;
 }
 
 /**
@@ -47,17 +47,14 @@ export function plannedType<Want>(
     }),
     dependsOn: ({ type = '' }) => type.startsWith('package'),
     predict(state, _want, pending) {
-      const { hasOldLists: _, ...refreshed } = state;
       const mayRefresh = pending.some(({ type = '' }) => /^(?:package-lists|command|action)$/.test(type));
       // An earlier task may already remove or hold the package.
       const isSettled = ({ what: name }: Change) =>
         pendingStates(pending, 'package', name.replace('package ', '')).some(
           ({ state: wanted }) => wanted.exists === false || wanted.hold === true,
         );
-      return {
-        ...(mayRefresh ? refreshed : state),
-        planned: state.planned.filter((each) => !isSettled(each)),
-      };
+      const planned = state.planned.filter((each) => !isSettled(each));
+      return { ...state, planned, hasOldLists: state.hasOldLists && !mayRefresh };
     },
     diff: ({ planned }) => planned,
     apply: (want, changes, { manager }) =>
@@ -88,9 +85,5 @@ function parse({ code, stdout, stderr }: Reply, what: string): PlannedState {
   const unfinished = /^interrupted$/m.test(stdout)
     ? [{ what: 'installation', from: 'interrupted', to: 'finished' }]
     : [];
-  return {
-    manager,
-    planned: [...unfinished, ...added, ...removed],
-    ...(stdout.includes(OLD_LISTS) && { hasOldLists: true }),
-  };
+  return { manager, planned: [...unfinished, ...added, ...removed], hasOldLists: stdout.includes(OLD_LISTS) };
 }

@@ -1,6 +1,13 @@
 import { isOnceBarrier } from '../../model/flow/once.ts';
-import type { Postponed, PruneContext, PrunedBlock, Pruner } from '../../model/flow/pruning.ts';
-import { isOnRequest, knownHandlers, prunedBlockOf } from '../../model/flow/pruning.ts';
+import {
+  isOnRequest,
+  knownHandlers,
+  type Postponed,
+  type PruneContext,
+  type PrunedBlock,
+  type Pruner,
+  prunedBlockOf,
+} from '../../model/flow/pruning.ts';
 import { continuationTitle } from '../../model/flow/with-result.ts';
 import { isHandlerTask } from '../../model/handler.ts';
 import { hashName, type Item, itemsOf, requireRemovable } from '../../model/pruned/items.ts';
@@ -10,16 +17,16 @@ import { hasTrait } from '../../model/type-traits.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { withAliases } from './aliases.ts';
 import { checkConsent } from './consent.ts';
-import { type BlockRecords, settle, withoutImplied } from './departures.ts';
-import { reportUnowned } from './kept.ts';
+import { type BlockRecords, reportUnowned, settle, withoutImplied } from './departures.ts';
 import { convertedGroups } from './memberships.ts';
-import { originFile, staleOrigins } from './origins.ts';
 import {
   CREATED,
+  originFile,
   type Records,
   recordFile,
   recordOf,
   requireIntact,
+  staleOrigins,
   updateRecordsTask,
   writeRecords,
 } from './records.ts';

@@ -3,11 +3,17 @@
 
 import { defineTask } from '../../model/define-task.ts';
 import type { Fact } from '../../model/fact.ts';
-import { setRecords } from '../../model/flow/pruning.ts';
+import { ORIGIN, setRecords } from '../../model/flow/pruning.ts';
 import { handlerTasks } from '../../model/flow/task-handler.ts';
 import { notified } from '../../model/handler.ts';
-import type { Item } from '../../model/pruned/items.ts';
-import { filesIn, isRecordFile, type PrunedRecord, type RecordFiles } from '../../model/pruned/record.ts';
+import { hashName, type Item } from '../../model/pruned/items.ts';
+import {
+  filesIn,
+  isRecordFile,
+  type PrunedRecord,
+  parseRecords,
+  type RecordFiles,
+} from '../../model/pruned/record.ts';
 import { RECORDS_UPDATE } from '../../model/results/events.ts';
 import { storedOptions } from '../../model/stored-handler.ts';
 import type { Task } from '../../model/task.ts';
@@ -132,4 +138,16 @@ export function recordOf(
     handlers,
     hasSecrets,
   };
+}
+
+/** The path of a block's origin for an inventory host. It names the block's playbook, which then notices if it loses the block. */
+export function originFile(block: string, host: string): string {
+  return `${block}/${ORIGIN}${hashName(host)}`;
+}
+
+/** The block's origins for hosts that have no record in it. */
+export function staleOrigins(block: string, files: RecordFiles): readonly string[] {
+  const own = new Map([...files].filter(([file]) => file.startsWith(`${block}/`)));
+  const needed = new Set([...parseRecords(own).values()].map(({ host }) => originFile(block, host)));
+  return [...own.keys()].filter((file) => file.includes(`/${ORIGIN}`) && !needed.has(file));
 }

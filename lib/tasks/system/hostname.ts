@@ -29,7 +29,7 @@ fi`;
 
 interface HostnameState extends HostText {
   readonly running: string;
-  readonly mayBeReset?: boolean;
+  readonly mayBeReset: boolean;
 }
 
 const hostnameType: TaskType<HostnameWant, HostnameState> = {
@@ -46,7 +46,7 @@ const hostnameType: TaskType<HostnameWant, HostnameState> = {
   predict: (now, _want, pending) => ({
     running: String(predicted(pending, 'hostname', 'of the host')?.['name'] ?? now.running),
     ...textAfter(pending, FILE, { entry: now.entry, text: now.text }),
-    ...(now.mayBeReset && { mayBeReset: !pendingStates(pending, 'file').some(isCloudConfig) }),
+    mayBeReset: now.mayBeReset && !pendingStates(pending, 'file').some(isCloudConfig),
   }),
   beside: (state, _want, step) =>
     state.mayBeReset && step().some(isCloudConfig) ? { ...state, mayBeReset: false } : state,
@@ -68,11 +68,7 @@ const hostnameType: TaskType<HostnameWant, HostnameState> = {
     script: lines(cloudInitProbe, sh`cat ${KERNEL}`, textProbe(FILE)),
     parse(reply) {
       const [running = '', ...file] = printedLines(reply);
-      return {
-        running,
-        ...parseText(file, FILE),
-        ...(reply.stderr.includes(CLOUD_INIT) && { mayBeReset: true }),
-      };
+      return { running, ...parseText(file, FILE), mayBeReset: reply.stderr.includes(CLOUD_INIT) };
     },
   }),
   diff: ({ running, text }, { name }) =>

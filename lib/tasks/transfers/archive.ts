@@ -77,7 +77,7 @@ export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
     );
     if (previous.length === 0) return { ...rest, lineage };
     const previousMembers = [...new Set(previous.flatMap(({ members }) => members))];
-    return { ...rest, lineage, previousMembers, ...(want.series === undefined && { needsSeries: true }) };
+    return { ...rest, lineage, previousMembers };
   },
   warnings: ({ missing = [] }, { to, restore }) =>
     missing.length > 0 && restore === undefined
@@ -139,7 +139,7 @@ function diff(state: ArchiveState, want: ArchiveWant, pending: readonly Pending[
     const repair = { what: 'members', from: `missing: ${someOf(missing, MOST_NAMED)}`, to: 'present' };
     return [...(missing.length > 0 ? [repair] : []), ...attributeChanges(entry, directoryAttributes(want))];
   }
-  if (isMerged(want)) return mergeChanges(wanted, state);
+  if (isMerged(want)) return mergeChanges(wanted, state, want);
   refuseMounts(
     hostPath(want.to),
     mounts?.filter((point) => point !== '.'),
@@ -167,13 +167,14 @@ function diff(state: ArchiveState, want: ArchiveWant, pending: readonly Pending[
 /** Which members are obsolete is known only after the new archive is extracted. */
 function mergeChanges(
   wanted: string,
-  { lineage, previousMembers, needsSeries }: ArchiveState,
+  { lineage, previousMembers }: ArchiveState,
+  { series }: ArchiveWant,
 ): readonly Change[] {
   const previous = lineage?.predecessors.find(({ overlap }) => overlap === 'none' || overlap === 'one');
   const condition = previous?.overlap === 'none' ? '' : ' (if the new archive is its next release)';
   const obsolete = {
     what: 'previous archive',
-    from: `unmodified obsolete members${needsSeries ? ' (an error without series)' : condition}`,
+    from: `unmodified obsolete members${series === undefined ? ' (an error without series)' : condition}`,
     to: 'removed',
   };
   return [

@@ -65,18 +65,14 @@ interface DownloadState {
   readonly sha256: string;
   readonly source?: SourceState;
   /** The checksum of what the URL returns now, if it was asked. */
-  readonly served?: string;
-  /** Set if the file was downloaded from another URL. */
-  readonly isFromOtherUrl?: true;
-  /** Set instead if the file was modified after that download. */
-  readonly isModified?: true;
-  /** Set if the source has a known checksum, and no recorded download had the file's content. */
-  readonly isUnrecorded?: true;
-  /** Set in addition if the path has no record at all, so nothing suggests that the file was modified. */
-  readonly hasNoRecord?: true;
-  /** Set if the source is a private key. For a URL that was not asked, the existing file stands for it. */
-  readonly hasPrivateKey?: true;
+  readonly served: string | undefined;
+  /** What the records of earlier downloads say about the file. */
+  readonly origin: (typeof ORIGINS)[number] | undefined;
+  /** Whether the source is a private key. For a URL that was not asked, the existing file stands for it. */
+  readonly hasPrivateKey: boolean;
 }
+
+const ORIGINS = [OTHER_URL, MODIFIED, UNRECORDED, NO_RECORD] as const;
 
 /** The last row of a probe that has found a private key. */
 const KEY_ROW = 'private key';
@@ -100,9 +96,8 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
   ],
   predict(now, { to }, pending) {
     const { entry, sha256 = '' } = pathAfter(pending, to, now);
-    const { isFromOtherUrl, ...rest } = now;
-    if (isFromOtherUrl && sha256 !== now.sha256) return { ...rest, entry, sha256, isModified: true };
-    return { ...now, entry, sha256 };
+    const isModified = now.origin === OTHER_URL && sha256 !== now.sha256;
+    return { ...now, entry, sha256, origin: isModified ? MODIFIED : now.origin };
   },
   undo: ({ to }) => ({ files: [fetchedResource(to, 'file')] }),
   localPaths: absoluteSource,
@@ -141,12 +136,9 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
  */
 export const download = defineTask(downloadType);
 
-function warnings(
-  { entry, isUnrecorded, hasNoRecord }: DownloadState,
-  want: DownloadWant,
-): readonly string[] {
+function warnings({ entry, origin }: DownloadState, want: DownloadWant): readonly string[] {
   const loss = `${want.to} is replaced, although it may have been modified: its content matches no recorded download. Set update: true to always replace it, or update: false to keep it`;
-  return isUnrecorded && !hasNoRecord && exists(entry) ? [loss] : [];
+  return origin === UNRECORDED && exists(entry) ? [loss] : [];
 }
 
 function isAskedAgain({ update, source, sha256 }: DownloadWant): boolean {
@@ -196,30 +188,27 @@ function parse({ stdout, stderr }: Reply, want: DownloadWant): DownloadState {
       : '; to keep the existing file without a comparison, set sha256 or update: false';
     throw new Error(`can't download the source of ${to}: ${stderr.trim()}${advice}`);
   }
-  const state: DownloadState = {
+  const sha256 = sum.slice(0, 64);
+  const origin = ORIGINS.find((each) => each === served);
+  // An unrecorded file matters only if the source is known to replace it.
+  const isKept = origin === UNRECORDED && (knownSum(want) ?? source.source?.sha256 ?? sha256) === sha256;
+  return {
     entry,
-    sha256: sum.slice(0, 64),
+    sha256,
     ...source,
-    ...(rows.includes(KEY_ROW) && { hasPrivateKey: true }),
+    served: served && !origin ? served.slice(0, 64) : undefined,
+    origin: isKept ? undefined : origin,
+    hasPrivateKey: rows.includes(KEY_ROW),
   };
-  if (served === MODIFIED) return { ...state, isModified: true };
-  if (served === UNRECORDED || served === NO_RECORD) {
-    const wanted = knownSum(want) ?? state.source?.sha256;
-    return wanted === undefined || wanted === state.sha256
-      ? state
-      : { ...state, isUnrecorded: true, ...(served === NO_RECORD && { hasNoRecord: true }) };
-  }
-  if (served === OTHER_URL) return { ...state, isFromOtherUrl: true };
-  return served ? { ...state, served: served.slice(0, 64) } : state;
 }
 
 function diff(
-  { entry, sha256, source, served, isFromOtherUrl, isModified, hasPrivateKey }: DownloadState,
+  { entry, sha256, source, served, origin, hasPrivateKey }: DownloadState,
   want: DownloadWant,
   pending: readonly Pending[],
 ): readonly Change[] {
   if (want.update === false && exists(entry)) return [];
-  if (isModified && exists(entry))
+  if (origin === MODIFIED && exists(entry))
     throw new Error(
       `${want.to} has a new URL, but was modified after its download: delete it to download it again, set update: true to replace it whenever it differs, or set update: false to keep it`,
     );
@@ -231,7 +220,7 @@ function diff(
   const isSecret = localSource(want)?.decrypted !== undefined;
   const to = isSecret || wanted === undefined ? 'present' : wanted.slice(0, 12);
   if (!exists(entry)) return [{ what: 'file', from: 'absent', to }];
-  if (isFromOtherUrl)
+  if (origin === OTHER_URL)
     return [{ what: 'file', from: 'previous URL', to: 'new URL' }, ...attributeChanges(entry, want)];
   const sums = isSecret ? {} : { from: sha256.slice(0, 12), to };
   const content = (wanted ?? sha256) === sha256 ? [] : [{ what: 'file', ...sums }];

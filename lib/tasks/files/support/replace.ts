@@ -163,9 +163,6 @@ export function copyAcl(from: Script, to: Script): Script {
   return sh`{ acl=$(getfacl -nps -- ${from} 2>/dev/null) || :; [ -z "$acl" ] || printf '%s\n' "$acl" | setfacl --set-file=- -- ${to}; }`;
 }
 
-/** A kernel file keeps its value after a rejected write, and may parse its own output as another value. */
-const EXIT_IF_UNCHANGED = sh`[ "$(sha256sum <"$saved")" != "$(sha256sum <"$path")" ] || { stage=; rm -f -- "$saved"; exit 1; }; `;
-
 /** Defines `overwrite`. That is not one step, so a copy of the old content exists until the new one is complete. */
 function defineOverwrite(beside: string, attributes: Attributes): Script {
   return lines(
@@ -177,7 +174,8 @@ sync "$saved" 2>/dev/null || :
 trap '' HUP INT TERM
 stage="the old content of $path is in $saved"`,
     setAttributes(sh`"$path"`, attributes),
-    sh`cat <"$candidate" >"$path" || { ${EXIT_IF_UNCHANGED}cat <"$saved" >"$path"; exit 1; }
+    // A kernel file keeps its value after a rejected write, and may parse its own output as another value.
+    sh`cat <"$candidate" >"$path" || { [ "$(sha256sum <"$saved")" != "$(sha256sum <"$path")" ] || { stage=; rm -f -- "$saved"; exit 1; }; cat <"$saved" >"$path"; exit 1; }
 # chown and writing clear set-user-id bits and capabilities.
 cp --attributes-only --preserve=mode,xattr -- "$candidate" "$path" 2>/dev/null || :
 sync "$path" 2>/dev/null || :

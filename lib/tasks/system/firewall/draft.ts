@@ -49,9 +49,7 @@ export class Draft {
     const first = decidingRule(this.#own(), traffic);
     const isOwn = (rule: Rule) =>
       rule.allows &&
-      !rule.isConditional &&
-      isWithin(traffic, rule) &&
-      isInNetwork(rule.from, traffic.from) &&
+      isRuleFor(rule, traffic) &&
       (traffic.service === undefined || traffic.service.name === rule.service?.name);
     if (first && !first.allows) {
       // A rule before all others would also let banned senders in.
@@ -71,8 +69,7 @@ export class Draft {
   close(traffic: Traffic): void {
     this.#remove((rule) => rule.allows && isWithin(rule, traffic) && !this.#isException(rule));
     const isBan = traffic.from !== undefined && prefixOf(traffic.from) > 0;
-    const isOwn = (rule: Rule) =>
-      !rule.allows && !rule.isConditional && isWithin(traffic, rule) && isInNetwork(rule.from, traffic.from);
+    const isOwn = (rule: Rule) => !rule.allows && isRuleFor(rule, traffic);
     if (!isClosed(this.#own(), traffic) || (isBan && !this.chain.rules.some(isOwn))) {
       this.#add('prepend', { ...traffic, allows: false });
       for (const { protocol, ports, from } of this.chain.rules.filter((rule) => this.#isException(rule)))
@@ -94,21 +91,19 @@ export class Draft {
   }
 
   setPolicy(allows: boolean): void {
-    const { chain } = this;
-    if (chain.allows === allows) return;
-    this.edits.push({ how: 'policy', rule: { allows }, chain });
-    this.chain = { ...chain, allows };
+    if (this.chain.allows !== allows) this.#edit('policy', [{ allows }], { allows });
   }
 
   /** Adds or removes a source of a zone. */
   setSource(source: string, isPresent: boolean): void {
-    const { chain } = this;
-    const found = chain.sources.find((each) => isSame({ from: each }, { from: source }));
+    const { sources } = this.chain;
+    const found = sources.find((each) => isSame({ from: each }, { from: source }));
     if (isPresent === (found !== undefined)) return;
     const rule = { allows: true, isEntry: true, words: ['source', found ?? source] };
-    this.edits.push({ how: isPresent ? 'append' : 'remove', rule, chain });
-    const others = chain.sources.filter((each) => each !== found);
-    this.chain = { ...chain, sources: isPresent ? [...others, source] : others };
+    const others = sources.filter((each) => each !== found);
+    this.#edit(isPresent ? 'append' : 'remove', [rule], {
+      sources: isPresent ? [...others, source] : others,
+    });
   }
 
   /** Adds or removes a rich rule of a zone. @param rules what it allows or denies */
@@ -119,14 +114,12 @@ export class Draft {
     const found = richRules.find((each) => parseRichRule(each).key === key);
     if (isPresent === (found !== undefined)) return;
     const rule = { allows: true, isEntry: true, words: ['rich-rule', found ?? text] };
-    this.edits.push({ how: isPresent ? 'append' : 'remove', rule, chain });
-    this.chain = {
-      ...chain,
+    this.#edit(isPresent ? 'append' : 'remove', [rule], {
       richRules: isPresent ? [...richRules, text] : richRules.filter((each) => each !== found),
       rules: isPresent
         ? byPriority([...chain.rules, ...rules])
         : chain.rules.filter(({ words }) => words?.[1] !== found),
-    };
+    });
   }
 
   /** Whether it is the rule of another task that wants the opposite for a part of the traffic. */
@@ -172,25 +165,19 @@ export class Draft {
   }
 
   #comment(traffic: Traffic): void {
-    const { chain } = this;
     const { comment } = this.#want;
     if (comment === undefined) return;
     const old = this.#find(
       (rule) =>
         isSame(rule, traffic) && rule.service?.name === traffic.service?.name && rule.comment !== comment,
     );
-    this.edits.push(...old.map((rule): Edit => ({ how: 'comment', rule: { ...rule, comment }, chain })));
-    this.chain = {
-      ...chain,
-      rules: chain.rules.map((rule) => (old.includes(rule) ? { ...rule, comment } : rule)),
-    };
+    const commented = (rule: Rule) => (old.includes(rule) ? { ...rule, comment } : rule);
+    this.#edit('comment', old.map(commented), { rules: this.chain.rules.map(commented) });
   }
 
   #remove(matches: (rule: Rule) => boolean): void {
-    const { chain } = this;
     const gone = this.#find(matches);
-    this.edits.push(...gone.map((rule): Edit => ({ how: 'remove', rule, chain })));
-    this.chain = { ...chain, rules: chain.rules.filter((rule) => !gone.includes(rule)) };
+    this.#edit('remove', gone, { rules: this.chain.rules.filter((rule) => !gone.includes(rule)) });
   }
 
   /** A rule before all others is for one port, also of a service. */
@@ -202,10 +189,19 @@ export class Draft {
     const priority = how === 'append' ? 0 : Math.min(0, chain.rules[0]?.priority ?? 0) - 1;
     const words = this.#backend.wordsOf({ ...given, priority }, chain);
     const rules = partsOf({ ...given, priority, words, comment: this.#want.comment });
-    this.edits.push(...rules.map((rule) => ({ how, rule, chain })));
-    this.chain = {
-      ...chain,
+    this.#edit(how, rules, {
       rules: how === 'append' ? [...chain.rules, ...rules] : [...rules, ...chain.rules],
-    };
+    });
   }
+
+  /** Records an edit for each rule, and what the edits change in the chain. */
+  #edit(how: Edit['how'], rules: readonly Rule[], changed: Partial<Chain>): void {
+    this.edits.push(...rules.map((rule) => ({ how, rule, chain: this.chain })));
+    this.chain = { ...this.chain, ...changed };
+  }
+}
+
+/** Whether the rule decides about all of the traffic, and about no other senders. */
+function isRuleFor(rule: Rule, traffic: Traffic): boolean {
+  return !rule.isConditional && isWithin(traffic, rule) && isInNetwork(rule.from, traffic.from);
 }

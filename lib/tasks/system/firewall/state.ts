@@ -13,7 +13,7 @@ export interface Firewall extends Ruleset {
   /** The narrowest first. A default route has no network. */
   readonly routes: readonly { readonly network: string | undefined; readonly device: string }[];
   /** The routes are unknown. */
-  readonly lacksIp?: true | undefined;
+  readonly lacksIp: boolean;
   /** The run's own connection, as the host sees it behind address translation or a bastion. */
   readonly ssh: Traffic | undefined;
   readonly beside?: Beside | undefined;
@@ -68,7 +68,7 @@ function parse({ code, stdout, stderr }: Reply): readonly Firewall[] {
   return (['firewalld', 'ufw'] as const).flatMap((backend) => {
     const ruleset = BACKENDS[backend].parse(section);
     const lacksIp = section('no ip') !== undefined;
-    return ruleset ? [{ ...ruleset, backend, routes, ssh, ...(lacksIp && { lacksIp }) }] : [];
+    return ruleset ? [{ ...ruleset, backend, routes, ssh, lacksIp }] : [];
   });
 }
 

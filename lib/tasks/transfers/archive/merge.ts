@@ -38,7 +38,7 @@ export function mergeArchive(
   want: ArchiveWant,
   sha256: string | undefined,
   isRepair: boolean,
-  { removed = [], lineage, managed = [], needsSeries }: ArchiveState,
+  { removed = [], lineage, managed = [], previousMembers }: ArchiveState,
 ): Apply {
   const stamp = stampOf(want, sha256);
   const { script: fetch, uploads } = obtain(want, sha256, sh`"$file"`);
@@ -56,7 +56,7 @@ trap 'exit 143' HUP INT TERM`,
   const extraction = lines(
     setup,
     extract(want, fetch, findObsolete(lineage?.predecessors ?? [], managed)),
-    needsSeries && rejectObsolete(want.to),
+    previousMembers && want.series === undefined && rejectObsolete(want.to),
   );
   const installation = install(want, stamp, lineage);
   const finish = (stdout: string) => {

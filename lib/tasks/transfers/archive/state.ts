@@ -40,8 +40,6 @@ export interface ArchiveState {
   readonly lineage?: Lineage;
   /** With `lineage`: the members of the archives that the task may replace. */
   readonly previousMembers?: readonly string[];
-  /** With `lineage`: set if none of them may be deleted, because the task has no `series`. */
-  readonly needsSeries?: true;
 }
 
 export function archiveFact(want: ArchiveWant): Fact<ArchiveState> {
