@@ -48,15 +48,10 @@ function copyTasks({ from, to, backup, ...attributes }: Copy): readonly Task[] {
       return [tree({ ...attributes, source, path: target, follow: true, backup })];
     }
     const path = to.endsWith('/') ? posix.join(to, basename(source)) : to;
-    return [fileTask(source, path, attributes, backup)];
+    // A program stays a program: without a mode, the copy of an executable file is executable.
+    const mode = attributes.mode ?? (stats.mode & 0o100 ? '0755' : undefined);
+    return [file({ ...attributes, mode, path, source, backup })];
   } catch (thrown) {
     throw inputError(messageOf(thrown));
   }
-}
-
-/** A program stays a program: without a mode, the copy of an executable file is executable. */
-function fileTask(source: string, path: string, attributes: Attributes, backup?: boolean): Task {
-  const isProgram = (statSync(source).mode & 0o100) !== 0;
-  const mode = attributes.mode ?? (isProgram ? '0755' : undefined);
-  return file({ ...attributes, mode, path, source, backup });
 }

@@ -7,7 +7,7 @@ import type { Task } from '../model/task.ts';
 import { action } from '../tasks/commands/action.ts';
 import { failedError } from '../util/errors.ts';
 import { lines, sh } from '../util/sh.ts';
-import { workPlaybook } from './play.ts';
+import { listWork, workPlaybook } from './play.ts';
 
 /** The markers of each handler, oldest first. Root must not run a script that another user has stored. */
 const pending = defineFact({
@@ -22,16 +22,10 @@ const pending = defineFact({
 
 /** Lists the pending handlers of each host, with their ids. */
 export function listHandlers(pattern: string): Playbook {
-  return workPlaybook('pending-handlers', pattern, {
-    title: 'list the pending handlers',
-    async run({ session, print }) {
-      const [answer] = await (await session()).ask([pending]);
-      if (typeof answer !== 'object') throw failedError('the shell does not answer');
-      const rows = pending.parse(answer).map(([marker]) => `${marker.script} ${titleOf(marker)}`);
-      for (const row of rows.length > 0 ? rows : ['none for this user']) print('stdout', row);
-      return { status: 'ok' };
-    },
-  });
+  const work = listWork('list the pending handlers', pending, (all) =>
+    all.map(([marker]) => `${marker.script} ${titleOf(marker)}`),
+  );
+  return workPlaybook('pending-handlers', pattern, work);
 }
 
 /** Runs or drops the pending handlers with this name or id. A failure stops the later hosts. */

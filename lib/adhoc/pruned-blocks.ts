@@ -3,28 +3,22 @@ import { playSteps } from '../model/operation.ts';
 import type { Playbook } from '../model/play.ts';
 import { isRecordFile, parseRecords } from '../model/pruned/record.ts';
 import { groupsPrefix } from '../tasks/pruned/memberships.ts';
-import { originFile } from '../tasks/pruned/origins.ts';
 import { type Pruned, pruned } from '../tasks/pruned/pruned.ts';
-import { CREATED, type Records, recordsFact, updateRecordsTask } from '../tasks/pruned/records.ts';
-import { failedError } from '../util/errors.ts';
+import {
+  CREATED,
+  originFile,
+  type Records,
+  recordsFact,
+  updateRecordsTask,
+} from '../tasks/pruned/records.ts';
 import { orUndefined } from '../util/or-undefined.ts';
-import { workPlaybook } from './play.ts';
+import { listWork, workPlaybook } from './play.ts';
 
 const NAME = 'pruned-blocks';
 
 /** Lists the `pruned` blocks of each host, with their resources. */
 export function listBlocks(pattern: string): Playbook {
-  return workPlaybook(NAME, pattern, {
-    title: 'list the pruned blocks',
-    async run({ session, print }) {
-      const fact = recordsFact();
-      const [answer] = await (await session()).ask([fact]);
-      if (typeof answer !== 'object') throw failedError('the shell does not answer');
-      const rows = describe(fact.parse(answer));
-      for (const row of rows.length > 0 ? rows : ['none for this user']) print('stdout', row);
-      return { status: 'ok' };
-    },
-  });
+  return workPlaybook(NAME, pattern, listWork('list the pruned blocks', recordsFact(), describe));
 }
 
 /** Runs a block with an empty list, or only deletes its records. */

@@ -7,8 +7,7 @@ export {
   type OpenConnection,
   streamingContract,
 } from './contract.ts';
-export { fileContent } from './file-content.ts';
-export { type FactAnswer, type LaidOut, type LayOutOptions, layOut } from './lay-out.ts';
+export { type FactAnswer, fileContent, type LaidOut, type LayOutOptions, layOut } from './lay-out.ts';
 export {
   assertChanges,
   assertNoChanges,

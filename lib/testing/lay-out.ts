@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { CheckedVars, HostFacts, Reply, Report, RoleUse, Script, StepContext, Task } from '../index.ts';
@@ -8,6 +9,8 @@ import { pick } from '../job/options.ts';
 import { loadInput, type RunInput } from '../job/run.ts';
 import { flatTasks, type HostQuery } from '../model/flow/task-list.ts';
 import { orNoTasks } from '../model/step.ts';
+import { hasTrait } from '../model/type-traits.ts';
+import { isTemplatedTask } from '../model/vars/templated-task.ts';
 import { namedHost } from '../run/prepare/hosts-of.ts';
 import { findMaskedSecret } from '../run/prepare/mistakes/masked-secrets.ts';
 import { hostsOf, plan } from '../run/prepare/plan.ts';
@@ -16,6 +19,9 @@ import { renderTasks } from '../run/prepare/steps/render-tasks.ts';
 import { declaredVars } from '../run/prepare/vars/file-vars.ts';
 import { withHostFacts } from '../run/prepare/vars/play-vars.ts';
 import { withTypedTexts } from '../run/prepare/vars/text-types.ts';
+import type { FileWant } from '../tasks/files/file.ts';
+import { sourceFile } from '../tasks/files/support/source-file.ts';
+import { reveal } from '../util/secrets/secret.ts';
 
 /** The answer to a fact: stdout, a whole reply, or `null` for a host that can't answer. */
 export type FactAnswer = string | Partial<Reply> | null;
@@ -72,16 +78,14 @@ export async function layOut(use: RoleUse, settings: Given<WithRows<LayOutOption
     cacheDir: join(tmpdir(), 'ts-play-testing'),
     group: (name) => play.views.group(name),
     async query(asked, fact) {
-      const answers = asked.flatMap(({ name }) => {
+      const answers = new Map<string, ReturnType<typeof fact.parse>>();
+      for (const { name } of asked) {
         const reply = replyOf(name, fact, options);
-        return reply === null ? [] : [[name, fact.parse(reply)] as const];
-      });
-      const silent = new Set(
-        asked.map(({ name }) => name).filter((name) => !answers.some(([known]) => known === name)),
-      );
-      // As in a run: a host that can't answer leaves the play.
-      hosts = hosts.filter(({ name }) => !silent.has(name));
-      return new Map(answers);
+        // As in a run: a host that can't answer leaves the play.
+        if (reply === null) hosts = hosts.filter((each) => each.name !== name);
+        else answers.set(name, fact.parse(reply));
+      }
+      return answers;
     },
     download: async (_host, path) => {
       throw new Error(`layOut has no host to download ${path} from`);
@@ -140,4 +144,29 @@ function replyOf(
     throw new Error(`no recorded answer of ${host} for "${fact.name}": ${fact.script}`);
   if (given === null) return null;
   return { code: 0, stdout: '', stderr: '', ...(typeof given === 'string' ? { stdout: given } : given) };
+}
+
+/**
+ * Returns the text that a `file` or `template` task writes to a path, with secrets revealed:
+ * `fileContent(await layOut(web(), { inventory }), 'web1', '/etc/web.conf')`.
+ * @throws Error if the host has no such task, or if its content is not known
+ */
+export function fileContent({ tasks }: LaidOut, host: string, path: string): string {
+  const files = (tasks[host] ?? []).flatMap((task) => {
+    if (!hasTrait(task, 'writesFile') && !hasTrait(task, 'isTemplate')) return [];
+    const [want] = (task.given?.() ?? []) as readonly FileWant[];
+    return want && want.state !== 'absent' ? { task, want } : [];
+  });
+  const found = files.findLast(({ want }) => want.path === path);
+  if (found === undefined) {
+    const paths = files.map(({ want }) => want.path).join(', ') || 'none';
+    throw new Error(`no file or template task of ${host} writes ${path}; its files are: ${paths}`);
+  }
+  const { task, want } = found;
+  if (task.sources?.error) throw task.sources.error;
+  if (isTemplatedTask(task))
+    throw new Error(`the template of ${path} needs facts: set them as variables in the inventory`);
+  if (want.source === undefined) return reveal(want.content);
+  const { decrypted, path: local } = sourceFile(want.source, want.decrypt ?? true);
+  return new TextDecoder('utf-8', { ignoreBOM: true }).decode(decrypted?.bytes ?? readFileSync(local));
 }

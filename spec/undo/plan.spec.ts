@@ -7,10 +7,9 @@ import { keyOf, UNKNOWN } from '../../lib/undo/record/footprint.ts';
 import { actionsOf, changesOf } from '../../lib/undo/restore/actions.ts';
 import { fromFormat1 } from '../../lib/undo/restore/format-1.ts';
 import { historyOf } from '../../lib/undo/restore/history.ts';
-import { missedRestarts } from '../../lib/undo/restore/other-users.ts';
 import type { Plan } from '../../lib/undo/restore/plan.ts';
 import { timerSeconds } from '../../lib/undo/restore/protection.ts';
-import { describeResults, failureOf, resultOf } from '../../lib/undo/restore/result.ts';
+import { describeResults, failureOf, missedRestarts, resultOf } from '../../lib/undo/restore/result.ts';
 import { withSpaceForTimer } from '../../lib/undo/restore/timer-space.ts';
 import { type Circumstances, directoryAt, type Edit, fileAt, linkAt, planFor, valueIs } from './records.ts';
 

@@ -1,8 +1,9 @@
 // The rule `lock-out`. Unlike `confirmed`, it starts no timer, because a step may take any time and may reboot its host.
+
 import type { Recording } from '../../host/session-options.ts';
 import type { Login } from '../../model/flow/confirmation.ts';
 import { WARNING_CODES } from '../../model/results/warning-codes.ts';
-import { PlayError } from '../../util/errors.ts';
+import { failedError, PlayError } from '../../util/errors.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { someOf } from '../../util/text/some-of.ts';
@@ -122,21 +123,22 @@ export class LoginGuard {
     await this.close();
     const repair =
       'repair the host from an open session or its console, unless the cause is a one-time password or key';
-    return new PlayError({
-      kind: 'failed',
-      what: `a new login failed ${after}; ${isLost ? 'the login could not be restored' : 'the changes to the login were rolled back'}`,
-      why: [
-        failure.what,
-        failure.why,
-        /^failed$.*?^log\n(.*)/ms.exec(answer)?.[1],
-        ...restoredKeysIn(`${answer}\n${copies}`.split('\n')),
-        isLost && stderr,
-        replaced && `the replaced files are in ${replaced}`,
-      ]
-        .filter(Boolean)
-        .join('\n'),
-      next: `${isLost ? repair : 'correct the tasks'}; ${WARNING_CODES['lock-out'].declaration}`,
-    });
+    return failedError(
+      `a new login failed ${after}; ${isLost ? 'the login could not be restored' : 'the changes to the login were rolled back'}`,
+      {
+        why: [
+          failure.what,
+          failure.why,
+          /^failed$.*?^log\n(.*)/ms.exec(answer)?.[1],
+          ...restoredKeysIn(`${answer}\n${copies}`.split('\n')),
+          isLost && stderr,
+          replaced && `the replaced files are in ${replaced}`,
+        ]
+          .filter(Boolean)
+          .join('\n'),
+        next: `${isLost ? repair : 'correct the tasks'}; ${WARNING_CODES['lock-out'].declaration}`,
+      },
+    );
   }
 
   /** Deletes the records, and starts anew. */

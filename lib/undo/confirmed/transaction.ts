@@ -170,12 +170,13 @@ export class Transaction {
       ...restoredKeysIn(flags),
       trash && `the replaced files are in ${trash}`,
     ];
-    return new PlayError({
-      kind: 'failed',
-      what: `the host has reverted the changes${subject === 'undo' ? ' of undo' : ''}${hasErrors ? ', with errors' : ''}: ${cause}`,
-      why: why.filter(Boolean).join('\n') || undefined,
-      next,
-    });
+    return failedError(
+      `the host has reverted the changes${subject === 'undo' ? ' of undo' : ''}${hasErrors ? ', with errors' : ''}: ${cause}`,
+      {
+        why: why.filter(Boolean).join('\n') || undefined,
+        next,
+      },
+    );
   }
 
   #causeOf(

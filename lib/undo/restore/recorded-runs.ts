@@ -108,21 +108,13 @@ export function runsToUndo(
     if (relation === 'previous' && accounts.some((account) => hasChanges(historyIn(account, runs)))) break;
     const own = accounts.flatMap(({ records }) => idsOf(places).flatMap((each) => records.get(each) ?? []));
     const changed = own.filter((each) => hasChanges(historyOf('', [each])));
-    if (
-      relation === 'retried' &&
-      changed.length > 0 &&
-      changed.every((each) => isRestoredWithout(each, runs))
-    )
-      break;
-    if (
-      relation === 'retried' &&
-      hasOwnLoginChange(
-        changed,
-        accounts.map((each) => historyIn(each, runs)),
-      )
-    ) {
-      left = number;
-      break;
+    if (relation === 'retried') {
+      if (changed.length > 0 && changed.every((each) => isRestoredWithout(each, runs))) break;
+      const later = accounts.map((each) => historyIn(each, runs));
+      if (hasOwnLoginChange(changed, later)) {
+        left = number;
+        break;
+      }
     }
     // Each client that attaches to a run on Temporal writes its own journal.
     const recorded = idsOf(places).flatMap((each) => loaded.get(each) ?? []);
@@ -201,5 +193,30 @@ function noRecords(accounts: readonly Account[], id: string | undefined): PlayEr
   return failedError(`the hosts have no records of ${id === undefined ? 'a run' : `the run ${id}`}`, {
     why: known.size > 0 ? `they have:\n${[...known].join('\n')}` : 'records expire, and can be switched off',
     next: stores.some(({ hasRoots }) => hasRoots) ? `root has records: add -b${byName}` : undefined,
+  });
+}
+
+// The inventory names of one machine share their records, so a rollback can't select only one of these names.
+
+/** @returns warnings, with `force` @throws PlayError `failed` if the rollback would include the changes of an excluded host */
+export function checkExcludedHosts(
+  accounts: readonly Account[],
+  runs: readonly StoredRun[],
+  excluded: ReadonlySet<string | undefined>,
+  force = false,
+): readonly string[] {
+  if (excluded.size > 0 && runs.every(({ version }) => version === 1))
+    return ['these records name no hosts, so undo includes all inventory names of each selected machine'];
+  const texts = accounts.flatMap(({ host, records }) =>
+    runs
+      .flatMap(({ id }) => records.get(id)?.entries ?? [])
+      .filter(({ about }) => excluded.has(about.host))
+      .map(({ about }) => `the rollback of ${host} includes the changes of ${about.host}`),
+  );
+  const shared = [...new Set(texts)];
+  if (force || shared.length === 0) return shared;
+  throw failedError('undo cannot roll back only some inventory names of a machine, and has changed nothing', {
+    why: shared.join('\n'),
+    next: 'to roll back the changes of all these names, add the missing names to --limit',
   });
 }

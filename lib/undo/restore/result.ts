@@ -1,12 +1,12 @@
 // Tells what a rollback has restored and what remains, from the state of the host after it.
-import { failedError, PlayError } from '../../util/errors.ts';
+import { failedError, type PlayError } from '../../util/errors.ts';
 import { isApart } from './actions.ts';
 import { failedCommands } from './commands.ts';
 import type { Current } from './current.ts';
 import { type Difference, differencesOf } from './differences.ts';
 import { hasChanges, isRecord } from './history.ts';
 import type { Plan } from './plan.ts';
-import { handlersAfter } from './rules/consistent.ts';
+import { handlersAfter, repeatsAfter } from './rules/consistent.ts';
 import { pathsIn } from './rules/rule.ts';
 
 /** The most remaining changes that an error lists. */
@@ -95,16 +95,44 @@ export function describeResults(results: readonly UndoResult[], check: boolean, 
 export function failureOf({ remaining }: UndoResult, plans: readonly Plan[]): PlayError | undefined {
   const more = remaining.length - MAX_LINES;
   if (remaining.length > 0)
-    return new PlayError({
-      kind: 'failed',
-      what: `undo could not roll back ${remaining.length === 1 ? 'one change' : `${remaining.length} changes`}`,
-      why: [...remaining.slice(0, MAX_LINES), ...(more > 0 ? [`and ${more} more`] : [])].join('\n'),
-      next: `compare by hand: any saved copies are in ${plans.map(({ history }) => `${history.store}/${history.id}`).join(' and ')}`,
-    });
+    return failedError(
+      `undo could not roll back ${remaining.length === 1 ? 'one change' : `${remaining.length} changes`}`,
+      {
+        why: [...remaining.slice(0, MAX_LINES), ...(more > 0 ? [`and ${more} more`] : [])].join('\n'),
+        next: `compare by hand: any saved copies are in ${plans.map(({ history }) => `${history.store}/${history.id}`).join(' and ')}`,
+      },
+    );
   if (plans.some(({ history }) => hasChanges(history))) return undefined;
   const entries = plans.flatMap(({ history }) => history.entries);
   if (entries.every(({ about }) => about.lost.length + about.repeats.length === 0)) return undefined;
   return failedError('undo restored nothing: it covers none of the changes of this run', {
     next: 'reverse them with a playbook; for an earlier run, see ts-play runs, then type ts-play undo RUN',
   });
+}
+
+// Each user has separate records, so a plan repeats only the restarts that follow its own user's changes.
+
+/**
+ * The restart tasks that were not repeated after the files of another user were restored, each with a reason.
+ * @param plans the plans of one host, in the order in which they were applied
+ */
+export function missedRestarts(plans: readonly Plan[]): readonly string[] {
+  const names = plans.flatMap(({ history, restored }, index) => {
+    const repeated = new Set(restored.flatMap((each) => repeatsAfter(each, history)).map(({ name }) => name));
+    const isMissed = (name: string) =>
+      hasRestoredFiles(plans.slice(index + 1)) ||
+      (!repeated.has(name) && hasRestoredFiles(plans.slice(0, index)));
+    return history.entries
+      .flatMap(({ about }) => about.repeats)
+      .flatMap(({ name, isCommand, script = '' }) =>
+        (!isCommand || /restart|reload|kill/.test(script)) && isMissed(name) ? name : [],
+      );
+  });
+  return [...new Set(names)].map(
+    (name) => `"${name}": the service may use restored files of another user, so run it yourself`,
+  );
+}
+
+function hasRestoredFiles(plans: readonly Plan[]): boolean {
+  return plans.some(({ restored }) => pathsIn(restored).length > 0);
 }

@@ -10,10 +10,8 @@ import { customStore } from '../store/location.ts';
 import { actionsOf, changesOf } from './actions.ts';
 import { type Attempt, idsOf } from './attempts.ts';
 import { currentFact } from './current.ts';
-import { checkExcludedHosts } from './excluded-hosts.ts';
 import { isRemovedWithoutCopy } from './history.ts';
 import type { UndoOptions, UndoProposal } from './options.ts';
-import { missedRestarts } from './other-users.ts';
 import { type Plan, planOf } from './plan.ts';
 import { isProcedure, type Procedures, procedureError } from './procedures.ts';
 import { restartsWithMixedFiles, timerSeconds } from './protection.ts';
@@ -21,12 +19,13 @@ import {
   type Account,
   announce,
   type Context,
+  checkExcludedHosts,
   historyIn,
   loadAccounts,
   possiblyRetried,
   runsToUndo,
 } from './recorded-runs.ts';
-import { describeResults, failureOf, resultOf, sumOf, type UndoResult } from './result.ts';
+import { describeResults, failureOf, missedRestarts, resultOf, sumOf, type UndoResult } from './result.ts';
 import { tasksOf } from './tasks.ts';
 import { withSpaceForTimer } from './timer-space.ts';
 import { urgencyOf } from './urgency.ts';

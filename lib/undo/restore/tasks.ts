@@ -2,7 +2,6 @@
 
 import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
-import { defineFact } from '../../model/fact.ts';
 import { block } from '../../model/flow/block.ts';
 import type { Confirmation } from '../../model/flow/confirmation.ts';
 import { RECORDS_UPDATE } from '../../model/results/events.ts';
@@ -11,6 +10,7 @@ import type { Handler, Task, TaskHandler } from '../../model/task.ts';
 import { action } from '../../tasks/commands/action.ts';
 import { withConfirmation } from '../../tasks/commands/confirmed.ts';
 import { flushHandlers } from '../../tasks/commands/flush-handlers.ts';
+import { NO_STATE } from '../../tasks/support/no-state.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { randomId } from '../record/entry.ts';
 import type { StoredHandler } from '../store/format.ts';
@@ -38,9 +38,7 @@ export interface Execution {
   verify(after: Current, trash: readonly string[]): void;
 }
 
-const nothing = defineFact({ name: 'nothing', script: sh`:`, parse: () => undefined });
-
-const NO_CHANGE = { name: 'undo', fact: () => nothing, diff: () => [], apply: () => sh`:` };
+const NO_CHANGE = { name: 'undo', fact: () => NO_STATE, diff: () => [], apply: () => sh`:` };
 
 export function tasksOf(
   { history, kept }: Plan,
