@@ -1,5 +1,6 @@
 import { toFloat, type WholeFloat } from '../../template/values.ts';
 import { filePlace, type Place } from '../../util/errors.ts';
+import { isCredential } from '../../util/secrets/credential-names.ts';
 
 /** How numbers were written that have another value or another text in Ansible; by their place. */
 const sources = new WeakMap<Place, string>();
@@ -46,7 +47,23 @@ export function octalText(place: Place): string | undefined {
 }
 
 /** A warning for a number for which Ansible has another value: with a leading zero, underscores or an exponent. */
-export function numberWarning(name: string, value: number | string, place: Place): string | undefined {
+export function numberWarning(
+  path: readonly string[],
+  value: number | string,
+  place: Place,
+): string | undefined {
+  const [name = ''] = path;
+  const text = describeNumber(name, value, place);
+  return text &&
+    isCredential(
+      path.filter((key) => !/^\d+$/.test(key)),
+      sources.get(place) ?? '',
+    )
+    ? `${name} (${filePlace(place)}) has a credential that looks like a number, and so has another value in Ansible: quote it`
+    : text;
+}
+
+function describeNumber(name: string, value: number | string, place: Place): string | undefined {
   const source = sources.get(place);
   if (source !== undefined && GROUPED.test(source))
     return `${name} (${filePlace(place)}) is a string, but in Ansible ${source} is a number: quote a string; write a number without _`;

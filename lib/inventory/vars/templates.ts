@@ -154,19 +154,19 @@ export function readableVars(vars: Vars): Vars {
 /** Warnings for numbers of a host that have another value in Ansible, one sentence each. */
 export function numberWarnings(vars: Vars): readonly string[] {
   if (!templated.has(vars)) return [];
-  const within = (name: string, value: unknown, where: Place): readonly string[] => {
+  const within = (path: readonly string[], value: unknown, where: Place): readonly string[] => {
     const text =
-      typeof value === 'number' || typeof value === 'string' ? numberWarning(name, value, where) : undefined;
+      typeof value === 'number' || typeof value === 'string' ? numberWarning(path, value, where) : undefined;
     if (text !== undefined) return [text];
     const places = typeof value === 'object' && value !== null ? templatesIn.get(value) : undefined;
     return Object.entries(places === undefined ? {} : (value as object)).flatMap(([key, item]) => {
       const place = places?.get(Array.isArray(value) ? Number(key) : key);
-      return place === undefined ? [] : within(name, item, place);
+      return place === undefined ? [] : within([...path, key], item, place);
     });
   };
   return Object.entries(Object.getOwnPropertyDescriptors(vars)).flatMap(([name, { get }]) => {
     const source = get && getters.get(get);
-    return source === undefined ? [] : within(name, source.raw, source.where);
+    return source === undefined ? [] : within([name], source.raw, source.where);
   });
 }
 

@@ -275,6 +275,13 @@ describe('a template in a variable', () => {
     );
   });
 
+  it('is not shown in that warning if it is a credential', () => {
+    const vars = varsOf('all: { hosts: { a: { db_password: 01234567, db: [{ token: 07654321 }] } } }');
+    const warnings = numberWarnings(vars).join('\n');
+    assert.match(warnings, /^db_password .*quote it\ndb .*quote it$/);
+    assert.doesNotMatch(warnings, /\d{4}/);
+  });
+
   it('can be a number with an exponent, with a warning: in Ansible it is a string, such as the hash of a commit', () => {
     assert.deepEqual(
       numberWarnings(varsOf('all: { hosts: { a: { commit: 1234e56, name: "1e3", x: 1.5 } } }')),

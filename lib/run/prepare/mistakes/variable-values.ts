@@ -62,7 +62,7 @@ function partsOf(written: Written): readonly Written[] {
 function otherNumber({ path, value, place }: Written): string | undefined {
   if (typeof value !== 'number' && typeof value !== 'string') return undefined;
   const isMode = octalText(place) !== undefined && /mode|mask|perm/i.test(path.join());
-  return isMode ? undefined : numberWarning(path[0] ?? '', value, place);
+  return isMode ? undefined : numberWarning(path, value, place);
 }
 
 function lostZero(
