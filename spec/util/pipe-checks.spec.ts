@@ -116,6 +116,7 @@ f() { bad | cat; }; f || true; f && echo ignored; echo "$?"
 set +e; bad | cat && echo ignored
 bad | cat & wait
 sh -c '(exit 3) | cat'
+sh -c 'x=$( (exit 3) | cat); echo ignored'
 sh -ec '(exit 3) | cat' && echo ignored
 : "$(sh -c '(exit 3) | cat')"
 f() { sh -c '(exit 3) | cat'; }; f && echo ignored

@@ -49,6 +49,7 @@ ts_play_report() {
 ts_play_pipe() (
   while IFS=' ' read -r at code; do eval ': \${ts_play_'"$at=$code}"; done
   IFS=' ' use=$1 at=0 result=0 shells=; shift
+  case $use in -*e*) use= ;; -*) use=lost ;; esac
   for name; do
     at=$((at + 1)); eval 'code=\${ts_play_'"$at-137}"
     case $code:$name in 0:*) continue ;; 1:*) case $name in ${SEARCHES}) [ "$at:$result" = "$#:0" ] || continue ;; esac ;; esac
@@ -176,6 +177,8 @@ function useOf(pipeline: Pipeline, code: string): string {
   const isKept = isSearch(pipeline, code);
   if (uses.has('lost') && !isKept) return 'lost';
   const own = !isKept && (uses.has('&&') || !READS_CODES.test(code)) ? 'lost' : '';
+  // With `set -e`, the assignment ends the script. A signal would reach bash before it has set the exit code.
+  if (own && uses.has('assigned') && uses.size === 1) return '-$-';
   if (!uses.has('function')) return `"${own}"`;
   return isKept ? `"\${ts_play_use#lost}"` : `"\${ts_play_use:-${own}}"`;
 }

@@ -17,9 +17,9 @@ export interface PipelinePart {
 
 /**
  * What encloses or follows a pipeline. `tested` stands for `if`, `while`, `until`, `!` and `||`, and `lost` for a substitution
- * whose exit code the shell discards.
+ * whose exit code the shell discards. An `assigned` pipeline is the whole substitution that gives an assignment its exit code.
  */
-export type Use = 'tested' | 'lost' | '&&' | '&' | 'background' | 'function';
+export type Use = 'tested' | 'lost' | 'assigned' | '&&' | '&' | 'background' | 'function';
 
 /** One command, or several with `|` between them. */
 export interface Pipeline {
@@ -117,6 +117,7 @@ class Parser {
       const from = this.#found.length;
       new Parser(this.#code.slice(start, end), this.#offset + start, this.#found).script();
       if (start !== this.#decisive) this.#mark(from, 'lost');
+      else if (this.#found.length === from + 1) this.#mark(from, 'assigned');
     }
   }
 
