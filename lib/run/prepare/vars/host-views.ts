@@ -95,7 +95,9 @@ export class HostViews {
   #plain(host: InventoryHost): HostView {
     const known = this.#known.get(host);
     if (known) return known;
-    const vars = this.#withNotedReads(host.vars);
+    // Listing the variables fails for a host that a worker's inventory lacks, so it waits for the first use.
+    let vars: Vars | undefined;
+    const noted = () => this.#withNotedReads(host.vars);
     return this.#known.getOrInsertComputed(host, () => ({
       name: host.name,
       // A getter, so that an address with a template is an error only if it is used.
@@ -105,8 +107,12 @@ export class HostViews {
         return typeof address === 'string' && address !== '' ? address : host.name;
       },
       groups: host.groups,
-      inventoryVars: vars,
+      get inventoryVars() {
+        vars ??= noted();
+        return vars;
+      },
       get vars() {
+        vars ??= noted();
         return varsForCode(vars);
       },
       toJSON: maskedHost,
