@@ -83,10 +83,10 @@ export default { plays: [${plays}] };`;
     assert.equal((await play('after.mjs')).code, 0);
   });
 
-  it('warns only about the variables and plugins that concern its roles', async () => {
-    const site = (roles: string) =>
+  it('reports only the variables and plugins that concern its roles', async () => {
+    const site = (roles: string, allow = '') =>
       typed(
-        `roles: [${roles}t.defineRole({ name: 'cache', defaults: ['cache.yml', 'os/{{ ansible_system }}.yml'], tasks: [] })()]`,
+        `allow: [${allow}], roles: [${roles}t.defineRole({ name: 'cache', defaults: ['cache.yml', 'os/{{ ansible_system }}.yml'], tasks: [] })()]`,
       );
     project.write({
       'ansible.cfg': '[defaults]\ninventory = hosts\ngathering = explicit\nfilter_plugins = filters\n',
@@ -98,14 +98,23 @@ export default { plays: [${plays}] };`;
       'roles/inner/templates/a.j2': '{{ cache_packages }} {{ used | default(1) }}',
       'half.mjs': site("role('base'), "),
       'ported.mjs': site(''),
+      'half-allowed.mjs': site("role('base'), ", "'unknown-variable'"),
+      'ported-allowed.mjs': site('', "'unknown-variable'"),
     });
+    const refused = async (name: string) => {
+      const { code, output } = await play(name);
+      assert.equal(code, 1, output);
+      return [...new Set(output.match(/(?<=unknown variable )\w+/g))].sort();
+    };
+    assert.deepEqual(await refused('half.mjs'), ['cache_prot']);
+    assert.deepEqual(await refused('ported.mjs'), ['cache_packages', 'cache_prot']);
     const subjects = async (name: string) => {
       const { code, warnings, output } = await play(name);
       assert.equal(code, 0, output);
       return warnings.map((text) => /(?:variable|not see|inventory:) (\w+)/.exec(text)?.[1]).sort();
     };
-    assert.deepEqual(await subjects('half.mjs'), ['cache_prot', 'used']);
-    assert.deepEqual(await subjects('ported.mjs'), ['cache_packages', 'cache_prot', 'filter_plugins']);
+    assert.deepEqual(await subjects('half-allowed.mjs'), ['used']);
+    assert.deepEqual(await subjects('ported-allowed.mjs'), ['filter_plugins']);
   });
 
   describe('a ported role that Ansible loads', () => {

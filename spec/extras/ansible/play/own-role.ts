@@ -84,6 +84,6 @@ mode: 0640
 import { ansibleRole } from 'ts-play/ansible';
 
 const site = ansibleRole('site', { vars: { given: 'playbook', text: '{{ colour }}' }, gatherFacts: false });
-export default definePlaybook({ plays: [{ name: 'web', hosts: 'web-servers', roles: [site, ansibleRole('last', { gatherFacts: false })] }] });
+export default definePlaybook({ plays: [{ name: 'web', hosts: 'web-servers', allow: ['jinja-in-text'], roles: [site, ansibleRole('last', { gatherFacts: false })] }] });
 `,
 };

@@ -314,17 +314,21 @@ describe('plays that Ansible runs @full', function () {
       assert.deepEqual(said, ['base', 'm', '8080 http://one 2', 'reloaded'], output);
     });
 
-    it('warns before the run of a handler that no role defines, and of Jinja in vars', async () => {
+    it('refuses Jinja in vars before the run, and warns of a handler that no role defines', async () => {
+      const site = (allow: string) =>
+        typed(
+          `{ name: 'p', hosts: 'one', allow: [${allow}], roles: [role('a', { vars: { site: '{{ domain }}' } })] }`,
+        );
       project.write({
         'roles/a/tasks/main.yml': '- { raw: "true", notify: ported }',
-        'site.mjs': typed(
-          "{ name: 'p', hosts: 'one', roles: [role('a', { vars: { site: '{{ domain }}' } })] }",
-        ),
+        'site.mjs': site(''),
+        'allowed.mjs': site("'jinja-in-text'"),
       });
-      assert.match(
-        (await project.run('site.mjs', '--syntax-check')).stderr,
-        /vars\.site .* Jinja.*notifies "ported"/s,
-      );
+      const refused = await project.run('site.mjs', '--syntax-check');
+      const allowed = await project.run('allowed.mjs', '--syntax-check');
+      assert.deepEqual([refused.code, allowed.code], [1, 0], refused.stderr + allowed.stderr);
+      assert.match(refused.stderr, /Jinja stays literal text in vars\.site .*jinja-in-text/s);
+      assert.match(allowed.stderr, /notifies "ported"/);
     });
 
     it('omits failed hosts from ansible_play_hosts, except in a play with always', async () => {
@@ -351,10 +355,10 @@ describe('plays that Ansible runs @full', function () {
       assert.deepEqual([code, said], [0, ['three', 'next play']], output);
     });
 
-    it("gathers facts before the first role that needs them, and warns of a typed role's equal variable", async () => {
+    it("gathers facts before the first role that needs them, and warns if set_fact sets a typed role's variable", async () => {
       project.write({
-        'roles/a/tasks/main.yml': `- ${say("{{ ansible_facts.system | default('none') }}")}`,
-        'roles/a/vars/main.yml': 'm_port: 1',
+        'roles/a/tasks/main.yml': `- ${say("{{ ansible_facts.system | default('none') }}")}\n- set_fact: { m_port: 1 }`,
+        'roles/a/vars/main.yml': 'm_other: 1',
         'm.yml': 'm_port: 2\nm_other: 3',
         'site.mjs':
           typed(`{ name: 'p', hosts: 'one', roles: [role('a', { gatherFacts: false }), role('a', { gatherFacts: true, vars: { turn: 2 } }),
