@@ -129,8 +129,8 @@ describe('the next attempt of a run on Temporal @full', function () {
     it(`fails ${title}, if callbacks share no variable`, async () => {
       const make = () => {
         const ask = action({ title: 'ask', run: sh`echo ${secret('k7-of-the-shop')}` });
-        const plays = [
-          { name: 'ask', hosts: 'a', tasks: withResult(ask, () => [log('then')]) },
+        const plays: Play[] = [
+          { name: 'ask', hosts: 'a', allow: ['failed-play'], tasks: withResult(ask, () => [log('then')]) },
           logging('use'),
         ];
         return without(undefined, { plays });

@@ -149,12 +149,17 @@ describe('a run through workers @full', function () {
     assert.deepEqual(unsliced, []);
   });
 
-  it('warns about a task with once only if the first host lacks it, whatever its title is', async () => {
-    const { warnings } = await compare(
+  it('fails a task with once only if the first host lacks it, whatever its title is', async () => {
+    const { same, warnings } = await compare(
       fixed([{ hosts: 'up', steps: [[item('own')]], tasks: [item('own', 'h1')] }]),
     );
-    assert.equal(warnings.length, 1);
-    assert.match(warnings[0] ?? '', /the first host has not run it/);
+    const failed = same.tasks.filter((task) => task.includes('failed'));
+    assert.deepEqual(
+      failed.map(([host, , , task]) => `${host} ${task}`),
+      ['h2', 'h3', 'h4', 'h5', 'h6'].map((host) => `${host} p0own.0 own`),
+    );
+    for (const task of failed) assert.match(task.join(), /the first host has not run it/);
+    assert.deepEqual([same.exitCode, same.log, warnings], [2, ['p0s0 h1 own'], []]);
   });
 
   it('gives a task with once to the first host that reaches its step, in any batch or slice', async () => {

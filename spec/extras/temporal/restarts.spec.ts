@@ -10,10 +10,11 @@ describe('a run across two zones @full', function () {
   const fleet = useFleet('--dynamic-config-value', 'limit.historyCount.suggestContinueAsNew=100');
   const startWest = (name: string) => fleet().worker(name, ['--queue', 'west']);
   let west: Program;
+  let main: Program;
   before(async () => {
     fleet().write({ cloud: `#!/bin/sh\ncat ${fleet().folder}/machines\n` });
     chmodSync(join(fleet().project, 'cloud'), 0o755);
-    [west] = await Promise.all([startWest('west'), fleet().worker('main')]);
+    [west, main] = await Promise.all([startWest('west'), fleet().worker('main')]);
   });
   beforeEach(() => {
     fleet().clear();
@@ -29,7 +30,7 @@ describe('a run across two zones @full', function () {
     fleet().write({ machines: JSON.stringify({ ...groups, _meta: { hostvars: {} } }) }, fleet().folder);
   }
 
-  function submit(plays: string): Program {
+  function submit(plays: string, env = {}): Program {
     fleet().write({
       'site.mjs': `import { action, file, sh, template, withResult } from 'ts-play';
 const out = '${fleet().out}';
@@ -37,7 +38,7 @@ let answer = 'nothing';
 const log = (title, options, then = sh\`:\`) => action({ title, run: sh\`echo \${title} $WORKER | tee -a \${out}/log; \${then}\` }, options);
 export default { plays: [${plays}] };`,
     });
-    return fleet().submit(['site.mjs', '-i', 'cloud', '--worker-timeout', '300']);
+    return fleet().submit(['site.mjs', '-i', 'cloud', '--worker-timeout', '300'], { env });
   }
 
   it('keeps a shared variable and a large file intact on one worker', async () => {
@@ -54,17 +55,23 @@ export default { plays: [${plays}] };`,
 
   it('names the task that differs from the client, and changes no host', async () => {
     const { code, output } = await submit(
-      `{ name: 'release', hosts: 'e1,w1', tasks: [log('by-' + process.env.WORKER)] }`,
+      `{ name: 'release', hosts: 'e1,w1', tasks: [log('by-' + (process.env.WORKER ?? 'client'))] }`,
     ).ended;
     assert.deepEqual([code, fleet().lines('log')], [1, []], output);
     assert.match(output, /the task "by-main" on e1 differs .* reads WORKER from the environment.* with -e/s);
   });
 
-  it('gives all zones the values of the first worker if they may differ', async () => {
-    const play = `{ name: 'release', hosts: 'e1,w1', allow: ['temporal-values'], tasks: [log('by-' + process.env.WORKER)] }`;
-    const { code, output } = await submit(play).ended;
+  it("gives all zones the values of the first worker if they are the client's", async () => {
+    const play = `{ name: 'release', hosts: 'e1,w1', tasks: [log('by-' + process.env.WORKER)] }`;
+    const { code, output } = await submit(play, { WORKER: 'main' }).ended;
     assert.deepEqual([code, fleet().lines('log').toSorted()], [0, ['by-main main', 'by-main west']], output);
     assert.match(output, /unsliced .* other values on a worker of the task queue "west"/);
+  });
+
+  it('gives each zone the values of its worker if they may differ', async () => {
+    const play = `{ name: 'release', hosts: 'e1,w1', allow: ['temporal-values'], tasks: [log('by-' + (process.env.WORKER ?? 'client'))] }`;
+    const { code, output } = await submit(play).ended;
+    assert.deepEqual([code, fleet().lines('log').toSorted()], [0, ['by-main main', 'by-west west']], output);
   });
 
   it("changes nothing if the first worker's inventory lacks a host of the client's", async () => {
@@ -79,11 +86,17 @@ export default { plays: [${plays}] };`,
   });
 
   it('leaves all slices to the worker whose process id the run has', async () => {
-    const second = await fleet().worker('second');
+    // The client must have the value of the first worker.
+    const pid = `(process.argv.includes('worker') ? process.pid : ${main.child.pid})`;
+    const wait = `sh\`until [ -e \${out}/go ]; do sleep 0.2; done\``;
     const plays = [1, 2, 3, 4, 5, 6].map(
-      (at) => `{ name: 'p${at}', hosts: 'e1', tasks: [log('at-' + process.pid)] }`,
+      (at) => `{ name: 'p${at}', hosts: 'e1', tasks: [log('at-' + ${pid}, {}, ${wait})] }`,
     );
-    const { code, output } = await submit(plays.join()).ended;
+    const run = submit(plays.join());
+    await until('the first play runs', () => fleet().lines('log').length > 0 || run.code !== undefined, 400);
+    const second = await fleet().worker('second');
+    fleet().write({ go: '' }, fleet().out);
+    const { code, output } = await run.ended;
     second.child.kill('SIGTERM');
     await second.ended;
     const workers = fleet()

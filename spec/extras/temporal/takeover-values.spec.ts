@@ -66,7 +66,7 @@ export default { plays: [1, 2, 3, 4].map((at) => ({ name: 'p' + at, hosts: 'all'
     assert.deepEqual([code, [...column(0)], [...column(1)]], [0, ['one'], ['a', 'restarted']], output);
   });
 
-  it("warns of the client's variable that only a task with facts uses", async () => {
+  it("fails for the client's variable that only a task with facts uses", async () => {
     fleet().write({
       'inventory.yml': localHosts(1),
       'group_vars/all.yml': `version: "{{ lookup('env', 'VERSION') }}"`,
@@ -78,9 +78,9 @@ export default { plays: [{ name: 'p', hosts: 'all', tasks: [template({ source: '
     const { code, output } = await fleet().submit(['site.mjs', '-i', 'inventory.yml'], {
       env: { VERSION: '1.5' },
     }).ended;
-    assert.equal(code, 0, output);
+    assert.deepEqual([code, existsSync(join(fleet().out, 'version'))], [2, false], output);
     assert.equal(
-      output.match(/variable VERSION differs between your machine and the worker.* with -e/g)?.length,
+      output.match(/variable VERSION differs between your machine and the worker.*? with -e/gs)?.length,
       1,
       output,
     );

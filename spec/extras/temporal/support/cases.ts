@@ -143,7 +143,8 @@ export function caseOf(seed: number): Case {
     ...maybe(0.35, { serial: pick<unknown>(2, 4, '50%', [1, 4]) }),
     // With `free`, it depends on their speed which hosts a failure stops.
     ...(maybe(0.35, { maxFailed: pick<unknown>(0, 1, 2, '40%') }) || maybe(0.2, { strategy: 'free' })),
-    ...maybe(0.25, { anyErrorsFatal: true }),
+    // Without the declaration, it also depends on their speed where the other hosts stop.
+    ...maybe(0.25, { anyErrorsFatal: true, allow: ['change-after-failure'] }),
     ...(seed % 2 === 0 && { ignoreUnreachable: true }),
     ...maybe(0.2, { always: true }),
     ...maybe(0.2, { order: pick('reverse_inventory', 'reverse_sorted') }),
