@@ -198,10 +198,14 @@ function commandBetweenTasks({ dir, name }: Place): Scenario {
 function sharedHandler({ pick, dir, aside, name }: Place): Scenario {
   const notify = { name: `load ${name}`, script: sh`cat ${dir}/conf >${aside}.loaded` };
   const [key, later] = [pick(['key', secret('hunter-key')]), pick([':', 'echo comment >>include'])];
-  const files = Object.entries({ conf: 'new', include: 'included', key });
+  const files = [
+    { path: `${dir}/conf`, content: 'new' },
+    { path: `${dir}/include`, content: 'included' },
+    { path: `${dir}/key`, content: key, mode: key === 'key' ? undefined : '0600' },
+  ];
   return {
     given: `echo old | tee conf key >${aside}.loaded`,
-    plays: [files.map(([base, content]) => file({ path: `${dir}/${base}`, content }, { notify }))],
+    plays: [files.map((want) => file(want, { notify }))],
     later,
     mayRemain: later !== ':',
   };
@@ -216,7 +220,7 @@ export function webApplication({ pick, dir, aside, name }: Place): Scenario {
     given: `echo ${pick(['manual', 'hunter-old'])} | tee conf >${aside}.loaded; echo 1 >app-1; ln -s app-1 current`,
     plays: [
       [
-        template({ path: `${dir}/conf`, source: `${aside}.j2` }, { notify }),
+        template({ path: `${dir}/conf`, source: `${aside}.j2`, mode: '0600' }, { notify }),
         file({ path: `${dir}/app-2`, content: 'workshop' }, { notify }),
         link({ path: `${dir}/current`, to: 'app-2' }, { notify }),
       ],
