@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { compileFunction } from 'node:vm';
 import * as library from '../../lib/index.ts';
 import {
   type CheckedVars,
@@ -46,22 +47,24 @@ export class Generated {
     const [reference = ''] = manual('reference/tasks.md').split('<!-- /tasks -->');
     const content = '-----BEGIN PGP PUBLIC KEY BLOCK-----\n';
     const sha256 = createHash('sha256').update(content).digest('hex');
-    const [before, folder] = [process.cwd(), mkdtempSync(join(tmpdir(), 'ts-play-examples-'))];
-    process.chdir(folder);
+    const folder = mkdtempSync(join(tmpdir(), 'ts-play-examples-'));
     try {
       for (const [, code = ''] of reference.matchAll(/^```ts\nimport .*\n\n([\s\S]*?)^```/gm)) {
         for (const [, path = ''] of code.matchAll(/'(\w[\w./-]*\.\w+)'/g)) {
-          mkdirSync(dirname(path), { recursive: true });
-          writeFileSync(path, content);
+          mkdirSync(join(folder, dirname(path)), { recursive: true });
+          writeFileSync(join(folder, path), content);
         }
-        const make = new Function(
-          ...Object.keys(library),
+        // A source is relative to the file of its task.
+        const make = compileFunction(
           `return ${code.replace(/\b[\da-f]{64}\b/, sha256)}`,
+          Object.keys(library),
+          {
+            filename: join(folder, 'example.js'),
+          },
         );
         this.addTask(make(...Object.values(library)));
       }
     } finally {
-      process.chdir(before);
       rmSync(folder, { recursive: true });
     }
   }
