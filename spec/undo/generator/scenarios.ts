@@ -165,11 +165,17 @@ function addedSecret({ pick, dir }: Place): Scenario {
     { path: `${dir}/d`, mode: '0700' },
   ]);
   const isUncopied = pick([true, false]);
+  const mode = protect.path === path ? undefined : '0644';
   return {
     given: 'mkdir d; echo user=a >d/conf',
     plays: separately(
       permissions(protect),
-      line({ path, line: secret(`password=hunter-${isUncopied ? 'uncopied' : 1}`), secret: isUncopied }),
+      line({
+        path,
+        line: secret(`password=hunter-${isUncopied ? 'uncopied' : 1}`),
+        secret: isUncopied,
+        mode,
+      }),
     ),
     mayRemain: isUncopied,
   };
