@@ -92,7 +92,7 @@ export class Script {
         if (isPlain(text)) return holes.canMerge[i] ? holes.write(i, text, outlines, 'plain') : text;
         hasQuotes = true;
         const code = holes.write(i, text, outlines, 'quoting');
-        checkTemplate(source.place, () =>
+        checkTemplate(source, () =>
           holes.hazard(i, outlines)(text, !Array.isArray(value) || value[0] === text),
         );
         return code;

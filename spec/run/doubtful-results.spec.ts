@@ -55,6 +55,13 @@ describe('a run that would succeed with a wrong result', () => {
     assert.deepEqual((await play({ tasks: [evaluate('plain')] })).logged, ['plain']);
   });
 
+  it('stops every run of such a script, and no run without it', async () => {
+    const tasks = [evaluate('a; echo b')];
+    assert.deepEqual((await play({ tasks: [log(sh`other`)] })).logged, ['other']);
+    for (let attempt = 0; attempt < 2; attempt += 1)
+      await assert.rejects(play({ tasks }), /its special characters become code/);
+  });
+
   it('accepts the declaration for such a value in a later play', async () => {
     const plays = [
       { name: 'first', hosts: 'localhost', tasks: [log(sh`first`)] },

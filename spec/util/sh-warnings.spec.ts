@@ -3,6 +3,7 @@ import { inNewScope } from '../../lib/util/run-scope.ts';
 import { secret } from '../../lib/util/secrets/secret.ts';
 import { quote, type Script } from '../../lib/util/sh.ts';
 import { secretArguments } from '../../lib/util/shell/secret-arguments.ts';
+import { misquotedScripts } from '../../lib/util/shell/warnings.ts';
 import {
   corpus,
   SPECIAL,
@@ -104,9 +105,9 @@ E`,
       );
   });
 
-  it('appear only in the next run for a script that was created outside of a run', () => {
-    sh`echo "0 3 * * * root rm ${'*'}" >/etc/cron.d/app`;
-    assert.match(inNewScope(scriptWarnings).join(), /stored in a file/);
+  it('stay with a script that was created outside of a run, and reach no other run', () => {
+    const { source } = sh`echo "0 3 * * * root rm ${'*'}" >/etc/cron.d/app`;
+    assert.match((source && misquotedScripts.found.get(source)) ?? '', /stored in a file/);
     assert.deepEqual(inNewScope(scriptWarnings), []);
   });
 

@@ -6,6 +6,7 @@ import { isFatal } from '../../model/results/warning-codes.ts';
 import type { Task } from '../../model/task.ts';
 import { asPlayError } from '../../util/errors.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
+import { misquotedScripts } from '../../util/shell/warnings.ts';
 import { unanswered } from '../converge/failures.ts';
 import type { StepMode } from '../prepare/steps/step-context.ts';
 import type { Shells } from './hosts/shells.ts';
@@ -38,6 +39,8 @@ export async function readFact<T>(
   owner: AllowOption,
 ): Promise<T> {
   try {
+    const misquoted = fact.script.source && misquotedScripts.found.get(fact.script.source);
+    if (misquoted && isFatal('script-quoting', owner)) throw strictFailure(misquoted, 'script-quoting');
     const shell = await shells.of(host);
     const seconds = fact.timeLimit ?? shell.probeSeconds;
     const [reply] = await shell.ask([fact], { fresh: fact.fresh ?? false, seconds });

@@ -1,7 +1,9 @@
 import type { Traced } from '../caller.ts';
 import { warnLater } from '../late-warnings.ts';
+import { isInRun } from '../run-scope.ts';
 import { secretOrigin } from '../secrets/decrypted-secret.ts';
 import type { Secret } from '../secrets/secret.ts';
+import { sharedValue } from '../shared.ts';
 import { isEngineError, ownLine } from '../stack.ts';
 import { isBundled } from '../user-caller.ts';
 import { secretArguments } from './secret-arguments.ts';
@@ -11,11 +13,22 @@ const VISIBLE_SECRET =
 
 const lines = new WeakMap<Traced, string | undefined>();
 
-/** Records a warning for a template of the user. `find` is not called for the templates of ts-play. */
-export function checkTemplate(place: Traced | undefined, find: () => string | undefined): void {
-  const line = userLine(place);
+/** By the source of a script that was made outside of any run: why its quoting is wrong. It concerns only the runs that use it. */
+export const misquotedScripts = sharedValue('misquoted-scripts.1', () => ({
+  hasAny: false,
+  found: new WeakMap<object, string>(),
+}));
+
+/** Records wrong quoting in a template of the user. `find` is not called for the templates of ts-play. */
+export function checkTemplate(source: { readonly place?: Traced }, find: () => string | undefined): void {
+  const line = userLine(source.place);
   const warning = line && find();
-  if (warning) warnLater(`${line}: ${warning}`, 'script-quoting');
+  if (!warning) return;
+  if (isInRun()) warnLater(`${line}: ${warning}`, 'script-quoting');
+  else {
+    misquotedScripts.hasAny = true;
+    misquotedScripts.found.set(source, `${line}: ${warning}`);
+  }
 }
 
 /**

@@ -16,6 +16,7 @@ import { perRun } from '../../../util/run-scope.ts';
 import { hasDeferredSecrets } from '../../../util/secrets/deferred-secret.ts';
 import { Script } from '../../../util/sh.ts';
 import { secretArguments } from '../../../util/shell/secret-arguments.ts';
+import { misquotedScripts } from '../../../util/shell/warnings.ts';
 import { ownPlace } from '../../../util/stack.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import { UnsetValue } from '../../../util/unset-value.ts';
@@ -99,7 +100,8 @@ export async function taskMistakes(
       own.flatMap(({ warnings = [] }) => warnings).filter((text) => argumentCode(text) === 'unknown-key'),
     );
     raise('jinja-in-text', copiedTemplates(own));
-    raise('secret-argument', secretArgumentsIn(own));
+    raise('secret-argument', faultsIn(own, secretArguments));
+    raise('script-quoting', faultsIn(own, misquotedScripts));
     if (plannedStep.includes(host)) raise('compared-secret', compared);
     for (const { say, options } of plannedStep.use?.foreign ? [] : own)
       if (say === undefined) raise('ignored-login', changedLogins().get(options.on ?? host.name) ?? []);
@@ -109,10 +111,11 @@ export async function taskMistakes(
   return found;
 }
 
-function secretArgumentsIn(tasks: readonly Task[]): readonly string[] {
-  if (!secretArguments.hasAny) return [];
-  return nestedValues(tasks.map(sentValues)).flatMap(
-    (value) => (value instanceof Script && value.source && secretArguments.found.get(value.source)) || [],
+/** What is known about the scripts of these tasks, which may be older than the run. */
+function faultsIn(tasks: readonly Task[], { hasAny, found }: typeof misquotedScripts): readonly string[] {
+  if (!hasAny) return [];
+  return nestedValues(tasks.map((task) => [sentValues(task), task.probe.script])).flatMap(
+    (value) => (value instanceof Script && value.source && found.get(value.source)) || [],
   );
 }
 
