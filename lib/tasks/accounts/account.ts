@@ -80,7 +80,7 @@ export function setPassword(want: UserWant): Script | false {
 }
 
 /** Gives `$user` these variables' fields of /etc/shadow, the expiry last. No hash is shorter than 13 characters. */
-export const restorePassword = sh`[ "$(getent shadow "$user" | cut -d: -f2)" = "$hash" ] || case $hash in
+export const restorePassword = sh`[ "$(grep "^$user:" /etc/shadow | cut -d: -f2)" = "$hash" ] || case $hash in
   ?????????????*) printf '%s:%s\n' "$user" "$hash" | chpasswd -e ;;
   *) usermod -p "$hash" "$user" ;;
 esac

@@ -5,18 +5,21 @@ import type { EntryHandler } from '../record/entry.ts';
 import type { RecordedValue } from '../record/footprint.ts';
 import { printingRestoredKeys } from './restored-keys.ts';
 
+/** The pattern of an account's row in /etc/passwd and /etc/shadow. */
+const rowOf = (user: string): string => `^${user.replaceAll('.', '[.]')}:`;
+
 /** The shell, password, expiry and groups of a local account. Other accounts keep their changes. */
 export function accountValue(user: string): RecordedValue {
   return {
     key: 'account',
     name: `account ${user}`,
-    read: sh`grep -h ${`^${user.replaceAll('.', '[.]')}:`} /etc/passwd /etc/shadow || exit 0
+    read: sh`grep -h ${rowOf(user)} /etc/passwd /etc/shadow || exit 0
 while IFS=: read -r name _ id members; do case ,$members, in *,${user},*) echo "$name $id" ;; esac; done </etc/group`,
     restore: sh`IFS=: read -r user _ _ gid _ _ shell
 IFS=: read -r _ hash changed _ max warn inactive expires _
 groups=
 while read -r name id; do
-  getent group "$name" >/dev/null || groupadd -g "$id" "$name"
+  cut -d : -f 1 /etc/group | grep -qxF -e "$name" || groupadd -g "$id" "$name"
   groups=$groups,$name
 done
 usermod -g "$gid" -G "\${groups#,}" -s "$shell" "$user"
@@ -40,7 +43,7 @@ function enterCopies(user: string): Script {
   return sh`[ "$(id -u)" != 0 ] || XDG_RUNTIME_DIR=/run
 copies=\${XDG_RUNTIME_DIR:?the login has no directory for copies}/ts-play-login.2
 umask 022; mkdir -p -m 700 "$copies" && cd / || exit
-keys=$(getent passwd ${user} | cut -d : -f 6)/.ssh/authorized_keys
+keys=$({ command -v getent >/dev/null && getent passwd ${user} || grep ${rowOf(user)} /etc/passwd; } | cut -d : -f 6)/.ssh/authorized_keys
 copy() (
   from=$1 to=$2 code=0; shift 2
   for p; do
