@@ -19,7 +19,8 @@ export { type UnitState, unitFact } from './unit-state.ts';
 /**
  * Set at least one of `state`, `enabled` and `masked`. The task reloads systemd if the unit file has changed, and waits
  * until the service reaches the requested state. The task fails if the service exits within 0.3 seconds of starting, or
- * keeps restarting. `enabled` has no effect on a static unit (a unit without an `[Install]` section).
+ * keeps restarting. `enabled` leaves a static unit (a unit without an `[Install]` section) to the units that start it. The task
+ * fails if your own static unit is to be both started and enabled, because it would not start after a reboot.
  */
 export interface ServiceWant extends ScopedUnit {
   /** `restarted` and `reloaded` cause a change on every run, so prefer a handler. Default: unchanged. */
@@ -198,8 +199,8 @@ function hasOwnFile({ path }: UnitState, name: string, pending: readonly Pending
 
 /** @param installable whether the unit will have an `[Install]` section; undefined if no earlier task changes its file */
 function enabledChanges(
-  { file: now, enablement }: UnitState,
-  { name, enabled }: ServiceWant,
+  { file: now, enablement, path }: UnitState,
+  { name, state, enabled, scope }: ServiceWant,
   missing: boolean,
   installable: boolean | undefined,
 ): Change[] {
@@ -208,6 +209,13 @@ function enabledChanges(
   if (!enabled && file === 'generated') {
     throw new Error(
       `${unitName(name)} is generated, for example from /etc/fstab, so systemd can't disable it`,
+    );
+  }
+  const isOwn = path === '' || /^\/etc\/|\/\.config\/systemd\//.test(path);
+  if (enabled && file === 'static' && isOwn && state !== undefined && state !== 'stopped') {
+    const target = scope === 'user' ? 'default.target' : 'multi-user.target';
+    throw new Error(
+      `${unitName(name)} has no [Install] section, so it can't be enabled: add the section with WantedBy=${target}, or remove enabled if another unit starts it`,
     );
   }
   const isEnabled = file === 'enabled';

@@ -16,7 +16,7 @@ const ACTIVE = {
   Type: 'notify',
   RemainAfterExit: 'no',
 };
-type Answer = Partial<typeof ACTIVE & { Install: string }>;
+type Answer = Partial<typeof ACTIVE & { Install: string; FragmentPath: string }>;
 const MISSING: Answer = {
   LoadState: 'not-found',
   ActiveState: 'inactive',
@@ -51,8 +51,16 @@ describe('service', () => {
       assert.deepEqual(changes(up, { UnitFileState }), [`enabled: ${UnitFileState} → enabled`]);
     }
     for (const UnitFileState of ['static', 'indirect', 'generated', 'alias']) {
-      assert.deepEqual(changes(up, { UnitFileState }), []);
+      assert.deepEqual(changes(up, { UnitFileState, FragmentPath: '/lib/systemd/system/web.service' }), []);
     }
+  });
+
+  it('rejects an own unit that would run now, but not after a reboot', () => {
+    const own = { UnitFileState: 'static', FragmentPath: '/etc/systemd/system/web.service' };
+    for (const answer of [own, { ...MISSING, Install: 'no' }])
+      assert.throws(() => changes(up, answer), /has no \[Install\] section.*WantedBy=multi-user\.target/);
+    assert.deepEqual(changes({ state: 'started' }, own), []);
+    assert.deepEqual(changes({ enabled: true }, own), []);
   });
 
   it('compares stopped and disabled', () => {
