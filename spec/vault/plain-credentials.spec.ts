@@ -29,7 +29,9 @@ describe('the name of a plain credential @quick', () => {
       db_password=hunter2, dbPassword=hunter2, PGPASSWORD=hunter2, db.password=hunter2, smtp_pass=hunter2, rootpw=hunter2
       api_token=abc-def, client_secret=abc-def, api_key=abc-def, aws_secret_access_key=abc/def, secret_key_base=abcdef
       db_password_prod=hunter2, password2=hunter2, passwords.alice=hunter2, db_password=48151623, erlang_cookie=ABCDEFGH
-      stripe_key=sk_live_${PASSWORD}, token_github=${PASSWORD}, secrets.db=${PASSWORD}, db_password=/${PASSWORD}/x`);
+      stripe_key=sk_live_${PASSWORD}, token_github=${PASSWORD}, secrets.db=${PASSWORD}, db_password=/${PASSWORD}/x
+      slack_webhook_url=https://hooks.example.org/T1/${PASSWORD}, webhooks.ops=https://chat.example.org/${PASSWORD}
+      sentry_dsn=https://${PASSWORD}@errors.example.org/7`);
     assert.deepEqual(
       all.filter(([name = '', value = '']) => !isCredential(name.split('.'), value)),
       [],
@@ -43,7 +45,8 @@ describe('the name of a plain credential @quick', () => {
       wg_public_key=${PASSWORD}, deploy_key=ssh-ed25519 AAAAC3NzaC1lZDI1NTE5 me, tls_key=/etc/ssl/a.key, tls_key=files/a.key
       gpg_key=9DC858229FC7DD38, aws_access_key_id=AKIA12345678ABCD, token_url=https://example.org/token, sort_key=created_at
       password=!, use_token=yes, bypass=cache, compass=north, secrets.region=eu-west-1, credentials.user=shop, token_ttl=3600s
-      password_policy=strict, session_cookie=shop_session, keyboard=${PASSWORD}, image_pull_secret=registry`);
+      password_policy=strict, session_cookie=shop_session, keyboard=${PASSWORD}, image_pull_secret=registry
+      webhook_url=https://ci.example.org/hooks/deploy, webhook_url=https://${PASSWORD}.example.org/hook, db_dsn=pgsql://shop@db/shop`);
     assert.deepEqual(
       all.filter(([name = '', value = '']) => isCredential(name.split('.'), value)),
       [],

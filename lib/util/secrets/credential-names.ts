@@ -19,6 +19,8 @@ const HARMLESS =
   /^(?:true|false|yes|no|on|off|null|none|auto|\W*|.{1,2}|\d{1,5}|(?:~|\.\.?)?\/[a-z._-]+(?:\/[\w.@/-]*)?|[\w./-]+\.(?:key|pem|crt|pub|asc|gpg|txt|json|ya?ml)|[a-z]+:\/\/[^@?]*|(?:ssh|ecdsa|sk)-\S+ AAAA.*|-----BEGIN (?:CERTIFICATE|[A-Z ]*PUBLIC KEY).*)$/s;
 /** One word with at least eight adjacent letters and digits, among which are both. */
 const GENERATED = /^(?=\S{12,}$).*?(?=[A-Za-z]*\d)(?=\d*[A-Za-z])[A-Za-z\d]{8}/;
+/** Where a URL has a token: a login without a password, or else the path and the query. */
+const URL_TOKEN = /(?<=^https?:\/\/)[^/@:]+(?=@)|(?<=^https?:\/\/[^/]+)\/\S+/;
 
 /** A URL up to its password, and the password. A port before a path with `@`, and an image's tag before its digest, do not match. */
 const LOGIN = /(:\/\/[^\s:/@[]*:)(?!\d{1,5}[/?#,;"'])([^\s@]+(?:@[^\s@/?#,;"']*)*)(?=@(?!sha256:))/g;
@@ -35,6 +37,8 @@ export function mapUrlPasswords(text: string, convert: (password: string) => str
 /** @param keys the variable's name, then the keys of nested maps */
 export function isCredential(keys: readonly string[], value: string): boolean {
   if (hasPrivateKey(value)) return true;
+  const token = /webhook|dsn/i.test(keys.join()) && URL_TOKEN.exec(value)?.[0];
+  if (token && GENERATED.test(token)) return true;
   if (!/pass|pw|psk|secret|token|credential|key|cookie|salt/i.test(keys.join())) return false;
   const names = keys.map((key) =>
     key
