@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { runAsJson } from '../journal/format.ts';
 import { readRun } from '../journal/read.ts';
@@ -41,9 +41,10 @@ export function planAt(
 
 /** Reads a plan that can be applied. @throws PlayError `input` */
 export async function readPlan(path: string): Promise<RecordedRun> {
+  const next = 'make a new plan: ts-play plan PLAYBOOK -i INVENTORY -o plan.json';
+  if (!existsSync(absolutePath(path))) throw inputError(`the plan does not exist: ${path}`, { next });
   const plan = await readRun(absolutePath(path), '');
   const { program, sources, basisVersion = 1 } = plan.start;
-  const next = 'make a new plan: ts-play plan PLAYBOOK -i INVENTORY -o plan.json';
   if (sources === undefined) throw inputError(`not a plan, but the journal of a run: ${path}`, { next });
   const last = plan.events.at(-1)?.event;
   if (last?.type !== 'recap' || last.exitCode === EXIT.aborted)

@@ -208,6 +208,7 @@ describe('a plan @full', () => {
     await place.run('site.ts', '-i', 'hosts.yml', '--check');
     const journal = await place.run('apply', 'state/runs/1.ndjson');
     assert.match(journal.stderr, /not a plan, but the journal of a run/);
+    assert.match((await place.run('apply', 'none.json')).stderr, /the plan does not exist: .*ts-play plan /s);
     await plan();
     const text = read('plan.json') ?? '';
     place.write({ 'plan.json': text.slice(0, -20) });
