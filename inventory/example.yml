@@ -47,6 +47,8 @@ all:
     ha_policy_default_queue_type: quorum
     ha_policy_delivery_limit: -1
     ha_policy_dead_letter_strategy: at-least-once
+    # Needed only before RabbitMQ 4, as on Debian 12. Mirrored queues can lose messages in a network partition.
+    # ha_policy_replication: mirrored
     # Passwords from the environment. docs/guide/secrets.md has other ways, such as a vault.
     rabbit_admin_password: !secret-env RABBIT_ADMIN_PASSWORD
     haproxy_stats_password: !secret-env HAPROXY_STATS_PASSWORD

@@ -19,6 +19,8 @@ all:
   children:
     brokers:
       vars:
+        # Debian 12 has RabbitMQ 3.10, whose mirrored queues can lose messages in a network partition.
+        ha_policy_replication: mirrored
         rabbit_cluster_name: lab
         rabbit_admin_user: admin
         rabbit_admin_password: lab-admin-password

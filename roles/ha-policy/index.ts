@@ -8,6 +8,7 @@ import { policySettings } from '../domain/settings/rabbitmq/policy.ts';
 import { lintPolicies } from './lint.ts';
 import { completeMembers } from './members.ts';
 import { relaxChecks } from './migrated.ts';
+import { unlessUnwanted, wantedMirrors } from './new-mirrors.ts';
 import { possiblePolicy } from './refuse.ts';
 import { reportUnreplicated, setPolicy } from './steps.ts';
 import { validate } from './validate.ts';
@@ -24,9 +25,9 @@ export const haPolicy = defineRole({
     for (const { vars: own } of hosts) validate(own, playHosts.length);
   },
   lint: lintPolicies,
-  gates: [noMigrationInPlace, possiblePolicy, ...completeCluster],
+  gates: [noMigrationInPlace, possiblePolicy, wantedMirrors, ...completeCluster],
   steps: [
-    clusterStep('set the policy', setPolicy, {
+    clusterStep('set the policy', unlessUnwanted(setPolicy), {
       among: ({ hosts }) => (keepsAll(hosts) ? [] : hosts),
       ifNoneRuns: firstHostOr('no member of the cluster runs, so its policies are unknown in check mode'),
     }),

@@ -1,7 +1,7 @@
 // @ts-check
 // The README's cluster: the project that `init` writes, with packages on empty hosts.
 import { existsSync } from 'node:fs';
-import { mkdir, symlink } from 'node:fs/promises';
+import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { PHASES, rerunOf } from './clusters.mjs';
 import { names, root, tsPlay } from './lab.mjs';
@@ -23,6 +23,9 @@ export async function initProject(lab, clone = root) {
   const cwd = join(lab.folder, 'bench-project');
   if (!existsSync(cwd)) {
     await tsPlay(['init', cwd, ...INIT.split(' ')], { clone });
+    // A baseline that does not know this value needs none.
+    if (existsSync(join(clone, 'roles/ha-policy/new-mirrors.ts')))
+      await writeFile(join(cwd, 'group_vars/all/replication.yml'), 'ha_policy_replication: mirrored\n');
     await mkdir(join(cwd, 'node_modules'));
     await symlink(clone, join(cwd, 'node_modules/ts-play'));
   }

@@ -51,6 +51,7 @@ describe('a broker from another source than the distribution @full', function ()
         lab_name: LAB,
         ansible_user: 'root',
         rabbit_admin_password: 'lab-admin-password',
+        ha_policy_replication: 'mirrored',
         ...vars,
       },
       children: {

@@ -28,6 +28,7 @@ describe('a single broker with TLS and HTTPS, on a real host @full', function ()
     ansible_connection: 'lab',
     ansible_user: 'root',
     rabbit_admin_password: 'lab-admin-password',
+    ha_policy_replication: 'mirrored',
     rabbit_leftovers_owner: 'first',
     rabbit_config_tls_certificate: write('mq.pem', certificate),
     rabbit_config_tls_key: write('mq.key', String(key)),

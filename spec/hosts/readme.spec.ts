@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { packageRoot } from '../../lib/util/package.ts';
 import { manual } from '../support/manual.ts';
-import { follow } from '../support/walkthrough.ts';
+import { follow, writeFiles } from '../support/walkthrough.ts';
 import { freshLab, PROXIES } from './support/cluster.ts';
 import { copyPackages, offerPackages } from './support/debian-packages.ts';
 import { command, lab, on } from './support/lab.ts';
@@ -64,6 +64,8 @@ describe("the README's commands, with a local git URL @full", function () {
   });
 
   it('create a project, and build a cluster that serves a client', async () => {
+    await assert.rejects(inLab('npx ts-play site.ts'), /ha_policy_replication: mirrored/);
+    writeFiles(manual('rabbitmq/quick-start.md').split('## Check the version')[0] ?? '', project);
     for (const line of runs) await inLab(line);
     const vault = parse(await inLab('npx ts-play vault view group_vars/all/vault.yml'));
     await underLoad((confirms) => confirms(), { password: vault.rabbit_admin_password });

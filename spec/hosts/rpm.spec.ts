@@ -84,6 +84,7 @@ describe('hosts with dnf @full', function () {
       lab_name: LAB,
       ansible_user: 'root',
       rabbit_admin_password: 'lab-admin-password',
+      ha_policy_replication: 'mirrored',
       ...source,
     };
     const brokers = { hosts: Object.fromEntries(hosts.map((host) => [host, {}])) };

@@ -5,7 +5,16 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { packageRoot } from '../../lib/util/package.ts';
 import { until } from '../support/polling.ts';
-import { BROKERS, backends, curlAs, labWithoutBrokers, PROXIES, VIP, vipHolder } from './support/cluster.ts';
+import {
+  BROKERS,
+  backends,
+  curlAs,
+  labWithoutBrokers,
+  MIRRORED,
+  PROXIES,
+  VIP,
+  vipHolder,
+} from './support/cluster.ts';
 import { SPARE } from './support/cluster-project.ts';
 import { useRelease } from './support/debian-packages.ts';
 import { command, lab, on, playedOf } from './support/lab.ts';
@@ -56,6 +65,7 @@ describe("the README's commands on servers with a public and a private network @
     symlinkSync(packageRoot, join(project, 'node_modules/ts-play'));
     symlinkSync(join(packageRoot, 'lib/bin.mjs'), join(project, 'node_modules/.bin/ts-play'));
     await shell(`${init.slice(init.indexOf('ts-play init'))} --user ops`, 0, home);
+    writeFileSync(join(project, MIRRORED.path), MIRRORED.text);
     vault = parse((await shell('ts-play vault view group_vars/all/vault.yml')).stdout);
   });
   after(async () => {

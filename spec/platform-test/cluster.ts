@@ -69,6 +69,8 @@ export function describeCluster(
       if (hasFirewall) addNote(this, 'with `rabbit_firewall: manage`');
       const vars = {
         ...(hasFirewall && { rabbit_firewall: 'manage' }),
+        // It has an effect only on a release whose package is older than RabbitMQ 4.
+        ha_policy_replication: 'mirrored',
         // Otherwise status.ts reports that the cluster can't lose a host.
         rabbit_status_accept: servers.length < 3 ? ['cluster', 'queues', 'address'] : undefined,
       };

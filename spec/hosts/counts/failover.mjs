@@ -38,7 +38,7 @@ try {
   await Promise.all([lab.up(), tsPlay(['init', project, '--no-host-keys', ...options])]);
   await writeFile(
     join(project, 'group_vars/all/lab.yml'),
-    `ansible_connection: lab\nlab_name: ${lab.name}\n${overrides}`,
+    `ansible_connection: lab\nlab_name: ${lab.name}\nha_policy_replication: mirrored\n${overrides}`,
   );
   await tsPlay(playbook('site.ts'), { cwd: project });
   console.log(`The cluster is built. prove.ts writes its results to ${join(project, 'proof')}.`);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { until } from '../../support/polling.ts';
 import { BROKERS, untilBackendsUp, vipHolder } from '../support/cluster.ts';
 import { describeHosts, play, remove, succeeds } from '../support/init-cluster.ts';
-import { lab, on } from '../support/lab.ts';
+import { lab, on, troubles } from '../support/lab.ts';
 import { underApplication } from '../support/load/load.ts';
 import { assertUnchanged, endedWith } from '../support/outcomes.ts';
 import { brokerSettings, publicPorts, starts } from './support.ts';
@@ -15,6 +15,40 @@ for (const image of ['bookworm', 'forky'])
   describe(`the first run of the README on ${image} @full`, function () {
     firstRun.call(this, image);
   });
+
+describe('the first run on Debian 12, without a choice of replication @full', function () {
+  this.timeout('10m');
+  this.bail(true);
+  const [HOST, NEW] = ['hadoop001', 'hadoop002'];
+  const OPEN = ['-e', 'ha_policy_replication=auto'];
+  const policies = () => on(HOST, 'rabbitmqctl -q list_policies');
+
+  before(() => describeHosts('bookworm', [HOST, NEW]));
+  after(remove);
+
+  async function assertAsked(): Promise<void> {
+    const played = endedWith(2, await play('site.ts', OPEN));
+    assert.match(troubles(played), /ha_policy_replication: mirrored/);
+    assert.equal(played.events.filter((each) => each.type === 'task' && each.status === 'changed').length, 0);
+  }
+
+  it('stops before it installs anything', async () => {
+    await assertAsked();
+    assert.equal(await on(HOST, 'ls -d /etc/rabbitmq 2>/dev/null || :'), '');
+  });
+
+  it('also stops if an earlier run has started a broker, but has not set the policy', async () => {
+    await succeeds('site.ts', '--limit', HOST, '--role', 'erlang-cookie', '--role', 'rabbit-join');
+    await assertAsked();
+    assert.doesNotMatch(await policies(), /ha-mode/);
+  });
+
+  it('does not ask a mirrored cluster that gets another broker', async () => {
+    await succeeds('site.ts', '--limit', HOST, '--role', 'ha-policy');
+    await succeeds('site.ts', ...OPEN);
+    assert.match(await on(NEW, 'rabbitmqctl -q list_policies'), /"ha-mode":"all"/);
+  });
+});
 
 function firstRun(this: Mocha.Suite, image: string): void {
   this.timeout('15m');

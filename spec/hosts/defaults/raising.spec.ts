@@ -14,7 +14,7 @@ import { brokerSettings, onBrokers, publicPorts, starts, warningsOf } from './su
 const EXAMPLE = readFileSync(join(packageRoot, 'spec/hosts/defaults/example-0.3.0.yml'), 'utf8')
   .replaceAll(/mq(\d)/g, 'hadoop00$1')
   .replaceAll(/# (\w+_install: package)/g, '$1')
-  .replace('ansible_user: ops', '$&\n    ansible_connection: lab');
+  .replace('ansible_user: ops', '$&\n    ansible_connection: lab\n    ha_policy_replication: mirrored');
 const PASSWORDS = {
   RABBIT_ADMIN_PASSWORD: 'lab-admin-password',
   HAPROXY_STATS_PASSWORD: 'lab-stats-password',

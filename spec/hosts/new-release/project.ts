@@ -11,6 +11,7 @@ const VARS = {
   ansible_user: 'root',
   rabbit_admin_user: 'admin',
   rabbit_admin_password: 'lab-admin-password',
+  ha_policy_replication: 'mirrored',
   haproxy_install: 'package',
   haproxy_stats_password: 'lab-stats-password',
   keepalived_install: 'package',

@@ -1,5 +1,5 @@
 import { makeAwkward, useBashAsSh } from './awkward.ts';
-import { BROKERS, freshLab, PROXIES, VIP } from './cluster.ts';
+import { BROKERS, freshLab, MIRRORED, PROXIES, VIP } from './cluster.ts';
 import type { UserProject } from './project.ts';
 
 export const SPARE = 'hadoop004';
@@ -33,6 +33,7 @@ export async function initCluster(
   for (const program of reused) await project.reuseBuilds(program);
   await project.handOver({
     'group_vars/all/mirror.yml': `haproxy_source: ${mirror}/haproxy-2.6.12.tar.gz\nkeepalived_source: ${mirror}/keepalived-2.2.7.tar.gz\n`,
+    [MIRRORED.path]: MIRRORED.text,
     // The lab has these sources; the spec `proxy-sources` builds newer versions.
     'group_vars/proxies.yml': 'haproxy_version: 2.6.12\nkeepalived_version: 2.2.7\n',
     ...files,

@@ -9,6 +9,8 @@ import { command, LAB, lab, on, tsPlay } from './lab.ts';
 
 export const BROKERS = ['hadoop001', 'hadoop002', 'hadoop003'] as const;
 export const PROXIES = ['hadoop001', 'hadoop002'] as const;
+/** The file that a project of `init` needs on Debian 12. */
+export const MIRRORED = { path: 'group_vars/all/replication.yml', text: 'ha_policy_replication: mirrored\n' };
 export const VIP = '192.0.2.200';
 export const STATS_PORT = 8100;
 /** `curl` with a login, which is not among its arguments. @param login `user:password` */

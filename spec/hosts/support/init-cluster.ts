@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { parseDocument } from 'yaml';
 import { hostAddress } from '../../../lib/connection/lab/names.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
-import { BROKERS, PROXIES, VIP, waitForBoot } from './cluster.ts';
+import { BROKERS, MIRRORED, PROXIES, VIP, waitForBoot } from './cluster.ts';
 import { LAB, lab, type Options, play as playOn, tsPlay, useInventory } from './lab.ts';
 import { succeeded } from './outcomes.ts';
 import { fromSnapshot } from './snapshot.ts';
@@ -59,6 +59,8 @@ export async function describeHosts(
     assert.equal(code, 0, stderr);
   }
   await writeFile(join(folder, 'p/group_vars/all/vault.yml'), VARS);
+  if (['bullseye', 'bookworm'].includes(image))
+    await writeFile(join(folder, 'p', MIRRORED.path), MIRRORED.text);
   await waitForBoot(hosts);
 }
 

@@ -12,6 +12,7 @@ all:
         rabbit_admin_user: admin
         rabbit_admin_password: lab-admin-password
         ha_policy_mode: all
+        ha_policy_replication: mirrored
       hosts:
         hadoop001:
           ansible_host: 192.0.2.11

@@ -9,7 +9,11 @@ import { packed } from '../domain/rabbitmq/packed.ts';
 const { definition } = haPolicy;
 const host = (name: string, vars: Partial<Vars> = {}): RoleHost<Vars> => ({
   ...known(name, '192.0.2.11'),
-  vars: { ...(defaultsOf(definition.vars.properties) as unknown as Vars), ...vars },
+  vars: {
+    ...(defaultsOf(definition.vars.properties) as unknown as Vars),
+    ha_policy_replication: 'mirrored',
+    ...vars,
+  },
 });
 const members = { members: ['rabbit@a', 'rabbit@b'], up: ['rabbit@a', 'rabbit@b'] };
 const both = { a: running('a', members), b: running('b', members) };

@@ -37,8 +37,9 @@ function cluster(
   facts: Facts = {},
   rest: Partial<StepContext<Vars>> = {},
 ) {
+  const own = { ha_policy_replication: 'mirrored', ...vars };
   return scene(
-    hostsWith<Vars>(policySettings, [vars, vars, vars]),
+    hostsWith<Vars>(policySettings, [own, own, own]),
     { 'state of the broker': (host) => running(host, { members: [a, b, c], ...state }), ...facts },
     rest,
   );

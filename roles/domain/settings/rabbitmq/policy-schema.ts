@@ -46,10 +46,10 @@ export const vars = {
     },
     ha_policy_replication: {
       type: 'string',
-      enum: ['auto', 'quorum'],
+      enum: ['auto', 'mirrored', 'quorum'],
       default: 'auto',
       description:
-        '`auto`: mirrored queues before RabbitMQ 4.0 and quorum queues from 4.0 on; `quorum`: no mirrors on any version, so before 3.12 a queue that is declared without a type has only one copy.',
+        'How queues are replicated before RabbitMQ 4.0, which has only quorum queues. `auto`: a cluster with mirrored queues keeps them, and any other must choose; `mirrored`: mirrored queues; `quorum`: no mirrors, so before 3.12 a queue that is declared without a type has only one copy.',
     },
     ha_policy_sync_mode: {
       type: 'string',
