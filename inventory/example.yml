@@ -37,8 +37,6 @@ all:
     # The SSH login: root, or a user with sudo (-K asks for its password). ~/.ssh/config and the agent apply.
     ansible_user: ops
     # ansible_ssh_common_args: -J bastion.example.com
-    # Fast failover, private ports, a disk reserve and more. docs/rabbitmq/defaults.md lists the values.
-    rabbit_defaults: '0.5'
     # The hosts reach each other in this subnet, and the administrative ports listen only there.
     rabbit_cluster_network: 192.0.2.0/24
     rabbit_cluster_name: production

@@ -6,7 +6,6 @@ all:
     lab_name: lab
     ansible_user: root
     # The values that `ts-play init --template rabbitmq` writes.
-    rabbit_defaults: '0.5'
     rabbit_cluster_network: 192.0.2.0/24
     rabbit_entities_feature_flags: [all]
     ha_policy_default_queue_type: quorum

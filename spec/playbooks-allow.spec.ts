@@ -7,7 +7,9 @@ import { parseExtraVars } from '../lib/inventory/vars/extra-vars.ts';
 import { loadPlaybook } from '../lib/load/load-playbook.ts';
 import { defaultCacheDir } from '../lib/run/options.ts';
 import { makePlaybook } from '../lib/run/prepare/make.ts';
+import { removedVarsOf } from '../lib/run/prepare/vars/removed-vars.ts';
 import { PARTIAL_CLUSTER } from '../roles/domain/self-contained-steps.ts';
+import { REMOVED_VARIABLES } from '../roles/domain/settings/removed.ts';
 import { shipped } from '../roles/program/main.ts';
 
 const INVENTORY = Object.entries({ brokers: 'abc', proxies: 'ab', green: 'efg', spares: 'd' })
@@ -34,7 +36,7 @@ describe('the shipped playbooks @ci', () => {
   after(() => rmSync(folder, { recursive: true, force: true }));
 
   for (const name of readdirSync('playbooks').flatMap((file) => /^(.*)\.ts$/.exec(file)?.[1] ?? []))
-    it(`${name} declares for each role and gate that hosts may be down and groups absent`, async () => {
+    it(`${name} declares for each role and gate that hosts may be down and groups absent, and refuses removed variables`, async () => {
       const { playbook: written } = await loadPlaybook(
         resolve(`playbooks/${name}.ts`),
         defaultCacheDir(),
@@ -47,6 +49,7 @@ describe('the shipped playbooks @ci', () => {
         .flatMap(({ roles = [], gates = [] }) => [...roles, ...gates])
         .filter((part) => part.name !== 'inventory-patch');
       assert.ok(parts.length > 0);
+      assert.equal(removedVarsOf(playbook.plays).size, Object.keys(REMOVED_VARIABLES).length);
       const undeclared = parts.filter(({ allow }) => !PARTIAL_CLUSTER.every((code) => allow?.includes(code)));
       assert.deepEqual(
         undeclared.map((part) => part.name),

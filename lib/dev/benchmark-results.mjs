@@ -125,7 +125,7 @@ export function speedSentence(parts) {
     for (const { measured, against, figure } of rows.filter(({ what }) => what === RERUN)) {
       const [ansible, mitogen] = against.split('<br>').map((cell) => cell.split(':')[0]);
       const [first, second] = figure.split('<br>');
-      return `With compiled proxies and without \`rabbit_defaults\`, a rerun without changes takes ${withoutDetails(measured)}, which is **${first}** than ${ansible}, and ${second} than Ansible with ${mitogen} ([measured](docs/measurements.md#speed) with ${version}, all hosts on one machine).`;
+      return `With compiled proxies, a rerun without changes takes ${withoutDetails(measured)}, which is **${first}** than ${ansible}, and ${second} than Ansible with ${mitogen} ([measured](docs/measurements.md#speed) with ${version}, all hosts on one machine).`;
     }
   throw new Error(`spec/bench/results.json has no row "${RERUN}"`);
 }

@@ -69,27 +69,6 @@ export async function warningTables(root) {
   ].join('\n\n');
 }
 
-/** The values that `rabbit_defaults` selects. @param {string} root */
-export async function defaultsTable(root) {
-  /** @type {typeof import('../../roles/domain/settings/release-defaults/table.ts')} */
-  const { RELEASE_DEFAULTS, EFFECTS } = await importCompiled(
-    root,
-    'roles/domain/settings/release-defaults/table.js',
-  );
-  /** @param {unknown} value */
-  const cell = (value) =>
-    value === undefined ? 'not set' : `\`${Array.isArray(value) ? `[${value.join(', ')}]` : value}\``;
-  const rows = RELEASE_DEFAULTS.map(({ of, variable, value, since, purpose, effect }) => [
-    `\`${variable}\``,
-    cell(Reflect.get(of.vars.properties[variable] ?? {}, 'default')),
-    cell(value),
-    since,
-    purpose,
-    EFFECTS[effect],
-  ]);
-  return table(['variable', 'before', 'value', 'from', 'purpose', 'effect of the change'], rows);
-}
-
 /** Imports a compiled module. @param {string} root @param {string} path below dist */
 export function importCompiled(root, path) {
   return import(pathToFileURL(join(root, 'dist', path)).href);

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { prepareClone } from '../launch/setup.mjs';
 import { apiReference } from './api-reference.mjs';
 import { benchmarkTable, publishedResults, speedSentence } from './benchmark-results.mjs';
-import { defaultsTable, supportTable, warningTables } from './compiled-tables.mjs';
+import { supportTable, warningTables } from './compiled-tables.mjs';
 import { factReference, flowReference, playReference } from './flow-reference.mjs';
 import { withRecordedFigures, withRecordedRuns } from './recorded-runs.mjs';
 import { allVariables, MAIN_ROLES, roleIndex, roleReadme, shippedFolders } from './role-index.mjs';
@@ -43,7 +43,6 @@ if (!process.argv.includes('--sources') && (stale.length === 0 || !checkOnly)) {
   putTable('docs/reference/warnings.md', 'warnings', await warningTables(root));
   for (const folder of shippedFolders(root))
     if (!MAIN_ROLES.includes(folder.name)) put(`${folder.path}/README.md`, await roleReadme(root, folder));
-  putTable('docs/rabbitmq/defaults.md', 'defaults', await defaultsTable(root));
   putTable('docs/reference/variables.md', 'variables', await allVariables(root));
 }
 

@@ -49,6 +49,7 @@ const KEYS = keysOf<OperationDefinition<VarsSchema>>({
   gates: true,
   steps: true,
   selfContained: true,
+  removedVars: true,
   allow: true,
 });
 
@@ -111,6 +112,7 @@ export function defineOperation<const S extends VarsSchema>(
       params: schema,
       selfContained,
       ...mark,
+      ...(definition.removedVars && { removedVars: definition.removedVars }),
       allow,
       tags: options.tags,
       warnings: [...warnings, ...options.warnings],
@@ -127,7 +129,7 @@ export function playSteps(
   steps: readonly WrittenStep<NoVars>[],
   options: WithUndefined<RoleOptions> = {},
 ): RoleUse {
-  const keys = keysOf<RoleOptions>({ selfContained: true, allow: true });
+  const keys = keysOf<RoleOptions>({ selfContained: true, removedVars: true, allow: true });
   const warnings = checkKeys(options, { keys, subject: name });
   const selfContained = isSelfContained(options, name);
   return partOf(name, steps, {
@@ -136,6 +138,7 @@ export function playSteps(
     warnings,
     selfContained,
     ...(selfContained && shippedMark(playSteps)),
+    ...(options.removedVars && { removedVars: options.removedVars }),
     allow: checkAllow(options, name),
   });
 }
@@ -143,7 +146,7 @@ export function playSteps(
 function partOf(
   name: string,
   bodies: readonly WrittenStep<NoVars>[],
-  rest: Pick<RoleUse, 'tags' | 'validate' | 'params' | 'gates' | 'warnings' | 'selfContained' | 'allow'>,
+  rest: Pick<RoleUse, 'tags' | 'validate' | 'params' | 'gates' | 'warnings' | keyof RoleOptions>,
 ): RoleUse {
   const steps = bodies as readonly Step<NoVars>[];
   return asRoleUse({ kind: 'operation', name, prefix: '', schema: NO_VARS, given: {}, steps, ...rest });

@@ -63,6 +63,8 @@ export interface RoleOptions extends AllowOption {
    * must reload systemd itself after it changes a unit file. Default: false.
    */
   readonly selfContained?: boolean;
+  /** Variables that no longer exist, each with what to do instead. Setting one is an error in a playbook with this role. */
+  readonly removedVars?: Readonly<Record<string, string>>;
 }
 
 /** @throws PlayError `input` if the option is not a boolean */
@@ -188,6 +190,7 @@ const KEYS = keysOf<AnyRole>({
   varsFiles: true,
   source: true,
   selfContained: true,
+  removedVars: true,
   allow: true,
   runsWith: true,
 });
@@ -236,6 +239,7 @@ export function defineRole<
       selfContained,
       ...mark,
       allow,
+      ...(written.removedVars && { removedVars: written.removedVars }),
       ...(written.runsWith && { runsWith: written.runsWith }),
       prefix,
       otherPrefixes,

@@ -1,4 +1,5 @@
 import { type AllowedCode, playSteps, type RoleUse } from '../../lib/index.ts';
+import { REMOVED_VARIABLES } from './settings/removed.ts';
 
 /**
  * The cluster's roles and gates evaluate missing answers and failed scripts themselves: a broker may be down or outside `--limit`. They also accept
@@ -17,6 +18,7 @@ const OWN_RECOVERY: readonly AllowedCode[] = [
 /** The options that all roles and operations of the cluster have. Their files with secrets all have a mode. */
 export const CLUSTER_ROLE = {
   selfContained: true,
+  removedVars: REMOVED_VARIABLES,
   allow: [...PARTIAL_CLUSTER, ...OWN_RECOVERY, 'guessed-mode'],
 } as const;
 

@@ -7,7 +7,6 @@ import { byHost } from '../domain/per-host.ts';
 import { BROKER_CONFIG, statusOf } from '../domain/role-parts.ts';
 import { configSettings } from '../domain/settings/rabbitmq/config.ts';
 import { hasPrivatePorts } from '../domain/settings/rabbitmq/listeners.ts';
-import { hasReleaseDefaults } from '../domain/settings/release-defaults/select.ts';
 import { isStartSkipped } from './deferred-start.ts';
 
 const askUnconfigured = defineFact({
@@ -27,7 +26,6 @@ export async function earlyEpmd(
 ): Promise<(host: HostView) => readonly Task[]> {
   const wanted = hosts.filter(
     (host) =>
-      hasReleaseDefaults(host) &&
       hasPrivatePorts(host) &&
       isStartSkipped(host) &&
       statusOf(host, BROKER_CONFIG) === 'selected' &&

@@ -16,7 +16,6 @@ import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { cookie, earlyCookie } from './cookie.ts';
 import { isStartDeferred, withoutStart } from './deferred-start.ts';
 import { earlyEpmd } from './early-epmd.ts';
-import { warnAboutOldDefaults } from './first-run.ts';
 import { lintCookie } from './lint.ts';
 import { reachesAllMembers } from './live-change.ts';
 import { replacementTasks } from './replaced.ts';
@@ -59,7 +58,6 @@ export const erlangCookie = defineRole({
         locationTasks(context, context.hosts),
         replacementTasks(context),
       ]);
-      warnAboutOldDefaults(context, nodes);
       const epmd = await earlyEpmd(
         context,
         context.hosts.filter(({ name }) => missing.get(name)),

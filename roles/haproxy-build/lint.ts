@@ -5,7 +5,6 @@ import { isGuessable } from '../domain/passwords.ts';
 import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 import { configSettings } from '../domain/settings/rabbitmq/config.ts';
 import { lineOf } from '../domain/settings/rabbitmq/partition-handling.ts';
-import { listedByLint } from '../domain/settings/release-defaults/review.ts';
 import { compareVersions, plainVersion, seriesOf } from '../domain/versions.ts';
 import { lintClients } from './lint-clients.ts';
 import { HAPROXY, LIFETIMES, NEWEST_PATCHES } from './upstream.ts';
@@ -21,13 +20,12 @@ const SECONDS: Readonly<Record<string, number>> = { us: 1e-6, ms: 1e-3, s: 1, m:
 
 /** Checks how the proxies will work with clients and brokers. */
 export function lintHaproxy(uses: readonly Use[], context: LintContext): readonly Finding[] {
-  const listed = listedByLint(context);
   const each = uses.flatMap((use) =>
     use.hosts.flatMap((host) => [
       ...timeouts(use, host, context),
       ...statsPage(use, host),
-      ...openPorts(use, host, listed.includes('haproxy_private_ports')),
-      ...oldVersion(use, host, listed.includes('haproxy_version')),
+      ...openPorts(use, host),
+      ...oldVersion(use, host),
     ]),
   );
   return [...oneProxy(uses), ...each, ...lintClients(uses, context), ...externalLogins(uses, context)];
@@ -103,17 +101,14 @@ function oneProxy(uses: readonly Use[]): readonly Finding[] {
 }
 
 /** A package gets its fixes from the distribution. */
-function oldVersion(use: Use, { name, vars }: Host, isListed: boolean): readonly Finding[] {
+function oldVersion(use: Use, { name, vars }: Host): readonly Finding[] {
   if (vars.haproxy_install !== 'source') return [];
   const { haproxy_use_installed: installed, haproxy_version: version } = vars;
   const variable = installed === undefined ? 'haproxy_version' : 'haproxy_use_installed';
   // Hosts with the same version share one finding, also if that version is the default.
   const first = use.hosts.find((host) => host.vars[variable] === vars[variable])?.name ?? name;
   const spot = { ...use.at(first, variable), hosts: [name] };
-  return [
-    ...endOfLife(LIFETIMES, installed ?? version, spot),
-    ...(isListed ? [] : oldPatch(installed ?? version, spot)),
-  ];
+  return [...endOfLife(LIFETIMES, installed ?? version, spot), ...oldPatch(installed ?? version, spot)];
 }
 
 function oldPatch(version: string, spot: Spot): readonly Finding[] {
@@ -201,14 +196,14 @@ function statsPage(use: Use, { name, vars }: Host): readonly Finding[] {
 }
 
 /** Ports that clients don't need, but that listen on every address, also the virtual ones. */
-function openPorts(use: Use, { name, vars }: Host, isListed: boolean): readonly Finding[] {
+function openPorts(use: Use, { name, vars }: Host): readonly Finding[] {
   const pages = [
     ['haproxy_stats_bind', vars.haproxy_stats_port, 'the stats page receives its password over HTTP'],
     ['haproxy_metrics_bind', vars.haproxy_metrics_port, 'the metrics need no password'],
   ] as const;
   return pages
     .filter(([variable, port]) => port !== undefined && ['*', '0.0.0.0', '::'].includes(vars[variable]))
-    .filter(([variable]) => !((vars.haproxy_private_ports || isListed) && vars[variable] === '*'))
+    .filter(([variable]) => !(vars.haproxy_private_ports && vars[variable] === '*'))
     .map(([variable, port, why]) => ({
       // One place for all hosts with this value, so that they share one finding.
       ...use.at(use.hosts.find((host) => host.vars[variable] === vars[variable])?.name ?? name, variable),

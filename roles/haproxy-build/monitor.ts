@@ -34,7 +34,7 @@ export async function warnOfOpenedPorts(context: StepContext<HaproxyVars>): Prom
       return isOpened ? (vars[`haproxy_${page}_port`] ?? []) : [];
     });
     const variables =
-      'the bind address, or haproxy_private_ports, or the rabbit_defaults and rabbit_cluster_network that select it';
+      'the bind address, or haproxy_private_ports, or the rabbit_cluster_network that selects it';
     if (opened.length > 0) context.warn(openingWarning(name, opened, variables));
   }
 }

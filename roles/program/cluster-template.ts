@@ -8,7 +8,6 @@ import { isReserved, isVip, subnetOf } from '../domain/keepalived/addresses.ts';
 import { NEWEST_TESTED } from '../domain/rabbitmq/capabilities.ts';
 import { knownSeries } from '../domain/rabbitmq/rules/upgrade-path.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
-import { NEWEST } from '../domain/settings/release-defaults/table.ts';
 
 const GROUPS = ['brokers', 'proxies', 'spares'];
 const NAME = /^\w[\w.-]*$/;
@@ -151,7 +150,6 @@ spares: # unused until \`ts-play scale-out.ts --node HOST\` makes one a broker
 all:${addresses.size === 0 ? '' : `\n  hosts:${[...addresses].join('')}`}
   vars: # node_modules/ts-play/docs/reference/variables.md lists all variables
     ${user === undefined ? '# ansible_user: ops' : `ansible_user: ${scalar(user)}`} # the SSH login: root, or a user with sudo
-    rabbit_defaults: '${NEWEST}' # fast failover, private ports, a disk reserve and more: see docs/rabbitmq/defaults.md
     ${network === undefined ? '# ' : ''}rabbit_cluster_network: ${network ?? '10.0.0.0/24'} # the hosts reach each other here, and the administrative ports listen only here
     ${rabbitmq === 'distribution' ? '# ' : ''}rabbit_source: { upstream: true, series: '${series}' } # the default is the distribution's package; Red Hat systems have none, so they need this line
     rabbit_leftovers_owner: project-${randomBytes(4).toString('hex')} # marks the resources that this inventory creates; do not change it

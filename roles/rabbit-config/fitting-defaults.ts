@@ -1,4 +1,4 @@
-// A value from `rabbit_defaults` never fails a run. If a broker's host cannot have it, the role sees the older default.
+// The defaults that depend on what a broker's host can have.
 import {
   fileOrigins,
   formatSize,
@@ -15,11 +15,11 @@ import { resolveHostNames } from '../domain/host-names/names.ts';
 import { tooOldForPrivatePorts } from '../domain/host-names/private-ports.ts';
 import { askSpace, diskLimitOf, RELATIVE, settingsOf } from '../domain/rabbitmq/facts/disk-space.ts';
 import { askBroker } from '../domain/rabbitmq/facts/snapshot.ts';
+import { isGiven } from '../domain/settings/given.ts';
 import { configSettings, type Vars } from '../domain/settings/rabbitmq/config.ts';
+import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import { hasPrivatePorts } from '../domain/settings/rabbitmq/listeners.ts';
 import { partitionHandlingOf } from '../domain/settings/rabbitmq/partition-handling.ts';
-import { offLine } from '../domain/settings/release-defaults/review.ts';
-import { hasReleaseDefaults, isLeftToRelease } from '../domain/settings/release-defaults/select.ts';
 import { valueOn, varsOf } from '../domain/vars-of.ts';
 import { isConfManaged } from './conf.ts';
 import { conflicts } from './failover/gate.ts';
@@ -31,7 +31,7 @@ import { CONF, DROP_INS } from './paths.ts';
 const OFF = {
   rabbit_failover: 'standard',
   rabbit_config_private_ports: false,
-  rabbit_config_disk_reserve: undefined,
+  rabbit_config_disk_reserve: 0,
 } as const;
 
 /** The bytes that publishers must still be able to write under a new disk limit. */
@@ -53,7 +53,6 @@ export function fittingGate({ prefetch, ...gate }: PrefetchingGate): Gate {
   return {
     ...gate,
     async check(context) {
-      if (!context.playHosts.some(hasReleaseDefaults)) return gate.check(context);
       const [misfits] = await Promise.all([misfitsOf(context, context.next), prefetch?.(context)]);
       const fit = fitterOf(misfits);
       if (fit === undefined) return gate.check(context);
@@ -72,12 +71,13 @@ export function fittingStep(
   prefetch?: (context: StepContext<Vars>) => Promise<unknown>,
 ): ConfigStep {
   return async (context) => {
-    if (!context.playHosts.some(hasReleaseDefaults)) return body(context);
     const [misfits] = await Promise.all([misfitsOf(context, context.hosts), prefetch?.(context)]);
     const fit = fitterOf(misfits);
     if (fit === undefined) return body(context);
     const notes = [...misfits.values()].flatMap((reasons) => Object.entries(reasons));
-    for (const text of new Set(notes.flatMap(([name, why]) => (why ? offLine(name, why) : []))))
+    for (const text of new Set(
+      notes.flatMap(([name, why]) => (why ? `the default of ${name} stays off, because ${why}` : [])),
+    ))
       context.warn(text);
     const own = <H extends RoleHost<Vars>>(host: H): H => ({
       ...fit(host),
@@ -97,7 +97,6 @@ export function fittingStep(
 
 /** A broker without the defaults that do not fit. */
 export async function fittingHost(host: RoleHost<Vars>, context: Context): Promise<RoleHost<Vars>> {
-  if (!hasReleaseDefaults(host)) return host;
   const fitted = fitterOf(await misfitsOf(context, [host]))?.(host);
   return fitted ? { ...fitted, vars: varsOf<Vars>(fitted, configSettings) } : host;
 }
@@ -131,7 +130,7 @@ async function misfitsOf(
 }
 
 async function failoverMisfit({ playHosts, query }: Context): Promise<string | undefined> {
-  if (!playHosts.every((host) => isLeftToRelease(host, 'rabbit_failover'))) return undefined;
+  if (!playHosts.every((host) => !isGiven(host, joinSettings, 'rabbit_failover'))) return undefined;
   const [files, nodes] = await Promise.all([
     query(playHosts, askPartitionFiles),
     query(playHosts, askBroker),
@@ -160,8 +159,8 @@ function keptHandling(host: HostView, { files, ours, written = [] }: PartitionFi
 async function confMisfits(host: HostView, context: Context): Promise<Reasons> {
   const vars = varsOf<Vars>(host, configSettings);
   const [hasPorts, hasReserve] = [
-    isLeftToRelease(host, 'rabbit_config_private_ports') && vars.rabbit_config_private_ports,
-    isLeftToRelease(host, 'rabbit_config_disk_reserve') &&
+    !isGiven(host, configSettings, 'rabbit_config_private_ports') && vars.rabbit_config_private_ports,
+    !isGiven(host, configSettings, 'rabbit_config_disk_reserve') &&
       !(RELATIVE in vars.rabbit_config_settings) &&
       RELATIVE in settingsOf(host),
   ];

@@ -24,9 +24,10 @@ import { timesOf } from '../domain/rabbitmq/tasks/restarted.ts';
 import { lastRestarts, postponedRestarts, restartSteps } from '../domain/rolling/brokers/restart-steps.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { hasFastFailover } from '../domain/settings/failover.ts';
+import { isGiven } from '../domain/settings/given.ts';
 import { configSettings, type Vars } from '../domain/settings/rabbitmq/config.ts';
+import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import { hasPrivatePorts } from '../domain/settings/rabbitmq/listeners.ts';
-import { isLeftToRelease } from '../domain/settings/release-defaults/select.ts';
 import { fittedSharedSettings, sharedSettings } from '../domain/shared-settings/gate.ts';
 import { advancedTasks, isAdvancedManaged } from './advanced.ts';
 import { keepsCertificate } from './certificates.ts';
@@ -234,7 +235,7 @@ export const rabbitPartitions = defineRole({
         const partitions = decide(context, nodes, files);
         // The default of rabbit_failover also depends on the number of brokers. Turning it off needs no restart.
         const slowed = context.hosts.filter(
-          (host) => isLeftToRelease(host, 'rabbit_failover') && !hasFastFailover(host),
+          (host) => !isGiven(host, joinSettings, 'rabbit_failover') && !hasFastFailover(host),
         );
         const failover = failoverTasks({ ...context, hosts: slowed }, nodes, files);
         return (host) => {

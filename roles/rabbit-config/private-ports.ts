@@ -10,8 +10,7 @@ import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { hasPrivatePorts, privateKeys } from '../domain/settings/rabbitmq/listeners.ts';
 import { CONF, ENV } from './paths.ts';
 
-const PRIVATE_PORTS =
-  'rabbit_config_private_ports, or the rabbit_defaults and rabbit_cluster_network that select it';
+const PRIVATE_PORTS = 'rabbit_config_private_ports, or the rabbit_cluster_network that selects it';
 
 /** For `rabbit_config_private_ports`: each host's variables with the bind addresses, and the tasks that precede rabbitmq.conf. */
 export async function privatePorts(context: StepContext<Vars>) {

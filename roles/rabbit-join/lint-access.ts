@@ -4,15 +4,8 @@ import type { Vars } from '../domain/settings/rabbitmq/join.ts';
 import { hasPrivatePorts } from '../domain/settings/rabbitmq/listeners.ts';
 import { lineOf } from '../domain/settings/rabbitmq/partition-handling.ts';
 
-/**
- * Checks what protects a broker: the administrator's password, and the ports that clients don't need.
- * @param listed the variables that need no finding
- */
-export function lintAccess(
-  use: LintUse<Vars>,
-  host: RoleHost<Vars>,
-  listed: readonly string[],
-): readonly Finding[] {
+/** Checks what protects a broker: the administrator's password, and the ports that clients don't need. */
+export function lintAccess(use: LintUse<Vars>, host: RoleHost<Vars>): readonly Finding[] {
   const { name, vars } = host;
   const findings: Finding[] = [];
   if (isGuessable(vars.rabbit_admin_password.reveal(), vars.rabbit_admin_user)) {
@@ -26,10 +19,9 @@ export function lintAccess(
     });
   }
   const port = (setting: string) => lineOf(host, setting)?.value;
-  const isHandled = hasPrivatePorts(host) || listed.includes('rabbit_config_private_ports');
   const open = (number: string, setting: string, why: string) => {
     const address = lineOf(host, setting)?.value;
-    if (address === undefined ? isHandled : !['0.0.0.0', '::'].includes(address)) return;
+    if (address === undefined ? hasPrivatePorts(host) : !['0.0.0.0', '::'].includes(address)) return;
     findings.push({
       // One place for all hosts, so that they share one finding.
       ...use.at(use.hosts[0]?.name ?? name, 'rabbit_config_settings'),

@@ -1,31 +1,27 @@
 import type { Finding, LintContext, LintUse, RoleHost } from '../../lib/index.ts';
 import { endOfLife, type Lifetimes } from '../domain/end-of-life.ts';
 import { wantedBroker, wantedSeries } from '../domain/rabbitmq/install/source.ts';
-import { limitChanges } from '../domain/rabbitmq/rules/queue-keys.ts';
 import { clientTargets } from '../domain/settings/rabbitmq/client-targets.ts';
 import type { Vars } from '../domain/settings/rabbitmq/join.ts';
 import { partitionHandlingOf } from '../domain/settings/rabbitmq/partition-handling.ts';
-import { listedByLint, reviewDefaults } from '../domain/settings/release-defaults/review.ts';
 import { lintAccess } from './lint-access.ts';
 
 type Use = LintUse<Vars>;
 
 /** Checks the design of each cluster: whether it survives the loss of a node, and who can log in. */
 export function lintCluster(uses: readonly Use[], context: LintContext): readonly Finding[] {
-  const listed = listedByLint(context);
   return uses.flatMap((use) => {
     const [first] = use.hosts;
     if (first === undefined) return [];
     return [
       ...size(use, first, context),
       ...partitionsIgnored(use, first, context),
-      ...lintDefaults(use, context),
       ...ramNodes(use),
       ...guest(use, first),
       ...guestClients(use, first, context),
       ...use.hosts.flatMap((host) => [
         ...dataLossAllowed(use, host),
-        ...lintAccess(use, host, listed),
+        ...lintAccess(use, host),
         ...lintVersion(use, host),
       ]),
     ];
@@ -48,17 +44,6 @@ function lintVersion(use: LintUse<Vars>, host: RoleHost<Vars>): readonly Finding
   const wanted = wantedBroker(host, host.vars.rabbit_packages[0] ?? '');
   const version = wanted?.version ?? wantedSeries(wanted);
   return version === undefined ? [] : endOfLife(LIFETIMES, version, use.at(host.name, variable));
-}
-
-/** Lists the newest defaults that the inventory does not get. */
-function lintDefaults({ hosts, at }: LintUse<Vars>, context: LintContext): readonly Finding[] {
-  const { changes, off } = reviewDefaults(hosts, context, { ha_policy_inherit: limitChanges });
-  const spot = { ...at(hosts[0]?.name ?? '', 'rabbit_defaults'), hosts: hosts.map(({ name }) => name) };
-  return Object.entries({ 'defaults-old': changes, 'defaults-off': off }).flatMap(([rule, note]) =>
-    note
-      ? { ...spot, severity: 'hint', rule, what: note.title, why: note.lines.join('\n'), next: note.next }
-      : [],
-  );
 }
 
 function size(use: Use, first: RoleHost<Vars>, context: LintContext): readonly Finding[] {

@@ -18,12 +18,10 @@ import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { ordered } from '../domain/rabbitmq/rules/founding-node.ts';
 import { wantedMembers } from '../domain/rabbitmq/rules/intent.ts';
 import { peersOf } from '../domain/rabbitmq/rules/peers.ts';
-import { limitChanges } from '../domain/rabbitmq/rules/queue-keys.ts';
 import { statesFrom } from '../domain/rabbitmq/states/read.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { hasFastFailover } from '../domain/settings/failover.ts';
 import { policySettings } from '../domain/settings/rabbitmq/policy.ts';
-import { reviewDefaults } from '../domain/settings/release-defaults/review.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import { verdict } from '../domain/verdict.ts';
 import { askAdmission } from './admission.ts';
@@ -64,16 +62,12 @@ export const rabbitStatus = defineRole({
         own?.rabbit_status_clients === undefined
           ? [...playHosts, ...proxies]
           : context.group(own.rabbit_status_clients);
-      const defaults = reviewDefaults(playHosts, context, { ha_policy_inherit: limitChanges });
       const [unready, updates, outOfService, addressed, networkd, privatePorts, vrrp] = await Promise.all([
         query(playHosts, askUnready),
         query([...playHosts, ...proxies], askUpdates),
         query([...playHosts, ...proxies], askOutOfService),
         clusterAddresses(context, [...playHosts, ...proxies], 'ssh'),
-        networkdNotes(
-          context,
-          defaults.variables.includes('keepalived_networkd_keep_addresses') ? [] : proxies,
-        ),
+        networkdNotes(context, proxies),
         query(playHosts, askPrivatePorts),
         vrrpOf(context, proxies),
       ]);
@@ -135,7 +129,6 @@ export const rabbitStatus = defineRole({
       const live = membersOf(ordered(context.playHosts, snapshots));
       const seen: Seen = {
         connect: connectionInfo(playHosts, proxies, addressed),
-        defaults,
         updates,
         networkd,
         vrrp,
@@ -146,7 +139,7 @@ export const rabbitStatus = defineRole({
         ),
         unlisted: unlistedNotes(playHosts, live[0]),
         deletedPolicies: deletedPolicies(playHosts, live[0]),
-        proxyChecks: proxyCheckNotes(context, proxies, live[0], defaults.variables),
+        proxyChecks: proxyCheckNotes(context, proxies, live[0]),
         outOfService: withUnreachable(outOfService, { brokers, health, details }),
         deadLetters,
         details,

@@ -4,12 +4,11 @@ import { hasLogin } from '../domain/rabbitmq/entities/user.ts';
 import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
 import { haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
 
-/** Notes about failed brokers that the proxies would not notice. @param listed the variables that need no note */
+/** Notes about failed brokers that the proxies would not notice. */
 export function proxyCheckNotes(
   context: Pick<StepContext<unknown>, 'group' | 'playHosts'>,
   proxies: readonly HostView[],
   live: Pick<Live, 'users'> | undefined,
-  listed: readonly string[] = [],
 ): readonly string[] {
   if (context.playHosts.length < 2) return [];
   const managed = proxies.filter(managesHaproxy);
@@ -18,13 +17,11 @@ export function proxyCheckNotes(
     .flatMap((broker) => checkUsersOf(broker, context))
     .some((wanted) => users?.some((user) => user.name === wanted.name && hasLogin(user, wanted)) === false);
   return [
-    !listed.includes('haproxy_check') &&
-      !managed.every(hasMemberCheck) &&
+    !managed.every(hasMemberCheck) &&
       'HAProxy may send clients to a broker that was reset: set haproxy_check: member, and run site.ts',
     isRefused &&
       `HAProxy can't recognize a broker that was reset, because its user ${CHECK_USER} is missing or has another password: run site.ts`,
-    !listed.includes('haproxy_reload_failover') &&
-      !managed.every(({ setting }) => setting(haproxySettings, 'haproxy_reload_failover')) &&
+    !managed.every(({ setting }) => setting(haproxySettings, 'haproxy_reload_failover')) &&
       'after a reload of HAProxy, existing connections stay on a broker that hangs: set haproxy_reload_failover: true, and run site.ts',
   ].filter((note) => note !== false);
 }

@@ -12,7 +12,6 @@ import type { PrivatePorts } from '../domain/rabbitmq/facts/private-ports.ts';
 import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import type { Brokers } from '../domain/rabbitmq/states/state.ts';
 import type { Vars as PolicyVars } from '../domain/settings/rabbitmq/policy.ts';
-import type { DefaultsReview } from '../domain/settings/release-defaults/review.ts';
 import type { Admission } from './admission.ts';
 import type { Unready } from './boot.ts';
 import type { Details } from './details.ts';
@@ -83,7 +82,6 @@ export interface Seen {
   readonly clients?: Clients;
   readonly deadLetters?: DeadLetters | undefined;
   readonly details?: Details | undefined;
-  readonly defaults?: DefaultsReview;
   /** Whether the inventory has `rabbit_failover: fast`. */
   readonly isFast?: boolean;
   /** The members that the inventory asks of a quorum queue. */

@@ -111,7 +111,6 @@ export function statusOf(seen: Seen): Status {
     nodes.some((node) => node.host === host && node.state === 'running') ||
     vips.some(({ holders }) => holders.includes(host));
   const clients = clientFindings(seen);
-  const { changes, off, variables: listed = [] } = seen.defaults ?? {};
   const waiting = waitingProblems(seen);
   const problems: readonly Problem[] = [
     ...unfinishedProblems(seen),
@@ -196,7 +195,7 @@ export function statusOf(seen: Seen): Status {
       ...([...seen.hosts.values()].some(({ isCookieWeak }) => isCookieWeak) ? [WEAK_COOKIE_NOTE] : []),
       ...versions(nodes.flatMap(({ rabbitmq }) => rabbitmq ?? [])),
       ...unknownSeriesWarnings(nodes.flatMap(({ rabbitmq }) => rabbitmq ?? [])),
-      ...updateNotes(seen.updates, listed),
+      ...updateNotes(seen.updates),
       ...(seen.vrrp?.faults ?? []),
       ...(seen.networkd ?? []),
       ...(seen.unlisted ?? []),
@@ -206,10 +205,7 @@ export function statusOf(seen: Seen): Status {
       ...overlaps(seen.policies, queues, view?.version ?? NEWEST_KNOWN),
       ...(disabledFlags.length > 0 ? [`feature flags not enabled: ${few(disabledFlags)}`] : []),
       ...partitionRisks(seen, queues),
-      ...(nodeCount > 1 &&
-      (seen.isFast || view?.store === 'khepri') &&
-      seen.watchdogs?.lacksClientFailover &&
-      !listed.includes('rabbit_client_failover')
+      ...(nodeCount > 1 && (seen.isFast || view?.store === 'khepri') && seen.watchdogs?.lacksClientFailover
         ? [FAILOVER_NOTE]
         : []),
       ...(seen.watchdogs?.notes ?? []),
@@ -219,12 +215,9 @@ export function statusOf(seen: Seen): Status {
         seen.deadLetters,
         seen.policyVars?.ha_policy_dead_letter_strategy === 'at-least-once',
       ),
-      ...checklistNotes(seen.checklists, nodeCount, listed),
+      ...checklistNotes(seen.checklists, nodeCount),
       ...clocks(seen.hosts, seen.took),
       ...fileSystems(seen.hosts),
-      ...[changes, off].flatMap((note) =>
-        note ? [`${note.title}:`, ...note.lines.map((line) => `  ${line}`), note.next].join('\n') : [],
-      ),
     ],
   };
 }

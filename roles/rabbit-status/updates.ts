@@ -60,11 +60,8 @@ if command -v apt-cache >/dev/null; then LC_ALL=C apt-cache policy ${Object.keys
   },
 });
 
-/** One note for all hosts with the same finding. @param answers by host @param listed the variables that need no note */
-export function updateNotes(
-  answers: ReadonlyMap<string, Updates> = new Map(),
-  listed: readonly string[] = [],
-): readonly string[] {
+/** One note for all hosts with the same finding. @param answers by host */
+export function updateNotes(answers: ReadonlyMap<string, Updates> = new Map()): readonly string[] {
   const notes = [...answers].flatMap(([host, { restarted, unattended, pending }]) => {
     const risks = [
       ...(unattended.length > 0
@@ -73,7 +70,7 @@ export function updateNotes(
       ...(restarted.length > 0 ? [`needrestart can restart ${restarted.join(', ')}`] : []),
     ];
     const texts = [
-      ...(risks.length > 0 && !listed.includes('rabbit_automatic_updates')
+      ...(risks.length > 0
         ? [
             `${risks.join(', and ')} without draining clients; set rabbit_automatic_updates: exclude in the group all, and run ts-play site.ts`,
           ]

@@ -127,14 +127,6 @@ describe('help for words of the manual @ci', () => {
     assert.match(help('Templates'), /^template \(task type\)/);
   });
 
-  it('shows the default for each rabbit_defaults', () => {
-    const text = help('haproxy_check').replaceAll(/\s+/g, ' ');
-    assert.match(
-      text,
-      /default: member with rabbit_defaults '0\.4' or '0\.5'.*; amqp with '0\.3' or without it/,
-    );
-  });
-
   it('names the words that the manual lacks', () => {
     assert.match(help('zebra bastion'), /^The manual does not have: zebra\n\nJump hosts/);
     assert.throws(() => help('xylophone'), /there is no help for xylophone/);

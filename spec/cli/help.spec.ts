@@ -82,7 +82,7 @@ describe('help @ci', () => {
     pruned: /^ {2}adopt \(boolean; default: false\)/m,
     withResult: /^ {2}stdout \(string\)/m,
     facts: /^Usage: ts-play facts .*^ {2}network\.interfaces\[\]\.mtu \(number\)/ms,
-    rabbit_defaults: /\(cluster variable\).*^ {2}type: /ms,
+    rabbit_failover: /\(cluster variable\).*^ {2}type: /ms,
     'lock-out': /^ {2}cause: A new login/m,
     'vip-slow': /\(lint rule\)\n\n {2}problem: The virtual IP/,
     diffScripts: /\(setting\).*TS_PLAY_DIFF_SCRIPTS/s,

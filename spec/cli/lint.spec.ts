@@ -4,7 +4,7 @@ import type { Finding } from '../../lib/model/results/finding.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import { Workplace } from './command.ts';
 
-const INTERNAL = "rabbit_defaults: '0.5', rabbit_cluster_network: 10.0.0.0/24";
+const INTERNAL = 'rabbit_cluster_network: 10.0.0.0/24';
 const site = (vars: string) => `all:
   children:
     brokers:

@@ -84,7 +84,6 @@ describe('queues that clients declare on RabbitMQ 4.0 @full', function () {
     ansible_connection: lab
     ansible_user: root
     rabbit_admin_password: ${PASSWORD}
-    rabbit_defaults: '0.4'
     rabbit_plugins: [rabbitmq_management, rabbitmq_mqtt]
     ha_policy_delivery_limit: -1
 brokers:

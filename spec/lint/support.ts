@@ -11,15 +11,13 @@ interface Options {
   readonly ports?: boolean;
   /** Keeps the hints `end-of-life` and `patch-release-old`, which the default versions get as they age. */
   readonly dated?: boolean;
-  /** Keeps the lists of defaults, which every inventory without `rabbit_defaults` gets. */
-  readonly defaults?: boolean;
 }
 
 /** The findings for plays on an inventory, as on the command line. */
 export async function lintPlays(
   plays: readonly Play[],
   inventory: string,
-  { limit, extra = [], ports = false, dated = false, defaults = false }: Options = {},
+  { limit, extra = [], ports = false, dated = false }: Options = {},
 ): Promise<readonly Finding[]> {
   const findings = await lintPlaybook(
     { plays },
@@ -33,7 +31,6 @@ export async function lintPlays(
   const hidden = [
     ...(ports ? [] : ['port-open', 'mirrored-queues']),
     ...(dated ? [] : ['end-of-life', 'patch-release-old']),
-    ...(defaults ? [] : ['defaults-old', 'defaults-off']),
   ];
   return findings.filter(({ rule }) => !hidden.includes(rule));
 }

@@ -67,20 +67,18 @@ describe('the commands of docs/upgrading.md, in projects from the init of 0.5.0 
     shell('site', 'npx ts-play undo --yes; test ! -e ../greeting.txt');
   });
 
-  it('upgrade a cluster project, whose older defaults lint lists until they are raised', () => {
+  it('upgrade a cluster project, whose removed variables lint names', () => {
     const hosts = '--brokers mq1,mq2,mq3 --proxies mq1,mq2 --vip 192.0.2.200/24';
     shell('', `${oldCommand} init cluster --template rabbitmq ${hosts}; cd cluster; npm install`);
     replacePackage('cluster');
 
     const inventory = 'cluster/inventory.yml';
-    place.write({ [inventory]: read(inventory).replace(/^ *rabbit_defaults:.*\n/m, '') });
-    const lint = () => shell('cluster', block('Raise `rabbit_defaults`', 'sh'));
-    assert.match(
-      lint(),
-      /haproxy_reload_failover[\s\S]*\[defaults-old\]|\[defaults-old\][\s\S]*haproxy_reload_failover/,
-    );
-    place.write({ 'cluster/group_vars/all/defaults.yml': block('Raise `rabbit_defaults`', 'yaml') });
-    assert.doesNotMatch(lint(), /defaults-old/);
+    const lint = block('Update a cluster', 'sh');
+    const output = shell('cluster', `{\n${lint}\n} 2>&1 || echo refused`);
+    assert.match(output, /rabbit_defaults no longer exists.*refused/s);
+    const removed = [...output.matchAll(/variable (\w+) no longer exists/g)].map(([, name]) => name);
+    place.write({ [inventory]: read(inventory).replaceAll(RegExp(`^ *(${removed.join('|')}):.*\n`, 'gm'), '') });
+    shell('cluster', lint);
     shell('cluster', 'npm run check');
   });
 });

@@ -73,7 +73,7 @@ describe('private ports', () => {
       return warnings.join();
     };
     const off = { rabbit_config_private_ports: false };
-    assert.match(await warned(off), /of a to all addresses \(4369, 25672, 15672\).*rabbit_defaults/);
+    assert.match(await warned(off), /of a to all addresses \(4369, 25672, 15672\).*rabbit_cluster_network/);
     assert.match(
       await warned({ ...off, rabbit_config_settings: { 'management.tcp.ip': '10.0.0.1' } }),
       /\(4369, 25672\)/,

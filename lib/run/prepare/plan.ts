@@ -38,6 +38,7 @@ import { RunSelection } from './selection.ts';
 import { HostViews } from './vars/host-views.ts';
 import { hasLateVars } from './vars/late-vars.ts';
 import { playFiles } from './vars/play-files.ts';
+import { refuseRemovedVars, removedVarsOf } from './vars/removed-vars.ts';
 import { isWanted } from './vars/role-condition.ts';
 import { allFiles } from './vars/role-files.ts';
 import { refuseUnknownVars, renamedVars, roleVars } from './vars/vars.ts';
@@ -151,7 +152,8 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   const { lock, formerParams = [] } = playbook;
   const locked =
     (lock && matching(lock.hosts, () => lockHosts(lock, inventory, withCode(warn, 'host-pattern')))) ?? [];
-  const taken = formerParams.map(({ variable }) => variable);
+  mistakes.attempt(() => refuseRemovedVars(playbook.plays, inventory, extra));
+  const taken = [...formerParams.map(({ variable }) => variable), ...removedVarsOf(playbook.plays).keys()];
   const misspelled = withCode(warnOfRun, 'unknown-variable');
   const isExternal = (name: string) =>
     playbook.plays.some((play) => externalPlayOf(play)?.mayRead?.(name)) ||

@@ -5,6 +5,7 @@ import { proxiesFor, serviceLink, servicesBehind } from '../haproxy/services.ts'
 import { hostOfNode } from '../rabbitmq/facts/node-names.ts';
 import { askBroker, knownMembers, type Snapshot } from '../rabbitmq/facts/snapshot.ts';
 import { hasClientFailover } from '../settings/failover.ts';
+import { isGiven } from '../settings/given.ts';
 import { haproxySettings } from '../settings/haproxy.ts';
 import { configSettings } from '../settings/rabbitmq/config.ts';
 import {
@@ -17,7 +18,6 @@ import {
   pluginListeners,
   portOf,
 } from '../settings/rabbitmq/listeners.ts';
-import { isLeftToRelease } from '../settings/release-defaults/select.ts';
 import { BROKER_MODULE } from './broker-module.ts';
 import {
   type Context,
@@ -53,7 +53,7 @@ export const brokerNeeds: NeedsOf = async (host, { playHosts, group, query }) =>
   );
   // The member check also works through the AMQP port, so a default does not fail a run.
   const isCheckOptional =
-    checking.length > 0 && checking.every((proxy) => isLeftToRelease(proxy, 'haproxy_check'));
+    checking.length > 0 && checking.every((proxy) => !isGiven(proxy, haproxySettings, 'haproxy_check'));
   const backend = unique(proxies.map((proxy) => proxy.setting(haproxySettings, 'haproxy_backend_port')));
   const checked = unique(checking.map((proxy) => proxy.setting(haproxySettings, 'haproxy_check_port')));
   const clients = [...amqpListeners(host), ...listenersOf(host, CLIENT_PLUGINS)];

@@ -2,8 +2,9 @@ import type { Gate, GateContext, HostView } from '../../../lib/index.ts';
 import { withClusterAddresses } from '../cluster-address/resolve.ts';
 import { can } from '../rabbitmq/capabilities.ts';
 import { askBroker } from '../rabbitmq/facts/snapshot.ts';
+import { isGiven } from '../settings/given.ts';
+import { configSettings } from '../settings/rabbitmq/config.ts';
 import { hasPrivatePorts } from '../settings/rabbitmq/listeners.ts';
-import { isLeftToRelease } from '../settings/release-defaults/select.ts';
 import { plainVersion } from '../versions.ts';
 import { askHostsFile, misleadingTemplate } from './hosts-file.ts';
 
@@ -22,7 +23,7 @@ export const reachesPrivatePorts: Gate = {
       const { name, address } = host;
       const template = misleadingTemplate(host, files.get(name), address);
       // The role rabbit-config leaves a default off that does not fit.
-      if (template === undefined || isLeftToRelease(host, 'rabbit_config_private_ports')) return [];
+      if (template === undefined || !isGiven(host, configSettings, 'rabbit_config_private_ports')) return [];
       return `${name}: cloud-init rewrites /etc/hosts at every boot, after which the broker would not find its own ports: make "${address} {{fqdn}} {{hostname}}" the first entry of ${template}, or set rabbit_config_private_ports: false`;
     });
   },

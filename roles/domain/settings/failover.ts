@@ -12,9 +12,7 @@ export const FAST = {
   setupTime: 2,
   /** In milliseconds. Quorum queues must have a new leader before clients reconnect, or those wait for the old one. */
   pollInterval: 500,
-  haproxy: { haproxy_check_inter: 1000, haproxy_check_timeout: '1s', haproxy_timeout_connect: '1s' },
-  // Advertisements are sent every second by default, which is the minimum of VRRP version 2.
-  keepalived: { keepalived_check_interval: 1 },
+  haproxy: { haproxy_check_timeout: '1s', haproxy_timeout_connect: '1s' },
 } as const;
 
 /** The name of the brokers' drop-in file with the tick time. */
@@ -23,12 +21,6 @@ export const FAILOVER_FILE = '50-ts-play-failover.conf';
 export function hasFastFailover({ setting }: Pick<HostView, 'setting'>): boolean {
   return setting(joinSettings, 'rabbit_failover') === 'fast';
 }
-
-/** What `rabbit_client_failover` sets on the proxies. */
-export const CLIENT_FAILOVER = {
-  haproxy: { haproxy_front_transparent: true },
-  keepalived: { keepalived_reset_connections: true },
-} as const;
 
 /** The script for `rabbit_client_failover` before 0.3.0. */
 export const CLIENT_WATCHDOG = '/etc/rabbitmq/ts-play-clients.erl';

@@ -1,7 +1,11 @@
 import type { HostView, RoleSettings, StepContext, VarsOf } from '../../../lib/index.ts';
-import { CLIENT_FAILOVER, FAST, hasClientFailover, hasFastFailover } from './failover.ts';
+import type { Cluster } from './cluster.ts';
+import { derivedDefaults } from './derived.ts';
+import { FAST, hasClientFailover, hasFastFailover } from './failover.ts';
+import { isGiven } from './given.ts';
+import { MAX_MEMBER_CHECKS } from './haproxy/backend.ts';
 import { haproxySchema, haproxyVars } from './haproxy/schema.ts';
-import { withReleaseDefaults } from './release-defaults/select.ts';
+import { hasClusterNetwork } from './network-defaults.ts';
 
 export { haproxyVars };
 
@@ -9,11 +13,29 @@ export type HaproxyVars = VarsOf<typeof haproxyVars>;
 
 export const haproxySettings = {
   ...haproxySchema,
-  defaults: withReleaseDefaults(haproxyVars, (host) => ({
-    ...(hasFastFailover(host) && FAST.haproxy),
-    ...(hasClientFailover(host) && CLIENT_FAILOVER.haproxy),
-  })),
+  defaults: derivedDefaults({
+    haproxy_check: (host, cluster) => (canCheckMembers(host, cluster) ? 'member' : 'amqp'),
+    haproxy_check_timeout: (host) => (hasFastFailover(host) ? FAST.haproxy.haproxy_check_timeout : undefined),
+    haproxy_timeout_connect: (host) =>
+      hasFastFailover(host) ? FAST.haproxy.haproxy_timeout_connect : undefined,
+    haproxy_front_transparent: (host) => hasClientFailover(host) || undefined,
+    haproxy_private_ports: hasClusterNetwork,
+    // An archive without a version is that of the first default.
+    haproxy_version: (host) =>
+      ['haproxy_source', 'haproxy_sha256'].some((name) => isGiven(host, haproxySchema, name))
+        ? '2.6.12'
+        : undefined,
+  }),
 } as const satisfies RoleSettings<typeof haproxyVars>;
+
+function canCheckMembers(host: HostView, { brokers, proxies }: Cluster): boolean {
+  if (brokers.length > MAX_MEMBER_CHECKS || host.setting(haproxySchema, 'haproxy_check_fall') < 2)
+    return false;
+  const passwords = proxies
+    .filter((proxy) => isGiven(proxy, haproxySchema, 'haproxy_stats_password'))
+    .map(({ setting }) => setting(haproxySchema, 'haproxy_stats_password')?.reveal());
+  return new Set(passwords).size <= 1;
+}
 
 /** Whether ts-play installs and configures HAProxy on a host. Otherwise it belongs to others. */
 export function managesHaproxy({ setting }: Pick<HostView, 'setting'>): boolean {

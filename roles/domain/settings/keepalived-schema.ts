@@ -16,7 +16,7 @@ export const keepalivedVars = {
     keepalived_version: {
       type: 'string',
       pattern: '^[0-9][0-9A-Za-z.-]*$',
-      default: '2.2.7',
+      default: '2.3.4',
       description: 'The version to build from source',
     },
     keepalived_source: {
@@ -83,7 +83,7 @@ export const keepalivedVars = {
     keepalived_network: {
       type: 'string',
       enum: ['cluster', 'vip'],
-      default: 'cluster',
+      default: 'vip',
       description:
         "Where VRRP gets its interface, source address and peers. `cluster` uses the cluster address. `vip` uses the host's address in the subnet of the virtual IP, and the cluster address only if the host has none",
     },
@@ -145,7 +145,7 @@ export const keepalivedVars = {
     },
     keepalived_unicast: {
       type: 'boolean',
-      default: false,
+      default: true,
       description: 'Send VRRP advertisements directly to each proxy instead of by multicast',
     },
     keepalived_check_port: {
@@ -157,7 +157,7 @@ export const keepalivedVars = {
     keepalived_check_interval: {
       type: 'integer',
       minimum: 1,
-      default: 2,
+      default: 1,
       description: 'Seconds between two health checks of HAProxy; a check takes at most one second',
     },
     keepalived_check_fall: {
@@ -179,7 +179,7 @@ export const keepalivedVars = {
     },
     keepalived_networkd_keep_addresses: {
       type: 'boolean',
-      default: false,
+      default: true,
       description:
         'If systemd-networkd manages the interface, give it `KeepConfiguration=yes`, so that a restart of systemd-networkd does not remove the virtual IPs',
     },

@@ -1,7 +1,9 @@
 import type { HostView, RoleSettings, VarsOf } from '../../../lib/index.ts';
-import { CLIENT_FAILOVER, FAST, hasClientFailover, hasFastFailover } from './failover.ts';
+import { derivedDefaults } from './derived.ts';
+import { hasClientFailover } from './failover.ts';
+import { isGiven } from './given.ts';
 import { keepalivedSchema, keepalivedVars } from './keepalived-schema.ts';
-import { withReleaseDefaults } from './release-defaults/select.ts';
+import { hasClusterNetwork } from './network-defaults.ts';
 
 export { keepalivedVars };
 
@@ -9,10 +11,21 @@ export type KeepalivedVars = VarsOf<typeof keepalivedVars>;
 
 export const keepalivedSettings = {
   ...keepalivedSchema,
-  defaults: withReleaseDefaults(keepalivedVars, (host) => ({
-    ...(hasFastFailover(host) && FAST.keepalived),
-    ...(hasClientFailover(host) && CLIENT_FAILOVER.keepalived),
-  })),
+  defaults: derivedDefaults({
+    keepalived_reset_connections: (host) => hasClientFailover(host) || undefined,
+    keepalived_unicast: (host, { proxies }) =>
+      [host, ...proxies].every(
+        (each) =>
+          hasClusterNetwork(each) &&
+          (!isGiven(each, keepalivedSchema, 'keepalived_unicast') ||
+            each.setting(keepalivedSchema, 'keepalived_unicast')),
+      ),
+    // An archive without a version is that of the first default.
+    keepalived_version: (host) =>
+      ['keepalived_source', 'keepalived_sha256'].some((name) => isGiven(host, keepalivedSchema, name))
+        ? '2.2.7'
+        : undefined,
+  }),
 } as const satisfies RoleSettings<typeof keepalivedVars>;
 
 /** Whether ts-play installs and configures Keepalived on a host. Otherwise it belongs to others. */

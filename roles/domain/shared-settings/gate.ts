@@ -2,7 +2,8 @@ import { defineHandoff, type Gate, type GateContext, type HostView } from '../..
 import { few } from '../few.ts';
 import { uniqueHosts } from '../per-host.ts';
 import { BROKER_CONFIG, statusOf } from '../role-parts.ts';
-import { isLeftToRelease } from '../settings/release-defaults/select.ts';
+import { isGiven } from '../settings/given.ts';
+import { joinSettings } from '../settings/rabbitmq/join.ts';
 import { workingCommand } from './advice.ts';
 import { Comparison, type Conflict, type Selection } from './compare.ts';
 import { siteOf } from './relations.ts';
@@ -28,10 +29,10 @@ export const fittedSharedSettings: Gate = {
   check: (context) => (dependsOnFit(context) ? compare(context) : []),
 };
 
-/** Whether the run may give a broker the fast failover of `rabbit_defaults`. */
+/** Whether the run may give a broker fast failover by default. */
 function dependsOnFit({ group }: GateContext): boolean {
   const isConfigured = (host: HostView) => ['selected', 'uncertain'].includes(statusOf(host, BROKER_CONFIG));
-  return group('all').some((host) => isConfigured(host) && isLeftToRelease(host, 'rabbit_failover'));
+  return group('all').some((host) => isConfigured(host) && !isGiven(host, joinSettings, 'rabbit_failover'));
 }
 
 async function compare(context: GateContext): Promise<readonly string[]> {

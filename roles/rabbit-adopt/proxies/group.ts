@@ -32,7 +32,7 @@ export function proxiesOf(
 ): Proxies {
   const has = (variable: string) => failover.some(({ name }) => name === variable);
   const defaults = {
-    ...(has('rabbit_failover') && { ...FAST.haproxy, ...FAST.keepalived }),
+    ...(has('rabbit_failover') && FAST.haproxy),
     haproxy_front_transparent: has('rabbit_client_failover'),
     keepalived_reset_connections: has('rabbit_client_failover'),
   };

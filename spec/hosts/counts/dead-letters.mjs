@@ -7,7 +7,7 @@ const support = (/** @type {string} */ name) => import(`${root}/dist/spec/hosts/
 const { CLASSIC, QUORUM, api, declarePair, deletePairs, withDeadLetters } = await support('dead-letters');
 const { lab, on, troubles } = await support('lab');
 const { run } = await support('rolling');
-const { oldDefaultsLab } = await support('old-defaults');
+const { compiledClusterLab } = await support('compiled-cluster');
 
 const TARGET_HOST = 'hadoop003';
 /** The types of the source and the target. Messages expire in a source with `ttl` in its name, and are rejected in the others. */
@@ -26,7 +26,7 @@ async function count(title, pairs, restart) {
 
 try {
   // The count is about queues without at-least-once dead-lettering, which `init` turns on.
-  await oldDefaultsLab();
+  await compiledClusterLab();
   await count('restart-rolling.ts', REPLICATED, async () => {
     const result = await run('restart-rolling');
     if (result.code !== 0) throw new Error(troubles(result));

@@ -74,7 +74,7 @@ function firstRun(this: Mocha.Suite, image: string): void {
 
   it('leaves a healthy cluster, and nothing to do', async () => {
     await untilBackendsUp();
-    assert.doesNotMatch((await succeeds('status.ts')).stdout, /rabbit_defaults|stays off/);
+    assert.doesNotMatch((await succeeds('status.ts')).stdout, /stays off/);
     assertUnchanged(await succeeds('site.ts'));
   });
 

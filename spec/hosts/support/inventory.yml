@@ -1,4 +1,4 @@
-# inventory/lab.yml without `rabbit_defaults` and its optional settings, for the specs that start from the roles' oldest defaults.
+# The cluster of the original tutorial, with a ram node and compiled proxies.
 # Use these passwords only in the lab.
 all:
   vars:

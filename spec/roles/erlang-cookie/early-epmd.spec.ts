@@ -5,7 +5,6 @@ import { earlyEpmd } from '../../../roles/erlang-cookie/early-epmd.ts';
 import { argumentsOf, type Facts, first, hostsWith, scene } from '../scene.ts';
 
 const PRIVATE = {
-  rabbit_defaults: '0.4',
   rabbit_defer_start: true,
   rabbit_config_private_ports: true,
   rabbit_cluster_address: '10.0.0.1',
@@ -47,9 +46,5 @@ describe('the address of epmd before the broker is installed', () => {
   it('is not set for a RabbitMQ that is too old for private ports', async () => {
     const plan = { 'installation of rabbitmq-server': 'Inst rabbitmq-server (3.8.9-3 Debian [all])' };
     assert.deepEqual(await addresses({}, plan), []);
-  });
-
-  it('is not set for an inventory without rabbit_defaults', async () => {
-    assert.deepEqual(await addresses({ rabbit_defaults: undefined }), []);
   });
 });

@@ -37,7 +37,7 @@ function cluster(vars: object, facts: Facts) {
   const hosts = Object.fromEntries(
     [...'abc'].map((name, index) => [name, { rabbit_cluster_address: `10.0.0.${index + 1}` }]),
   );
-  const text = JSON.stringify({ brokers: { hosts, vars: { rabbit_defaults: '0.4', ...vars } } });
+  const text = JSON.stringify({ brokers: { hosts, vars } });
   const views = new HostViews(parseInventory(text, 'hosts.yml'), noExtraVars).group('brokers');
   const brokers = views.map((host) => ({ ...host, vars: varsOf<Vars>(host, configSettings) }));
   const node = (host: string) => `node=rabbit@${host}\nunit=inactive`;
@@ -222,8 +222,11 @@ describe('a default that a broker cannot have', () => {
   it("is not private ports if the defaults of 0.5 write cloud-init's template", async () => {
     const path = '/etc/cloud/templates/hosts.debian.tmpl';
     const facts = { 'entries of /etc/hosts': `# manage_etc_hosts: edit ${path}\n${path}:127.0.1.1 {{fqdn}}` };
-    assert.deepEqual((await fitted(facts)).seen, Array(3).fill('fast,reserve'));
-    assert.deepEqual((await fitted(facts, { rabbit_defaults: '0.5' })).seen, [ALL, ALL, ALL]);
+    assert.deepEqual(
+      (await fitted(facts, { rabbit_hosts_template: false })).seen,
+      Array(3).fill('fast,reserve'),
+    );
+    assert.deepEqual((await fitted(facts)).seen, [ALL, ALL, ALL]);
   });
 
   it('is private ports before RabbitMQ 3.9.10, which is an error if the inventory sets them', async () => {

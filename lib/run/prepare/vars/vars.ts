@@ -104,7 +104,7 @@ export function roleVar({ role, ...rest }: Reading, name: string, defaults?: Che
 
 /**
  * Refuses unknown variables that have the prefix of a role, and variables that were replaced by a parameter of an operation.
- * @param taken those that the playbook has taken as parameters
+ * @param taken those that the playbook has taken as parameters, or that another check refuses
  * @throws PlayError `input`
  */
 export function refuseUnknownVars(
@@ -153,7 +153,7 @@ export function refuseUnknownVars(
     if (!taken.includes(name)) mistakes.attempt(() => refuseUnknown(name, place));
   for (const role of roles) {
     for (const name of Object.keys(role.given)) {
-      if (acceptedNames(role.schema).includes(name)) continue;
+      if (acceptedNames(role.schema).includes(name) || Object.hasOwn(role.removedVars ?? {}, name)) continue;
       const names = namesOf(role);
       // The templates of a role with files may use variables that no file has.
       if (role.source?.files && (names.includes(name) || !names.some((each) => isNear(name, each)))) continue;

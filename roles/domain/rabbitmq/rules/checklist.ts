@@ -25,24 +25,22 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
  * Compares brokers with RabbitMQ's production checklist: one sentence for all hosts with the same finding.
  * @param answers by host; undefined for a broker that does not answer
  * @param members how many nodes the cluster has
- * @param listed the variables that need no note
  */
 export function checklistNotes(
   answers: ReadonlyMap<string, Checklist | undefined>,
   members: number,
-  listed: readonly string[] = [],
 ): readonly string[] {
   const isCluster = members > 1;
   const notes = [...answers].flatMap(([host, answer]) => {
     if (answer === undefined) return [];
     return [
-      !listed.includes('rabbit_config_disk_reserve') && diskNote(answer),
+      diskNote(answer),
       memoryNote(answer),
       isCluster && filesNote(answer),
       isCluster && coresNote(answer),
       isCluster && smallNote(answer),
       members >= MIN_FOR_MAJORITY && partitionNote(answer),
-      isCluster && !listed.includes('rabbit_plugins') && metricsNote(answer),
+      isCluster && metricsNote(answer),
       guestNote(answer),
       anonymousNote(answer),
       tlsNote(answer),

@@ -8,9 +8,8 @@ import { can, reaches, takesKey } from '../capabilities.ts';
 import { CONFIRMED, canConfirm } from '../dead-letters/strategy.ts';
 import type { Policy } from '../facts/entities.ts';
 import { kindsOf } from './apply-to.ts';
-import { DELIVERY_LIMIT, deliveryLimitOf, isReachable } from './delivery-limit.ts';
+import { DELIVERY_LIMIT, deliveryLimitOf } from './delivery-limit.ts';
 import { quorumMembers } from './intent.ts';
-import { assumedVersion } from './promise.ts';
 import { USUAL_MEMBERS } from './queue-members.ts';
 
 export type Listed = Vars['rabbit_entities_policies'][number];
@@ -107,18 +106,4 @@ export function missingKeyWarnings(
       return `quorum queues with the policies ${few(names)} lack the inventory's ${key}${effect}. ${remedy}, or add ${key}: ${value} to each definition; classic queues and streams ignore a policy with that key`;
     }),
   );
-}
-
-/** For the review of `rabbit_defaults`: the policies whose delivery limit `ha_policy_inherit` would change. */
-export function limitChanges(host: HostView): readonly string[] {
-  const version = assumedVersion(host);
-  const { names, value } = lacking(
-    uninherited(host),
-    queueDefaults(host, { version, brokers: 1 }),
-    'delivery-limit',
-  );
-  const change = isReachable(value)
-    ? `get the delivery limit ${value}`
-    : `lose RabbitMQ 4's delivery limit of ${DELIVERY_LIMIT}, unless they were declared with their own`;
-  return names.map((name) => `the quorum queues of the policy ${name} ${change}`);
 }

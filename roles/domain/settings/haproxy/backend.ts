@@ -65,14 +65,14 @@ export const backendVars = {
   haproxy_check: {
     type: 'string',
     enum: ['connect', 'amqp', 'management', 'member'],
-    default: 'amqp',
+    default: 'member',
     description:
       'How HAProxy checks a broker. `connect` opens a TCP connection, `amqp` also starts an AMQP handshake, `management` also queries the management API, and `member` logs in as a user that only the members of the cluster know',
   },
   haproxy_check_inter: {
     type: 'integer',
     minimum: 100,
-    default: 5000,
+    default: 750,
     description:
       'Milliseconds between two checks of a broker. When a broker starts to fail or to recover, HAProxy checks it again within a second',
   },

@@ -82,11 +82,13 @@ export const frontVars = {
   },
   haproxy_pause_failover: {
     type: 'boolean',
+    default: true,
     description:
       'Probe idle broker connections every 3 s instead of after `haproxy_keepalive_idle`, so that idle consumers reconnect at once after a pause of their proxy',
   },
   haproxy_reload_failover: {
     type: 'boolean',
+    default: true,
     description:
       'When a broker fails, also close the connections to it that stay in the old process after a reload',
   },

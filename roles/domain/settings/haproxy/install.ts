@@ -12,7 +12,7 @@ export const installVars = {
   haproxy_version: {
     type: 'string',
     pattern: '^[0-9][0-9A-Za-z.-]*$',
-    default: '2.6.12',
+    default: '3.2.26',
     description: 'The version to build from source',
   },
   haproxy_source: {

@@ -4,7 +4,7 @@ import type { VarsSchema } from '../../../../lib/index.ts';
 export const monitorVars = {
   haproxy_private_ports: {
     type: 'boolean',
-    default: false,
+    default: true,
     description:
       'The stats page and the metrics listen on the cluster address instead of `*`, and on 127.0.0.1',
   },

@@ -26,6 +26,7 @@ export const vars = {
     },
     rabbit_config_replicate_new_queues: {
       type: 'boolean',
+      default: true,
       description:
         'Whether a new quorum queue starts with as many members as the `ha_policy_*` variables ask for, if that is more than three. It needs no restart.',
     },
@@ -117,7 +118,7 @@ export const vars = {
     },
     rabbit_config_private_ports: {
       type: 'boolean',
-      default: false,
+      default: true,
       description:
         'Bind Erlang distribution, epmd, the management UI and the metrics to the cluster address. It needs `rabbit_hosts_entries`.',
     },
@@ -125,6 +126,7 @@ export const vars = {
       type: 'number',
       minimum: 0,
       examples: [0.6, 1],
+      default: 0.6,
       description:
         'The free disk space below which a broker blocks publishers, as a multiple of its memory; 0 sets no limit. A `disk_free_limit` in `rabbit_config_settings` replaces it.',
     },
@@ -172,7 +174,7 @@ export const vars = {
   }),
 } as const satisfies VarsSchema;
 
-/** The variables without the defaults of a release, which depend on them. */
+/** The variables without the defaults that depend on other variables. */
 export const configSchema = {
   name: 'rabbit-config',
   prefix: 'rabbit_config_',

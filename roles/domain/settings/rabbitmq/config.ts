@@ -1,5 +1,6 @@
 import type { RoleSettings, VarsOf } from '../../../../lib/index.ts';
-import { withReleaseDefaults } from '../release-defaults/select.ts';
+import { derivedDefaults } from '../derived.ts';
+import { canBindPrivatePorts } from '../network-defaults.ts';
 import { configSchema, vars } from './config-schema.ts';
 
 export { vars };
@@ -8,5 +9,5 @@ export type Vars = VarsOf<typeof vars>;
 
 export const configSettings = {
   ...configSchema,
-  defaults: withReleaseDefaults(vars),
+  defaults: derivedDefaults({ rabbit_config_private_ports: canBindPrivatePorts }),
 } as const satisfies RoleSettings<typeof vars>;

@@ -25,7 +25,7 @@ export const installVars = {
   },
   rabbit_defer_start: {
     type: 'boolean',
-    default: false,
+    default: true,
     description:
       'A new broker first starts in the role rabbit-join, with its configuration, instead of during its installation.',
   },
@@ -38,7 +38,7 @@ export const installVars = {
   rabbit_automatic_updates: {
     type: 'string',
     enum: ['keep', 'exclude'],
-    default: 'keep',
+    default: 'exclude',
     description:
       '`exclude`: on hosts with apt, unattended-upgrades does not update RabbitMQ, Erlang, HAProxy and Keepalived, and needrestart does not restart them. Set it in the group `all`.',
   },

@@ -10,17 +10,10 @@ export const vars = {
   additionalProperties: false,
   required: ['rabbit_admin_password'],
   properties: {
-    rabbit_defaults: {
-      type: 'string',
-      coerce: true,
-      enum: ['0.3', '0.4', '0.5'],
-      description:
-        'The release whose defaults the brokers and proxies get. A variable that you set takes precedence. Set it in the group `all`. Without it, `0.3` applies.',
-    },
     rabbit_tls_new_root: {
       type: 'string',
       enum: ['warn', 'reject', 'allow'],
-      default: 'warn',
+      default: 'reject',
       description:
         'What to do if the certificate of a broker or proxy is replaced by one from a new root, unless the system or `rabbit_config_tls_ca` already trusts that root. Pass `allow` for one run, once all clients trust the new root.',
     },
@@ -60,12 +53,12 @@ export const vars = {
     },
     rabbit_hosts_entries: {
       type: 'boolean',
-      default: false,
+      default: true,
       description: 'Write all nodes into /etc/hosts. If false, ts-play only checks that their names resolve.',
     },
     rabbit_hosts_template: {
       type: 'boolean',
-      default: false,
+      default: true,
       description:
         "If cloud-init rewrites /etc/hosts at every boot, also write the entries into cloud-init's template.",
     },
@@ -136,18 +129,19 @@ export const vars = {
     rabbit_plugins: {
       type: 'array',
       items: { type: 'string' },
-      default: ['rabbitmq_management'],
+      default: ['rabbitmq_management', 'rabbitmq_prometheus'],
       description: 'Plugins to enable on every node. Plugins that were enabled manually stay enabled.',
     },
     rabbit_failover: {
       type: 'string',
       enum: ['standard', 'fast'],
-      default: 'standard',
+      default: 'fast',
       description:
-        '`fast`: brokers, HAProxy and Keepalived treat an unresponsive host as failed after seconds instead of a minute, even if it has only stalled. Set it in the group `all`.',
+        '`fast`: brokers, HAProxy and Keepalived treat an unresponsive host as failed after seconds instead of a minute, even if it has only stalled. With fewer than three brokers, or the partition handling `ignore`, the default is `standard`. Set it in the group `all`.',
     },
     rabbit_client_failover: {
       type: 'boolean',
+      default: true,
       description:
         'Ends the client connections of a broker that is cut off from other brokers, of a proxy that has lost the virtual IP, and of a host that is silent for 10 s. Set it in the group `all`.',
     },
@@ -159,20 +153,23 @@ export const vars = {
     rabbit_watchdog_peers: {
       type: 'string',
       enum: ['all', 'proxies'],
+      default: 'proxies',
       description:
-        'The hosts whose connections a broker closes when they are silent, with `rabbit_client_failover`. If it is not set, `all` applies.',
+        'The hosts whose connections a broker closes when they are silent, with `rabbit_client_failover`.',
     },
     rabbit_watchdog_silent_seconds: {
       type: 'integer',
       minimum: 8,
+      default: 8,
       description:
-        'The seconds of silence after which a broker closes the connections of `rabbit_watchdog_peers`, and redelivers their messages. If it is not set, that takes 10 s.',
+        'The seconds of silence after which a broker closes the connections of `rabbit_watchdog_peers`, and redelivers their messages.',
     },
     rabbit_watchdog_exclusive_seconds: {
       type: 'integer',
       minimum: 1,
+      default: 2,
       description:
-        'With Khepri and `rabbit_client_failover`, the seconds after which the exclusive queues of a lost broker are deleted. Until then, they block their exchanges. If it is not set, that takes 10 s.',
+        'With Khepri and `rabbit_client_failover`, the seconds after which the exclusive queues of a lost broker are deleted. Until then, they block their exchanges.',
     },
     rabbit_admin_user: {
       type: 'string',
@@ -208,7 +205,7 @@ export const vars = {
   },
 } as const satisfies VarsSchema;
 
-/** The variables without the defaults of a release, which depend on them. */
+/** The variables without the defaults that depend on other variables. */
 export const joinSchema = {
   name: 'rabbit-join',
   prefix: 'rabbit_',

@@ -1,5 +1,9 @@
 import type { RoleSettings, VarsOf } from '../../../../lib/index.ts';
-import { withReleaseDefaults } from '../release-defaults/select.ts';
+import type { Cluster } from '../cluster.ts';
+import { derivedDefaults } from '../derived.ts';
+import { isGiven } from '../given.ts';
+import { canWriteHostsEntries } from '../network-defaults.ts';
+import { configSchema } from './config-schema.ts';
 import { joinSchema, vars } from './join-schema.ts';
 
 export { vars };
@@ -8,5 +12,23 @@ export type Vars = VarsOf<typeof vars>;
 
 export const joinSettings = {
   ...joinSchema,
-  defaults: withReleaseDefaults(vars),
+  defaults: derivedDefaults({
+    rabbit_failover: (_, cluster) => (canFailOverFast(cluster) ? 'fast' : 'standard'),
+    rabbit_hosts_entries: canWriteHostsEntries,
+  }),
 } as const satisfies RoleSettings<typeof vars>;
+
+/** After a stall, only a majority that pauses the other brokers keeps the cluster whole. All hosts need the same value. */
+function canFailOverFast({ brokers, proxies }: Cluster): boolean {
+  const handlings = brokers.map(
+    ({ setting }) =>
+      setting(configSchema, 'rabbit_config_settings')['cluster_partition_handling'] ??
+      setting(configSchema, 'rabbit_config_partition_handling'),
+  );
+  const isDeclined = [...brokers, ...proxies].some(
+    (host) =>
+      isGiven(host, joinSchema, 'rabbit_failover') &&
+      host.setting(joinSchema, 'rabbit_failover') === 'standard',
+  );
+  return brokers.length >= 3 && !handlings.includes('ignore') && !isDeclined;
+}

@@ -71,12 +71,13 @@ export const vars = {
     },
     ha_policy_unlimited_workaround: {
       type: 'boolean',
+      default: true,
       description:
         'On RabbitMQ 4.0.4 to 4.1.4, writes a `ha_policy_delivery_limit` of -1 as 1000000000, because -1 keeps quorum queues from expiring there. Requeued messages then return to the front of their queue.',
     },
     ha_policy_inherit: {
       type: 'boolean',
-      default: false,
+      default: true,
       description:
         "Each policy of the inventory gives its quorum queues the inventory's delivery limit, dead-letter strategy and group size, unless it sets them.",
     },
@@ -158,7 +159,6 @@ export const vars = {
   },
 } as const satisfies VarsSchema;
 
-/** The variables without the defaults of a release, which depend on them. */
 export const policySchema = {
   name: 'ha-policy',
   prefix: 'ha_policy_',

@@ -1,5 +1,4 @@
 import type { RoleSettings, VarsOf } from '../../../../lib/index.ts';
-import { withReleaseDefaults } from '../release-defaults/select.ts';
 import { policySchema, vars } from './policy-schema.ts';
 
 export { vars };
@@ -11,5 +10,4 @@ export const copyName = (name: string): string => `${name}-fallback`;
 
 export const policySettings = {
   ...policySchema,
-  defaults: withReleaseDefaults(vars),
 } as const satisfies RoleSettings<typeof vars>;

@@ -137,7 +137,7 @@ describe('the firewall of a cluster', () => {
       'rules of the firewall':
         '== ufw\nrunning\n== IPv4\nallow tcp 4369,5672,25672 0.0.0.0/0 any 0.0.0.0/0 in',
     };
-    assert.deepEqual(await world({ rabbit_defaults: '0.4' }, answers).reasons(brokerNeeds), []);
+    assert.deepEqual(await world({}, answers).reasons(brokerNeeds), []);
     assert.match(String(await world({ haproxy_check: 'member' }, answers).reasons(brokerNeeds)), /15672/);
   });
 });

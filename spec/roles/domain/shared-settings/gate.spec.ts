@@ -101,9 +101,9 @@ describe('shared settings @ci', () => {
         assert.equal([...gates].filter((gate) => gate.name === name).length, 1, name);
     });
 
-    it('compares the tick time of rabbit_defaults only if the brokers can have it', async () => {
+    it('compares the default tick time only if the brokers can have it', async () => {
       const ONE = { hosts: ['one'] };
-      const fits = { rabbit_defaults: '0.4' };
+      const fits = {};
       const staysOff = { ...fits, rabbit_config_partition_handling: 'keep' };
       assert.equal(await rejection(staysOff, staysOff, ONE), '');
       assert.equal(await rejection(staysOff, staysOff, { ...ONE, roles: ['rabbit-config'] }), '');

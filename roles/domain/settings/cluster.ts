@@ -1,6 +1,6 @@
-import type { HostView, StepContext } from '../../../../lib/index.ts';
-import { haproxySchema } from '../haproxy/schema.ts';
-import { configSchema } from '../rabbitmq/config-schema.ts';
+import type { HostView, StepContext } from '../../../lib/index.ts';
+import { haproxySchema } from './haproxy/schema.ts';
+import { configSchema } from './rabbitmq/config-schema.ts';
 
 /** The hosts that the inventory puts into one cluster. */
 export interface Cluster {

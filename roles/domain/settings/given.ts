@@ -1,4 +1,4 @@
-import type { HostView, RoleSettings, VarsSchema } from '../../../../lib/index.ts';
+import type { HostView, RoleSettings, VarsSchema } from '../../../lib/index.ts';
 
 /** Whether the inventory, the playbook or `-e` sets a variable for a host, by its current or a former name. */
 export function isGiven(host: HostView, { vars }: RoleSettings<VarsSchema>, variable: string): boolean {

@@ -1,0 +1,212 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { stringify } from 'yaml';
+import type { HostView, Play } from '../../../lib/index.ts';
+import { parseInventory } from '../../../lib/inventory/load.ts';
+import { noExtraVars, parseExtraVars } from '../../../lib/inventory/vars/extra-vars.ts';
+import { plan } from '../../../lib/run/prepare/plan.ts';
+import { packageRoot } from '../../../lib/util/package.ts';
+import { haproxySettings } from '../../../roles/domain/settings/haproxy.ts';
+import { keepalivedSettings } from '../../../roles/domain/settings/keepalived.ts';
+import { configSettings } from '../../../roles/domain/settings/rabbitmq/config.ts';
+import { joinSettings } from '../../../roles/domain/settings/rabbitmq/join.ts';
+import { policySettings } from '../../../roles/domain/settings/rabbitmq/policy.ts';
+import { valueOn } from '../../../roles/domain/vars-of.ts';
+import { erlangCookie } from '../../../roles/erlang-cookie/index.ts';
+import { haproxyBuild } from '../../../roles/haproxy-build/index.ts';
+import { keepalivedBuild } from '../../../roles/keepalived-build/index.ts';
+import { clusterTemplate } from '../../../roles/program/cluster-template.ts';
+import { rabbitConfig } from '../../../roles/rabbit-config/index.ts';
+import { rabbitJoin } from '../../../roles/rabbit-join/index.ts';
+import { first } from '../scene.ts';
+
+const SETTINGS = [joinSettings, configSettings, policySettings, haproxySettings, keepalivedSettings];
+const NEEDED = {
+  haproxy_stats_password: 'long-enough-for-all',
+  keepalived_vips: ['192.0.2.200/24'],
+  keepalived_auth_pass: 'vrrp',
+  rabbit_admin_password: 'not-for-the-screen',
+};
+const NETWORK = { rabbit_cluster_network: '192.0.2.0/24' };
+const DEFAULTS = {
+  rabbit_hosts_entries: true,
+  rabbit_config_private_ports: true,
+  rabbit_failover: 'fast',
+  rabbit_client_failover: true,
+  rabbit_watchdog_peers: 'proxies',
+  rabbit_defer_start: true,
+  rabbit_automatic_updates: 'exclude',
+  rabbit_plugins: ['rabbitmq_management', 'rabbitmq_prometheus'],
+  rabbit_config_disk_reserve: 0.6,
+  keepalived_unicast: true,
+  keepalived_networkd_keep_addresses: true,
+  haproxy_private_ports: true,
+  haproxy_check: 'member',
+  haproxy_reload_failover: true,
+  haproxy_pause_failover: true,
+  haproxy_check_inter: 750,
+  haproxy_version: '3.2.26',
+  keepalived_version: '2.3.4',
+  keepalived_check_interval: 1,
+  rabbit_watchdog_silent_seconds: 8,
+  rabbit_watchdog_exclusive_seconds: 2,
+  rabbit_config_replicate_new_queues: true,
+  ha_policy_unlimited_workaround: true,
+  ha_policy_inherit: true,
+  keepalived_network: 'vip',
+  rabbit_tls_new_root: 'reject',
+  rabbit_hosts_template: true,
+};
+
+interface Layout {
+  readonly brokers?: object;
+  readonly proxies?: object;
+  readonly join?: Parameters<typeof rabbitJoin>[0];
+}
+
+const plays = ({ join: given }: Layout = {}): readonly Play[] => [
+  { name: 'brokers', hosts: 'brokers', roles: [erlangCookie(), rabbitConfig(), rabbitJoin(given)] },
+  { name: 'proxies', hosts: 'proxies', roles: [haproxyBuild(), keepalivedBuild()] },
+];
+const hostsNamed = (names: string) =>
+  Object.fromEntries([...names].map((name) => [name, { ansible_host: `192.0.2.${name.charCodeAt(0)}` }]));
+
+function inventory(vars: object, { brokers = hostsNamed('abc'), proxies = hostsNamed('ab') }: Layout = {}) {
+  return stringify({
+    all: { vars: { ...NEEDED, ...vars } },
+    brokers: { hosts: brokers },
+    proxies: { hosts: proxies },
+  });
+}
+
+/** Validates the roles' variables, and returns the first broker. */
+function firstBroker(text: string, layout?: Layout, extra = noExtraVars, file = 'hosts.yml'): HostView {
+  const planned = plan({ plays: plays(layout) }, parseInventory(text, file), extra, { designOnly: true });
+  return first(first(planned).allHosts);
+}
+
+function valuesOf(host: HostView): Readonly<Record<string, unknown>> {
+  const entries = SETTINGS.flatMap((settings) =>
+    Object.keys(settings.vars.properties).map((name) => [name, valueOn(host, settings, name)]),
+  );
+  return JSON.parse(JSON.stringify(Object.fromEntries(entries)));
+}
+
+const effective = (vars: object, layout?: Layout) => valuesOf(firstBroker(inventory(vars, layout), layout));
+
+describe('the defaults of a cluster @quick', () => {
+  it('are the safe values', () => {
+    const values = effective(NETWORK);
+    assert.deepEqual(Object.fromEntries(Object.keys(DEFAULTS).map((name) => [name, values[name]])), DEFAULTS);
+    assert.equal(values['haproxy_check_timeout'], '1s');
+    assert.equal(values['keepalived_reset_connections'], true);
+  });
+
+  it('yield to the inventory, a former name, the playbook and -e', async () => {
+    assert.equal(effective({ ...NETWORK, haproxy_check: 'amqp' })['haproxy_check'], 'amqp');
+    assert.equal(
+      effective({ ...NETWORK, broker_private_ports: false })['rabbit_config_private_ports'],
+      false,
+    );
+    assert.equal(
+      effective(NETWORK, { join: { rabbit_failover: 'standard' } })['haproxy_check_timeout'],
+      '5s',
+    );
+    const extra = await parseExtraVars(['rabbit_client_failover=false'], process.cwd());
+    assert.equal(
+      valuesOf(firstBroker(inventory(NETWORK), {}, extra))['haproxy_front_transparent'],
+      undefined,
+    );
+  });
+
+  it('count the brokers of the group that the proxies serve', () => {
+    const vars = { ...NEEDED, ...NETWORK };
+    const groups = { all: { vars }, brokers: { hosts: hostsNamed('ab') }, mq: { hosts: hostsNamed('abc') } };
+    const proxies = { hosts: hostsNamed('p'), vars: { haproxy_backend_group: 'mq' } };
+    assert.equal(valuesOf(firstBroker(stringify({ ...groups, proxies })))['rabbit_failover'], 'fast');
+  });
+
+  const misfits: readonly (readonly [string, unknown, RegExp, object, Layout?])[] = [
+    ['rabbit_failover', 'standard', /fewer than three hosts/, NETWORK, { brokers: hostsNamed('ab') }],
+    ['rabbit_failover', 'standard', /is ignore/, { ...NETWORK, rabbit_config_partition_handling: 'ignore' }],
+    [
+      'rabbit_failover',
+      'standard',
+      /p has another value/,
+      NETWORK,
+      { proxies: { p: { rabbit_failover: 'standard' } } },
+    ],
+    ['rabbit_hosts_entries', false, /no rabbit_cluster_network/, {}],
+    ['rabbit_config_private_ports', false, /no rabbit_cluster_network/, {}],
+    [
+      'rabbit_config_private_ports',
+      false,
+      /rabbit_hosts_entries is false/,
+      { ...NETWORK, rabbit_hosts_entries: false },
+    ],
+    ['haproxy_private_ports', false, /no rabbit_cluster_network/, {}],
+    [
+      'keepalived_unicast',
+      false,
+      /b has another value/,
+      NETWORK,
+      { proxies: { a: {}, b: { keepalived_unicast: false } } },
+    ],
+    ['haproxy_check', 'amqp', /haproxy_check_fall/, { ...NETWORK, haproxy_check_fall: 1 }],
+    [
+      'haproxy_check',
+      'amqp',
+      /differs/,
+      NETWORK,
+      { proxies: { a: {}, b: { haproxy_stats_password: 'another-long-one' } } },
+    ],
+    ['haproxy_check', 'amqp', /more than 20/, NETWORK, { brokers: hostsNamed('abcdefghijklmnopqrstu') }],
+    [
+      'haproxy_version',
+      '2.6.12',
+      /haproxy_source is set/,
+      { ...NETWORK, haproxy_source: 'https://example.com/h.tar.gz' },
+    ],
+    [
+      'keepalived_version',
+      '2.2.7',
+      /keepalived_sha256 is set/,
+      { ...NETWORK, keepalived_sha256: 'a'.repeat(64) },
+    ],
+  ];
+  for (const [variable, value, why, vars, layout] of misfits)
+    it(`derive ${variable}: ${why.source}`, () => assert.deepEqual(effective(vars, layout)[variable], value));
+});
+
+describe('the inventories for real servers @quick', () => {
+  const answers = { brokers: 'a=10.0.0.1,b=10.0.0.2,c=10.0.0.3', user: 'ops' };
+  const ofInit = (more: object) => clusterTemplate.contentOf({ ...answers, ...more }).inventory;
+  const withVip = { proxies: 'a,b', vip: '10.0.0.200/24' };
+  const varsIn = (text: string) => first([...parseInventory(text, 'inventory.yml').hosts.values()]).vars;
+
+  it('have the same choices', () => {
+    const init = varsIn(ofInit(withVip));
+    for (const file of ['example.yml', 'lab.yml']) {
+      const vars = varsIn(readFileSync(join(packageRoot, 'inventory', file), 'utf8'));
+      for (const name of Object.keys(init).filter((each) => /^ha_policy|_flags$/.test(each)))
+        assert.deepEqual(vars[name], init[name], `${name} in ${file}`);
+    }
+  });
+
+  it('begin with the hosts, and fit on a screen', () => {
+    const text = ofInit({ ...withVip, spares: 'd=10.0.0.4', data: '/srv/mq', names: 'long' });
+    assert.match(text, /^brokers:\n {2}hosts:\n {4}a:\n/);
+    assert.ok(text.split('\n').length <= 40, text);
+  });
+
+  it('get their network from --subnet, or else from --vip', () => {
+    const networkOf = (more: object) => varsIn(ofInit(more))['rabbit_cluster_network'];
+    assert.deepEqual(
+      [{}, { subnet: '10.0.0.0/16' }, withVip, { ...withVip, subnet: '10.1.0.0/24' }].map(networkOf),
+      [undefined, '10.0.0.0/16', '10.0.0.0/24', '10.1.0.0/24'],
+    );
+    for (const subnet of ['10.0.0.0', '10.0.0.0/32', 'lan/24'])
+      assert.match(clusterTemplate.mistakeIn('subnet', { subnet }) ?? '', /not an IPv4 subnet/);
+  });
+});
