@@ -87,12 +87,12 @@ export default { plays: [${plays}] };`,
 
   it('leaves all slices to the worker whose process id the run has', async () => {
     // A worker loads the playbook in a child process. The client must have the value of the first worker.
-    const pid = '(process.env.FIRST_PID ?? process.ppid)';
+    const pid = `(process.argv.includes('--worker-timeout') ? ${main.child.pid} : process.ppid)`;
     const wait = `sh\`until [ -e \${out}/go ]; do sleep 0.2; done\``;
     const plays = [1, 2, 3, 4, 5, 6].map(
       (at) => `{ name: 'p${at}', hosts: 'e1', tasks: [log('at-' + ${pid}, {}, ${wait})] }`,
     );
-    const run = submit(plays.join(), { FIRST_PID: String(main.child.pid) });
+    const run = submit(plays.join());
     await until('the first play runs', () => fleet().lines('log').length > 0 || run.code !== undefined, 400);
     const second = await fleet().worker('second');
     fleet().write({ go: '' }, fleet().out);
