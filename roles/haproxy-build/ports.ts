@@ -1,5 +1,4 @@
 import { type Gate, inputError, type RoleHost, type ValidateContext } from '../../lib/index.ts';
-import { hasClusterAddress } from '../domain/cluster-address/choose.ts';
 import { frontsIn, frontsOf, servicesOf } from '../domain/haproxy/fronts.ts';
 import { brokerMissing } from '../domain/rabbitmq/install/installed.ts';
 import { brokerListeners, proxyListeners, validateListenerTable } from '../domain/routes/listener-table.ts';
@@ -9,9 +8,6 @@ import { backendsOf, type HaproxyVars, managesHaproxy } from '../domain/settings
 /** Throws when two listeners would use the same port. */
 export function validatePorts(host: RoleHost<HaproxyVars>, context: Pick<ValidateContext, 'group'>): void {
   const { name, vars } = host;
-  const binds = [vars.haproxy_stats_bind, vars.haproxy_metrics_port && vars.haproxy_metrics_bind];
-  if (vars.haproxy_private_ports && binds.includes('*') && !hasClusterAddress(host))
-    throw inputError('haproxy_private_ports needs rabbit_cluster_network or rabbit_cluster_address');
   if (vars.haproxy_front_addresses.length > 0 && vars.haproxy_front_bind !== '*') {
     throw inputError('haproxy_front_bind and haproxy_front_addresses are both set: use only one of them');
   }

@@ -10,7 +10,6 @@ import { formerProxiesCanStop, stopFormerProxies } from './former-proxies.ts';
 import { freeAddresses } from './free-addresses.ts';
 import { lintKeepalived } from './lint.ts';
 import { sameVrrpNetwork, warnOfMisplacedVip } from './misplaced-vip.ts';
-import { warnOfOtherNetwork } from './other-network.ts';
 import { ownConfig, ownFiles } from './own-files.ts';
 import { keepalivedOrigin } from './recipe.ts';
 import { build, checkAddresses, repairAddresses, rolling } from './steps.ts';
@@ -37,10 +36,7 @@ export const keepalivedBuild = defineRole({
   ],
   steps: [
     step('download and compile', build.make),
-    step(
-      'stop former proxies',
-      together(warnOfOtherNetwork, warnOfMisplacedVip, stopFormerProxies('before')),
-    ),
+    step('stop former proxies', together(warnOfMisplacedVip, stopFormerProxies('before'))),
     step('install, configure and start', rolling.changeStandby),
     step('change the active proxies', rolling.changeActive),
     step('return the standby proxies to service', rolling.resume),

@@ -1,6 +1,4 @@
-import { isIPv4 } from 'node:net';
-import { defineFact, type Fact, type HostView, PlayError, sh } from '../../lib/index.ts';
-import { failedError } from '../domain/errors.ts';
+import { defineFact, type HostView, PlayError, sh } from '../../lib/index.ts';
 import { type Address, parseAddresses, parseDefaultRoute } from '../domain/keepalived/addresses.ts';
 
 /** Network facts of a host. */
@@ -8,40 +6,23 @@ export interface Network {
   readonly addresses: readonly Address[];
   /** The interface of the default route. */
   readonly defaultRoute?: string | undefined;
-  /** The addresses that each host name resolves to on this host. */
-  readonly names: ReadonlyMap<string, readonly string[]>;
 }
 
-/** The addresses and the default route of a host, and how it resolves the names. */
-export function networkFact(names: readonly string[]): Fact<Network> {
-  return defineFact({
-    name: 'network',
-    script: sh`ip -o -4 addr show
+/** The addresses and the default route of a host. */
+export const networkFact = defineFact({
+  name: 'network',
+  script: sh`ip -o -4 addr show
 echo route
-ip -o -4 route show default
-for name in ${names.filter((name) => !isIPv4(name))}; do
-  printf 'name %s\n' "$name"
-  getent ahostsv4 "$name"
-done`,
-    parse: ({ stdout }) => parseNetwork(stdout),
-  });
-}
+ip -o -4 route show default`,
+  parse: ({ stdout }) => parseNetwork(stdout),
+});
 
 /** Parses the output of {@link networkFact}. */
 export function parseNetwork(stdout: string): Network {
-  const [links = '', ...resolutions] = stdout.split(/^name /m);
-  const [addressRows = '', routeRows = ''] = links.split(/^route$/m);
-  const names = new Map(
-    resolutions.map((text) => {
-      const [name = '', ...rows] = text.split('\n');
-      // Some systems resolve their own name to 127.0.1.1.
-      const found = rows.flatMap((row) => /^(?!127\.)([0-9.]+)\s+STREAM\b/.exec(row)?.[1] ?? []);
-      return [name, found] as const;
-    }),
-  );
+  const [addressRows = '', routeRows = ''] = stdout.split(/^route$/m);
   const addresses = parseAddresses(addressRows);
   if (addresses.length === 0) throw new Error('the host reported no IPv4 address: is iproute2 installed?');
-  return { addresses, defaultRoute: parseDefaultRoute(routeRows), names };
+  return { addresses, defaultRoute: parseDefaultRoute(routeRows) };
 }
 
 /**
@@ -50,7 +31,7 @@ export function parseNetwork(stdout: string): Network {
  * @throws PlayError `failed` when both are missing
  */
 export function interfaceOf({ name, address }: HostView, network: Network, source?: string): string {
-  const own = [...resolved(address, network), source];
+  const own = [address, source];
   const carrier = network.addresses.find((each) => own.includes(each.address))?.interface;
   const found = carrier === undefined || carrier === 'lo' ? network.defaultRoute : carrier;
   if (found !== undefined) return found;
@@ -60,21 +41,4 @@ export function interfaceOf({ name, address }: HostView, network: Network, sourc
     why: `it has ${network.addresses.map((each) => `${each.address} on ${each.interface}`).join(', ')}`,
     next: 'set keepalived_interface for this host',
   });
-}
-
-/**
- * The IPv4 address at which other hosts reach this host.
- * @throws PlayError `failed` when its name does not resolve, and there is no fallback
- */
-export function addressOf({ name, address }: HostView, network: Network, fallback?: string): string {
-  const [first = fallback] = resolved(address, network);
-  if (first !== undefined) return first;
-  throw failedError(`no IPv4 address is known for ${name}`, {
-    why: `${address} does not resolve`,
-    next: 'set ansible_host to its IPv4 address, or set rabbit_cluster_network',
-  });
-}
-
-function resolved(address: string, { names }: Network): readonly string[] {
-  return isIPv4(address) ? [address] : (names.get(address) ?? []);
 }

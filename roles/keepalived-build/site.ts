@@ -1,5 +1,4 @@
 import type { HostView, RoleHost, StepContext } from '../../lib/index.ts';
-import { candidatesIn, hasClusterAddress } from '../domain/cluster-address/choose.ts';
 import { clusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { withPrefix } from '../domain/keepalived/addresses.ts';
 import { instancesOn } from '../domain/keepalived/instances.ts';
@@ -14,7 +13,7 @@ import {
 } from '../domain/keepalived/vrrp-network.ts';
 import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 import type { Site } from './config.ts';
-import { addressOf, interfaceOf, type Network, networkFact } from './network.ts';
+import { interfaceOf, type Network, networkFact } from './network.ts';
 
 type Context = Pick<StepContext<KeepalivedVars>, 'query' | 'group' | 'hosts' | 'playHosts'>;
 
@@ -32,11 +31,10 @@ export async function askSites(context: Context): Promise<(host: RoleHost<Keepal
 export async function askKnownSites(
   context: Context,
 ): Promise<(host: RoleHost<KeepalivedVars>) => Site | undefined> {
-  const names = context.playHosts.flatMap((host) => (hasClusterAddress(host) ? [] : host.address));
   const following = context.hosts.filter(followsVip);
   const hasPeers = following.some(({ vars }) => vars.keepalived_unicast);
   const [networks, addressed, proxyNetworks] = await Promise.all([
-    context.query(context.hosts, networkFact(names)),
+    context.query(context.hosts, networkFact),
     clusterAddresses(context, context.playHosts),
     askProxyNetworks(context, hasPeers ? context.playHosts : following),
   ]);
@@ -51,18 +49,12 @@ export async function askKnownSites(
 
 function unicastOf(
   host: RoleHost<KeepalivedVars>,
-  network: Network,
   proxies: readonly HostView[],
   inVipSubnet: ReturnType<typeof vrrpAddresses>,
 ): Site['unicast'] {
   const others = proxies.filter(({ name }) => name !== host.name);
   if (inVipSubnet) return { own: inVipSubnet(host)[0] ?? '', peers: others.flatMap(inVipSubnet) };
-  const peers = others.map((peer) => addressOf(peer, network));
-  // If the host's own name resolves only to 127.0.1.1, its peers know it by its address in their subnet.
-  const [near] = [...peers, ...host.vars.keepalived_vips].flatMap((other) =>
-    candidatesIn(other, host, network.addresses),
-  );
-  return { own: addressOf(host, network, near), peers };
+  return { own: host.address, peers: others.map(({ address }) => address) };
 }
 
 /** The site of one host, from its variables and network facts. @param proxyNetworks for `keepalived_network: vip` */
@@ -77,7 +69,7 @@ export function siteOf(
   const own = followsVip(host) ? proxyNetworks.get(host.name) : undefined;
   const interfaceFor = (vip: string) => own && addressForVip(vip, host, own)?.interface;
   const unicast = vars.keepalived_unicast
-    ? unicastOf(host, network, playHosts, vrrpAddresses(playHosts, proxyNetworks))
+    ? unicastOf(host, playHosts, vrrpAddresses(playHosts, proxyNetworks))
     : undefined;
   const device =
     vars.keepalived_interface ?? interfaceFor(firstVip(host)) ?? interfaceOf(host, network, unicast?.own);
@@ -89,7 +81,7 @@ export function siteOf(
       network.addresses.filter((each) => each.interface === deviceOf(vip) && each.address !== vip),
     );
   const instances = instancesOn(host.name, vars, order);
-  const cluster = hasClusterAddress(host) && own?.permanent.find(({ address }) => address === host.address);
+  const cluster = own?.permanent.find(({ address }) => address === host.address);
   return {
     routerId: vars.keepalived_router_id ?? host.name,
     interface: device,

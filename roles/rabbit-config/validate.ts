@@ -1,11 +1,9 @@
 import { type RoleHost, type Secret, type ValidateContext, validateAll } from '../../lib/index.ts';
-import { hasClusterAddress } from '../domain/cluster-address/choose.ts';
 import { rabbitValue } from '../domain/formats.ts';
 import { isSecretName } from '../domain/passwords.ts';
 import { brokerListeners, validateListenerTable } from '../domain/routes/listener-table.ts';
 import { refuseMixedFailover } from '../domain/settings/failover.ts';
 import type { Vars } from '../domain/settings/rabbitmq/config.ts';
-import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import { advancedConfig } from './advanced.ts';
 import { validateCertificates } from './certificates.ts';
 import { settings } from './conf.ts';
@@ -21,16 +19,8 @@ export function validate(
     // The linter may run where the files are missing.
     () => designOnly || validateCertificates(hosts, warn, { group }),
     ...hosts.map((host) => () => validateListenerTable(brokerListeners(host, { group }))),
-    ...hosts.map((host) => () => host.vars.rabbit_config_private_ports && validatePrivatePorts(host)),
     () => refuseMixedFailover(playHosts),
   ]);
-}
-
-function validatePrivatePorts(host: RoleHost<Vars>): void {
-  if (!hasClusterAddress(host) || !host.setting(joinSettings, 'rabbit_hosts_entries'))
-    throw new Error(
-      'rabbit_config_private_ports needs rabbit_hosts_entries: true, and rabbit_cluster_network or rabbit_cluster_address',
-    );
 }
 
 function validateAdvanced(own: Vars, designOnly: boolean): void {

@@ -1,5 +1,4 @@
 import type { Gate } from '../../lib/index.ts';
-import { hasClusterAddress } from '../domain/cluster-address/choose.ts';
 import { withClusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { managesFirewall } from '../domain/firewall/step.ts';
 import { askHostsFile } from '../domain/host-names/hosts-file.ts';
@@ -25,9 +24,7 @@ export const canConnect: Gate = {
   async check(context) {
     const { playHosts, next, query } = context;
     if (playHosts.some((host) => host.setting(joinSettings, 'rabbit_allow_partial'))) return [];
-    const writing = next.filter(
-      (host) => host.setting(joinSettings, 'rabbit_hosts_entries') && hasClusterAddress(host),
-    );
+    const writing = next.filter((host) => host.setting(joinSettings, 'rabbit_hosts_entries'));
     const [nodes, files, addressed, rebinding, ports] = await Promise.all([
       brokersOf(context),
       query(writing, askHostsFile),

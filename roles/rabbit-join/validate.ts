@@ -1,6 +1,4 @@
-import { isIP } from 'node:net';
 import { type HostView, type RoleHost, validateAll } from '../../lib/index.ts';
-import { hasClusterAddress } from '../domain/cluster-address/choose.ts';
 import { validateInstallation } from '../domain/rabbitmq/install/tasks.ts';
 import type { Vars } from '../domain/settings/rabbitmq/join.ts';
 
@@ -10,9 +8,7 @@ type Hosts = readonly RoleHost<Vars>[];
 export function validate(hosts: Hosts, { playHosts }: { readonly playHosts: readonly HostView[] }): void {
   validateAll([
     ...hosts.map((host) => () => validateInstallation(host, host.vars.rabbit_packages)),
-    ...[validateTypes, validateNames, validatePassword, validateAddresses].map(
-      (check) => () => check(hosts, playHosts),
-    ),
+    ...[validateTypes, validateNames, validatePassword].map((check) => () => check(hosts, playHosts)),
   ]);
 }
 
@@ -39,16 +35,6 @@ function validatePassword(hosts: Hosts): void {
   if (hosts.some(({ vars }) => /^\s|\s$|[\r\n]/.test(vars.rabbit_admin_password.reveal()))) {
     throw new Error(
       'rabbit_admin_password begins or ends with whitespace, or has several lines: remove the whitespace, such as the newline that ends a YAML block',
-    );
-  }
-}
-
-function validateAddresses(hosts: Hosts, playHosts: readonly HostView[]): void {
-  if (!hosts.some((host) => host.vars.rabbit_hosts_entries)) return;
-  const withoutIp = playHosts.find((host) => !hasClusterAddress(host) && isIP(host.address) === 0);
-  if (withoutIp) {
-    throw new Error(
-      `rabbit_hosts_entries needs the IP address of every node, but ${withoutIp.name} has ${withoutIp.address}: set its ansible_host to an IP address, or set rabbit_cluster_network`,
     );
   }
 }

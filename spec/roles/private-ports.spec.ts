@@ -10,7 +10,6 @@ import { haproxyConfig } from '../../roles/haproxy-build/config.ts';
 import { warnOfOpenedPorts, withPrivatePorts } from '../../roles/haproxy-build/monitor.ts';
 import { haproxyLines } from '../../roles/rabbit-adopt/proxies/haproxy.ts';
 import { privatePorts } from '../../roles/rabbit-config/private-ports.ts';
-import { validate } from '../../roles/rabbit-config/validate.ts';
 import { argumentsOf, type Facts, first, hostsWith, reply, scene, taskNamed } from './scene.ts';
 
 const PRIVATE = {
@@ -107,12 +106,6 @@ describe('private ports', () => {
       plan(first(context.hosts)).tasks.filter(({ type }) => type === socket.type),
       [],
     );
-  });
-
-  it('need a cluster address and hosts entries', () => {
-    validate(broker({}).context.hosts);
-    for (const vars of [{ rabbit_hosts_entries: false }, { rabbit_cluster_address: undefined }])
-      assert.throws(() => validate(broker(vars).context.hosts), /needs rabbit_hosts_entries/);
   });
 
   const reasons = async (facts: Facts) => (await reachesPrivatePorts.check(broker({}, facts).gate)).join();

@@ -6,18 +6,19 @@ import { joinSettings } from '../settings/rabbitmq/join.ts';
 export const givenAddress = ({ setting }: HostView): string | undefined =>
   setting(joinSettings, 'rabbit_cluster_address');
 
-/** The network in which the host's cluster address has to be found. Undefined if the inventory determines the address. */
+/** The network in which the host's cluster address has to be found. Undefined if the inventory names the address, or no network. */
 export function networkOf(host: HostView): string | undefined {
   const network = host.setting(joinSettings, 'rabbit_cluster_network');
   return network === undefined || givenAddress(host) !== undefined ? undefined : network;
 }
 
-/** Without these variables, the other hosts use the host's SSH address. */
-export function hasClusterAddress({ setting }: HostView): boolean {
-  return Boolean(
-    setting(joinSettings, 'rabbit_cluster_network') ?? setting(joinSettings, 'rabbit_cluster_address'),
-  );
+/** Whether the inventory leaves the host's cluster address to ts-play. */
+export function isDerived(host: HostView): boolean {
+  return (givenAddress(host) ?? networkOf(host)) === undefined;
 }
+
+/** Stands for every IPv4 network. */
+export const ANY_NETWORK = '0.0.0.0/0';
 
 /** A host's addresses in a network, without virtual IPs. If the network has no prefix, the prefix of each address applies. */
 export function addressesIn(network: string, host: HostView, all: readonly Address[]): readonly Address[] {

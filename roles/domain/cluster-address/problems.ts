@@ -1,9 +1,11 @@
 import { defineFact, type GateContext, type HostView, sh } from '../../../lib/index.ts';
-import type { Address } from '../keepalived/addresses.ts';
+import { type Address, subnetOf } from '../keepalived/addresses.ts';
 import { virtualAddresses } from '../keepalived/instances.ts';
 import { addressFact } from '../keepalived/vip.ts';
-import { candidatesIn, givenAddress, hasClusterAddress, networkOf } from './choose.ts';
-import { findAddresses, wholeCluster } from './resolve.ts';
+import { candidatesIn, givenAddress, isDerived, networkOf } from './choose.ts';
+import { usableAddresses } from './derive.ts';
+import { findAddresses } from './find.ts';
+import { wholeCluster } from './hosts.ts';
 
 const askDownInterfaces = defineFact<readonly string[]>({
   name: 'interfaces that are down',
@@ -20,40 +22,56 @@ export async function addressProblems(context: GateContext): Promise<readonly st
 async function sharedAddresses(context: GateContext): Promise<readonly string[]> {
   const hosts = wholeCluster(context, context.playHosts);
   const found = await findAddresses(context, hosts);
-  const addressOf = (host: HostView) =>
-    hasClusterAddress(host) ? (givenAddress(host) ?? found.get(host.name)) : host.address;
-  return [...new Set(hosts.filter(hasClusterAddress).flatMap((host) => addressOf(host) ?? []))].flatMap(
-    (address) => {
-      const owners = hosts.filter((host) => addressOf(host) === address);
-      const names = owners.map(({ name }) => name).sort();
-      // An inventory may list one machine as a broker and, under another name, as a proxy.
-      const isOneMachine =
-        new Set(owners.map((host) => host.address)).size === 1 &&
-        context.playHosts.filter(({ name }) => names.includes(name)).length <= 1;
-      return isOneMachine
-        ? []
-        : `${names.join(' and ')} have the same cluster address ${address}: set rabbit_cluster_address to each host's own address`;
-    },
-  );
+  const addressOf = (host: HostView) => givenAddress(host) ?? found.get(host.name)?.address;
+  return [...new Set(hosts.flatMap((host) => addressOf(host) ?? []))].flatMap((address) => {
+    const owners = hosts.filter((host) => addressOf(host) === address);
+    const names = owners.map(({ name }) => name).sort();
+    // An inventory may list one machine as a broker and, under another name, as a proxy.
+    const isOneMachine =
+      (owners.every(isDerived) || new Set(owners.map((host) => host.address)).size === 1) &&
+      context.playHosts.filter(({ name }) => names.includes(name)).length <= 1;
+    return isOneMachine
+      ? []
+      : `${names.join(' and ')} have the same cluster address ${address}: set rabbit_cluster_address to each host's own address`;
+  });
 }
 
 async function missingAddresses(context: GateContext): Promise<readonly string[]> {
-  const hosts = context.next.filter(hasClusterAddress);
+  const hosts = context.next;
   // A task of the user may still set up the network.
-  if (hosts.length === 0 || context.followsOwnTasks?.()) return [];
+  if (context.followsOwnTasks?.()) return [];
   const [seen, down, found] = await Promise.all([
     context.query(hosts, addressFact),
     context.query(hosts, askDownInterfaces),
     findAddresses(context, hosts),
   ]);
-  return hosts.flatMap((host) => {
+  const unclear = hosts.filter((host) => isDerived(host) && seen.has(host.name) && !found.has(host.name));
+  const problems = hosts.flatMap((host) => {
+    if (unclear.includes(host)) return [];
     const all = seen.get(host.name)?.filter((each) => each.interface !== 'lo');
-    const chosen = givenAddress(host) ?? found.get(host.name);
+    const chosen = givenAddress(host) ?? found.get(host.name)?.address;
     const device = all?.find(({ address }) => address === chosen)?.interface;
     if (device && down.get(host.name)?.includes(device))
       return `${host.name} has its cluster address ${chosen} on ${device}, which is down: bring the interface up, or exclude the host with --limit`;
     return (all && problemOf(host, chosen, all)) ?? [];
   });
+  return unclear.length === 0 ? problems : [...problems, unclearNetwork(unclear, seen)];
+}
+
+function unclearNetwork(hosts: readonly HostView[], seen: ReadonlyMap<string, readonly Address[]>): string {
+  const own = hosts.map((host) => ({
+    name: host.name,
+    addresses: usableAddresses(host, seen.get(host.name) ?? []).map(
+      (each) => `${each.address}/${each.prefix}`,
+    ),
+  }));
+  const found = own.map(
+    ({ name, addresses }) => `${name} has ${addresses.join(' and ') || 'no IPv4 address'}`,
+  );
+  const subnets = own.map(({ addresses }) => addresses.map(subnetOf).filter((each) => !each.endsWith('/32')));
+  const shared = [...new Set(subnets.flat())].filter((each) => subnets.every((list) => list.includes(each)));
+  const lines = (shared.length > 0 ? shared : ['SUBNET']).map((each) => `"rabbit_cluster_network: ${each}"`);
+  return `it is unclear in which network the hosts should reach each other and open their administrative ports (${found.join('; ')}): add ${lines.join(' or ')} for all hosts, or set rabbit_cluster_address for each of these`;
 }
 
 function problemOf(host: HostView, chosen: string | undefined, all: readonly Address[]): string | undefined {
@@ -66,6 +84,8 @@ function problemOf(host: HostView, chosen: string | undefined, all: readonly Add
     )
     .join(', ');
   const network = networkOf(host);
+  if (isDerived(host))
+    return `${host.name} has lost its cluster address ${chosen} (it has ${actual}): connect it to that network again, or set rabbit_cluster_address to its new address`;
   if (network === undefined)
     return `${host.name} has ${actual}, so its rabbit_cluster_address cannot be ${chosen}: set it to a permanent address of this host`;
   return candidatesIn(network, host, all).length > 1

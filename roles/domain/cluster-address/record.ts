@@ -5,7 +5,7 @@ import { defineFact, defineTask, sh } from '../../../lib/index.ts';
 const RECORD = '/var/lib/ts-play/addresses.1';
 
 /** The address that a host had in a network. */
-interface Entry {
+export interface Entry {
   readonly address: string;
   readonly network: string;
   readonly host: string;

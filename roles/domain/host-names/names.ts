@@ -7,7 +7,6 @@ import {
   sh,
   type Task,
 } from '../../../lib/index.ts';
-import { hasClusterAddress } from '../cluster-address/choose.ts';
 import { withClusterAddresses } from '../cluster-address/resolve.ts';
 import { madeOnHost } from '../ownership/on-host.ts';
 import { brokersOf } from '../rabbitmq/brokers.ts';
@@ -58,7 +57,7 @@ export async function resolveHostNames<V>(context: StepContext<V>) {
       const rows = files.get(host.name)?.rows ?? [];
       const [first] = rows.find((row) => row.includes(hostname, 1)) ?? [];
       // Check mode cannot test an entry that it has not written.
-      const isPending = context.check && first !== address && hasClusterAddress(host);
+      const isPending = context.check && first !== address;
       // The restart replaces the old address in the same play, so that entry has no resources.
       const temporary = address === moves.get(name)?.from && { resources: [] };
       return [
@@ -81,7 +80,7 @@ export function templateTasks(host: HostView, file: HostsFile | undefined, entry
 /** Writes an entry into the host's /etc/hosts, which has these rows. */
 export function entryTask(host: HostView, rows: Rows, { name, hostname, address }: Entry, place = TOP): Task {
   const [, ...names] = rows.find((row) => row.includes(hostname, 1)) ?? [];
-  if (name === host.name && names.length > 1 && !names.includes('localhost') && hasClusterAddress(host))
+  if (name === host.name && names.length > 1 && !names.includes('localhost'))
     return ownEntry(names, address, place);
   const isNew = !rows.some((row) => row.length === 2 && row[1] === hostname);
   const made = () => isNew && ({ what: 'hosts entry', name: hostname } as const);

@@ -11,7 +11,6 @@ import { keepalivedSettings } from '../../../roles/domain/settings/keepalived.ts
 import { joinSettings } from '../../../roles/domain/settings/rabbitmq/join.ts';
 import { keepalivedConfig } from '../../../roles/keepalived-build/config.ts';
 import { warnOfMisplacedVip } from '../../../roles/keepalived-build/misplaced-vip.ts';
-import { warnOfOtherNetwork } from '../../../roles/keepalived-build/other-network.ts';
 import { askSites } from '../../../roles/keepalived-build/site.ts';
 import { clusterTemplate } from '../../../roles/program/cluster-template.ts';
 import { recordAddresses } from '../../../roles/rabbit-join/steps.ts';
@@ -42,8 +41,8 @@ function cluster(
       .join('');
   return scene(keepalivedHosts(shared, { ...shared, ...varsOfB }), {
     'IPv4 addresses': (host) => (host === 'b' && ofB === null ? UNREACHABLE : output(host)),
-    network: (host) =>
-      `${output(host)}route\ndefault via 192.0.2.1 dev eth0\nname a\n127.0.1.1 STREAM a\nname b\n10.0.0.2 STREAM b`,
+    network: (host) => `${output(host)}route\ndefault via 192.0.2.1 dev eth0`,
+    'state of the broker': (host) => `node=rabbit@${host}`,
     ...facts,
   });
 }
@@ -77,8 +76,7 @@ describe('the cluster address of a host', () => {
       assert.deepEqual(await ownClusterAddress.check(cluster(...given).gate), []);
     });
 
-  it('is its SSH address without the variables, or if that is one of several in the network', async () => {
-    assert.equal(await addressOfB(cluster({})), '192.0.2.12');
+  it('is its SSH address if that is one of several in the network', async () => {
     assert.equal(
       await addressOfB(cluster({ rabbit_cluster_network: '192.0.2.0/24' }, ['eth1 192.0.2.7/24'])),
       '192.0.2.12',
@@ -136,7 +134,6 @@ describe('the cluster address of a host', () => {
         .match(/10\.0\.0\.[1-9]/g),
       ['10.0.0.3', '10.0.0.1', '10.0.0.2'],
     );
-    assert.deepEqual(await cluster({}).tasksOf(recordAddresses as never), []);
   });
 
   it('is rejected if its interface is down', async () => {
@@ -156,7 +153,7 @@ describe('the cluster address of a host', () => {
     for (const [vars, facts, ofB] of [
       [NETWORK, {}, { rabbit_cluster_address: '10.0.0.1' }],
       [NETWORK, recorded('10.0.0.1'), {}],
-      [{}, {}, { rabbit_cluster_address: '192.0.2.11' }],
+      [{}, {}, { rabbit_cluster_address: '10.0.0.1' }],
     ] as [object, Facts, object][]) {
       const { gate } = cluster(vars, null, facts, ofB);
       const next = gate.playHosts.slice(0, 1);
@@ -236,21 +233,6 @@ describe('the cluster address of a host', () => {
 });
 
 describe('an inventory without cluster addresses', () => {
-  it('gets a warning for each host with another address in the subnet of the virtual IP', async () => {
-    const warned = async ({ context, warnings }: Cluster, used = context) => {
-      await warnOfOtherNetwork(used);
-      return warnings;
-    };
-    assertMatches(
-      await warned(cluster({}, ['eth0 10.0.0.200/24'])),
-      /\(a has 10.0.0.1 besides 192.0.2.11\).*network: 10.0.0.0\/24/,
-    );
-    const named = cluster({}, undefined, { 'addresses of the other hosts': 'a 10.0.0.1\nb 192.0.2.12' });
-    assertMatches(await warned(named, byName(named)), /\(b has 10.0.0.2 besides 192.0.2.12\)/);
-    for (const vars of [NETWORK, { keepalived_vips: ['192.0.2.200/24'] }])
-      assertMatches(await warned(cluster(vars)));
-  });
-
   it('gives a single proxy a unicast peer, without which Keepalived rejects the file', async () => {
     const { context } = cluster({});
     const a = first(context.hosts);
@@ -258,7 +240,7 @@ describe('an inventory without cluster addresses', () => {
     assert.match(keepalivedConfig(a.vars, site), /unicast_peer \{\s+127\.0\.0\.1\s+\}/);
   });
 
-  it('can use unicast on a host that resolves its own name to 127.0.1.1', async () => {
+  it('can use unicast with SSH by name', async () => {
     const context = byName(cluster({}));
     const site = (await askSites(context))(first(context.hosts));
     assert.deepEqual([site.interface, site.unicast], ['eth1', { own: '10.0.0.1', peers: ['10.0.0.2'] }]);

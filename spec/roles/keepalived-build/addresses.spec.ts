@@ -2,23 +2,11 @@ import assert from 'node:assert/strict';
 import type { ScriptResult, Task } from '../../../lib/index.ts';
 import { suspicion } from '../../../roles/domain/client-test/suspicion.ts';
 import { freeAddresses } from '../../../roles/keepalived-build/free-addresses.ts';
-import {
-  addressOf,
-  interfaceOf,
-  networkFact,
-  parseNetwork,
-} from '../../../roles/keepalived-build/network.ts';
+import { interfaceOf, parseNetwork } from '../../../roles/keepalived-build/network.ts';
 import { askSites, siteOf } from '../../../roles/keepalived-build/site.ts';
 import { checkAddresses, repairAddresses, rolling } from '../../../roles/keepalived-build/steps.ts';
 import { known } from '../domain/rabbitmq/nodes.ts';
-import {
-  HEALTHY_KEEPALIVED,
-  keepalivedHosts,
-  keepalivedScene,
-  SECOND_VIP,
-  useSystemd,
-  VIP,
-} from '../proxy-scene.ts';
+import { HEALTHY_KEEPALIVED, keepalivedHosts, keepalivedScene, SECOND_VIP, VIP } from '../proxy-scene.ts';
 import {
   assertMatches,
   type Facts,
@@ -191,30 +179,12 @@ describe('the final test of the virtual IPs', () => {
 });
 
 describe('the network of a proxy', () => {
-  const { box } = useSystemd();
   const network = parseNetwork(
     `1: lo inet 127.0.0.1/8 scope host lo\n2: eth1 inet 192.0.2.5/16 scope global eth1\n3: eth0 inet ${VIP}/32 scope global eth0\n${ipOutput('192.0.2.11')}\nroute\ndefault via 192.0.2.1 dev eth1`,
   );
 
-  it('resolves only names, and ignores loopback addresses', async () => {
-    box().standIn('ip', `echo '${ipOutput('192.0.2.11')}'`);
-    box().standIn(
-      'getent',
-      String.raw`[ "$2" = mq ] && printf '127.0.1.1 STREAM\n192.0.2.12  STREAM mq\n192.0.2.12 DGRAM\n'`,
-    );
-    const { script, parse } = networkFact(['mq', '192.0.2.13', 'gone']);
-    assert.deepEqual(Object.fromEntries(parse(await box().run(script)).names), {
-      mq: ['192.0.2.12'],
-      gone: [],
-    });
-  });
-
   it('reports each failed lookup', async () => {
     assert.throws(() => parseNetwork('route'), /no IPv4 address/);
-    assert.throws(() => addressOf(known('a', 'gone'), network), {
-      kind: 'failed',
-      why: 'gone does not resolve',
-    });
     const { context } = keepalivedScene({}, { network: UNREACHABLE });
     await assert.rejects(
       async () => (await askSites(context))(first(context.hosts)),

@@ -97,7 +97,6 @@ describe('the variables of unlike brokers', () => {
   it('are rejected if only the second host is wrong', () => {
     const playHosts = hostsOf({}, {}).map((host) => ({ ...host, address: 'mq.example' }));
     assert.throws(() => validate(hostsOf({}, { rabbit_admin_password: 'x ' }), { playHosts }), /whitespace/);
-    assert.throws(() => validate(hostsOf({}, { rabbit_hosts_entries: true }), { playHosts }), /IP address/);
   });
 });
 

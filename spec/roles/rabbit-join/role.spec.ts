@@ -75,7 +75,7 @@ describe('the validation of rabbit-join', () => {
     validate(three);
     validate([three[1] ?? host('b')], three);
     validate([host('a', { rabbit_hosts_entries: true })]);
-    validate([host('a', { rabbit_hosts_entries: true }, '2001:db8::1')]);
+    validate([host('a', { rabbit_hosts_entries: true }, 'mq1.example.org')]);
   });
 
   it('refuses invalid variables', () => {
@@ -96,10 +96,6 @@ describe('the validation of rabbit-join', () => {
         /begins or ends with whitespace/,
       );
     }
-    assert.throws(
-      () => validate([host('a', { rabbit_hosts_entries: true }, 'mq1.example.org')]),
-      /the IP address of every node, but a has mq1\.example\.org/,
-    );
   });
 });
 

@@ -133,7 +133,11 @@ describe('the entries of the brokers in /etc/hosts', () => {
       titlesOf(await entries(' 192.0.2.11 \t a.example a\n192.0.2.12 b # a comment')),
       /192.0.2.12 b$/,
     );
-    assertMatches(titlesOf(await entries('127.0.1.1 a.example a\n192.0.2.11 a.example a')), / a$/, / b$/);
+    assertMatches(
+      titlesOf(await entries('127.0.1.1 a.example a\n192.0.2.11 a.example a')),
+      /11 a.example a #/,
+      / b$/,
+    );
   });
 
   it('have the cluster addresses, and keep the full name of the host itself', async () => {

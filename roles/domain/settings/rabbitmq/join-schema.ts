@@ -42,14 +42,14 @@ export const vars = {
       pattern: `^${IPV4}(/([1-9]|[12][0-9]|3[01]))?$`,
       examples: ['192.0.2.0/24', '192.0.2.200'],
       description:
-        "The IPv4 subnet in which brokers and proxies reach each other. Each host's address in it is its cluster address. An address without a prefix stands for the host's subnet that contains it.",
+        "The IPv4 subnet in which brokers and proxies reach each other. Each host's address in it is its cluster address. An address without a prefix stands for the host's subnet that contains it. Default: the network in which the brokers already reach each other, or that of the virtual IP.",
     },
     rabbit_cluster_address: {
       type: 'string',
       pattern: `^${IPV4}$`,
       examples: ['192.0.2.11'],
       description:
-        "A host's IPv4 address for hosts entries, HAProxy's backends, VRRP and firewall rules. Default: its address in `rabbit_cluster_network`, or its SSH address if that variable is not set.",
+        "A host's IPv4 address for hosts entries, HAProxy's backends, VRRP and firewall rules. Default: its address in the cluster network.",
     },
     rabbit_hosts_entries: {
       type: 'boolean',
