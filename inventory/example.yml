@@ -40,9 +40,6 @@ all:
     # The hosts reach each other in this subnet, and the administrative ports listen only there.
     rabbit_cluster_network: 192.0.2.0/24
     rabbit_cluster_name: production
-    # Choose these before the first run. A feature flag cannot be disabled again, and docs/rabbitmq/queues.md explains the others.
-    rabbit_entities_feature_flags: [all]
-    ha_policy_default_queue_type: quorum
     ha_policy_delivery_limit: -1
     ha_policy_dead_letter_strategy: at-least-once
     # Needed only before RabbitMQ 4, as on Debian 12. Mirrored queues can lose messages in a network partition.

@@ -7,8 +7,6 @@ all:
     ansible_user: root
     # The values that `ts-play init --template rabbitmq` writes.
     rabbit_cluster_network: 192.0.2.0/24
-    rabbit_entities_feature_flags: [all]
-    ha_policy_default_queue_type: quorum
     ha_policy_delivery_limit: -1
     ha_policy_dead_letter_strategy: at-least-once
     # The three brokers share the memory and the disk of one machine.

@@ -49,7 +49,10 @@ describe('the shipped playbooks @ci', () => {
         .flatMap(({ roles = [], gates = [] }) => [...roles, ...gates])
         .filter((part) => part.name !== 'inventory-patch');
       assert.ok(parts.length > 0);
-      assert.equal(removedVarsOf(playbook.plays).size, Object.keys(REMOVED_VARIABLES).length);
+      assert.deepEqual(
+        Object.keys(REMOVED_VARIABLES).filter((each) => !removedVarsOf(playbook.plays).has(each)),
+        [],
+      );
       const undeclared = parts.filter(({ allow }) => !PARTIAL_CLUSTER.every((code) => allow?.includes(code)));
       assert.deepEqual(
         undeclared.map((part) => part.name),

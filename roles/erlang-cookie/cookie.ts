@@ -38,8 +38,6 @@ export interface CookieWant {
   readonly cookie: Secret;
   /** The run has made it up. Its hash is not shown, because it differs between a plan and its apply. */
   readonly isNew?: boolean;
-  /** Keeps mode and owner of an existing cookie with the right value. */
-  readonly keepAccess?: boolean;
   /** The broker that the cookie is for, if it is not in the places of a package. */
   readonly foreign?: Unpackaged | undefined;
 }
@@ -103,7 +101,7 @@ function parse({ stdout }: Reply): CookieState {
 function diff(state: CookieState, want: CookieWant): readonly Change[] {
   const changes = [...valueChange(state.sha256, want)];
   const to = state.access && privateAccess(state.access, want.foreign);
-  if (state.access !== to && !want.keepAccess) changes.push({ what: 'access', from: state.access, to });
+  if (state.access !== to) changes.push({ what: 'access', from: state.access, to });
   if (state.stopped) changes.push({ what: 'broker', from: 'stopped', to: 'started' });
   return changes;
 }

@@ -6,11 +6,7 @@ import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 
 /** Whether the first start is left to the role rabbit-join of this run. */
 export function isStartDeferred(host: HostView): boolean {
-  return (
-    host.setting(joinSettings, 'rabbit_defer_start') &&
-    host.setting(joinSettings, 'rabbit_service') === 'started' &&
-    statusOf(host, JOIN) === 'selected'
-  );
+  return host.setting(joinSettings, 'rabbit_service') === 'started' && statusOf(host, JOIN) === 'selected';
 }
 
 /** Whether the package is kept from starting the broker. Only a running broker can reject invalid lines before they are written. */

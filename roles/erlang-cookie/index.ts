@@ -9,6 +9,7 @@ import { brokerMissing } from '../domain/rabbitmq/install/installed.ts';
 import { ownUnit } from '../domain/rabbitmq/install/tarball.ts';
 import { installation, validateInstallation } from '../domain/rabbitmq/install/tasks.ts';
 import { keepsData, locationTasks } from '../domain/rabbitmq/location/index.ts';
+import { isUnused, newCluster } from '../domain/rabbitmq/rules/new-cluster.ts';
 import { ableToBoot } from '../domain/rabbitmq/tasks/able-to-boot.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { cookieSettings } from '../domain/settings/rabbitmq/cookie.ts';
@@ -58,6 +59,10 @@ export const erlangCookie = defineRole({
         locationTasks(context, context.hosts),
         replacementTasks(context),
       ]);
+      context.handOff(
+        newCluster,
+        context.playHosts.every(({ name }) => isUnused(nodes.get(name))),
+      );
       const epmd = await earlyEpmd(
         context,
         context.hosts.filter(({ name }) => missing.get(name)),
@@ -74,7 +79,7 @@ export const erlangCookie = defineRole({
           ...(installs && missing.get(name)
             ? [earlyCookie(shared), ...epmd(host), ...withoutStart(host, packages)]
             : packages),
-          cookie({ ...shared, keepAccess: vars.erlang_cookie_access === 'keep', foreign: unpackaged }),
+          cookie({ ...shared, foreign: unpackaged }),
           ...(vars.erlang_cookie_root && unpackaged?.home !== '/root'
             ? createdOnHost(host, [rootCookie(shared.cookie)], /^/)
             : []),

@@ -7,9 +7,8 @@ import {
   knownMembers,
   type Snapshot,
 } from '../domain/rabbitmq/facts/snapshot.ts';
-import { WEAK_COOKIE } from '../domain/rabbitmq/rules/weak-cookie.ts';
 import { cookieSettings } from '../domain/settings/rabbitmq/cookie.ts';
-import { candidateCookies, chooseCookie, newCookie } from './choose.ts';
+import { candidateCookies, chooseCookie } from './choose.ts';
 import { accepts, WAYS_OUT } from './cookie.ts';
 
 /**
@@ -33,8 +32,7 @@ export const reachesAllMembers: Gate = {
   name: 'a new Erlang cookie reaches all members of the cluster',
   at: ['preflight'],
   async check({ playHosts, next, query }) {
-    const [given] = playHosts.flatMap((host) => host.setting(cookieSettings, 'erlang_cookie') ?? []);
-    const wanted = given ?? (await replacement({ playHosts, query }));
+    const [wanted] = playHosts.flatMap((host) => host.setting(cookieSettings, 'erlang_cookie') ?? []);
     if (wanted === undefined) return [];
     const [cookies, nodes] = await Promise.all([query(playHosts, readCookie), query(playHosts, askBroker)]);
     const hasIt = (host: string) => cookies.get(host)?.fingerprint() === wanted.fingerprint();
@@ -64,15 +62,6 @@ export const reachesAllMembers: Gate = {
     ];
   },
 };
-
-/** A cookie like the one that the run will make up, if it was told to replace a weak one. */
-async function replacement(context: Pick<GateContext, 'playHosts' | 'query'>): Promise<Secret | undefined> {
-  const host = context.playHosts.find(
-    (each) => each.setting(cookieSettings, 'erlang_cookie_weak') === 'replace',
-  );
-  const current = host && (await chosenCookie(context, host.setting(cookieSettings, 'erlang_cookie_seed')));
-  return current && WEAK_COOKIE.test(current.reveal()) ? newCookie() : undefined;
-}
 
 /** Members that keep the old cookie, because their hosts are unreachable or not in the play. */
 function missed(

@@ -152,10 +152,7 @@ all:${addresses.size === 0 ? '' : `\n  hosts:${[...addresses].join('')}`}
     ${user === undefined ? '# ansible_user: ops' : `ansible_user: ${scalar(user)}`} # the SSH login: root, or a user with sudo
     ${network === undefined ? '# ' : ''}rabbit_cluster_network: ${network ?? '10.0.0.0/24'} # the hosts reach each other here, and the administrative ports listen only here
     ${rabbitmq === 'distribution' ? '# ' : ''}rabbit_source: { upstream: true, series: '${series}' } # the default is the distribution's package; Red Hat systems have none, so they need this line
-    rabbit_leftovers_owner: project-${randomBytes(4).toString('hex')} # marks the resources that this inventory creates; do not change it
-    # Choose the rest before the first run. docs/rabbitmq/queues.md explains the costs of the last three.${location.join('')}
-    rabbit_entities_feature_flags: [all] # a feature flag cannot be disabled again
-    ha_policy_default_queue_type: quorum # RabbitMQ 4 replicates the queues that clients declare without a type
+    rabbit_leftovers_owner: project-${randomBytes(4).toString('hex')} # marks the resources that this inventory creates; do not change it${location.join('')}
     ha_policy_delivery_limit: -1 # a requeued message is never dropped, even if it always crashes its consumer
     ha_policy_dead_letter_strategy: at-least-once # quorum queues keep a dead letter until its target has it
 `;

@@ -1,5 +1,5 @@
 import type { VarsOf, VarsSchema } from '../../lib/index.ts';
-import { replacing } from '../domain/formerly.ts';
+import { replacing } from '../domain/replacing.ts';
 
 /** The parameters that all runs of a fault-injection test share. They are also parameters of the playbook. */
 export const proofParams = {

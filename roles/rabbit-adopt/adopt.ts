@@ -1,25 +1,25 @@
 import { failedError } from '../domain/errors.ts';
 import { CHECK_USER } from '../domain/haproxy/check-user.ts';
-import { type Health, queueTitle } from '../domain/rabbitmq/facts/health.ts';
 import { isRunning, type Live } from '../domain/rabbitmq/facts/snapshot.ts';
 import { silentText } from '../domain/rabbitmq/facts/unpackaged.ts';
 import { type Cluster, clustersOf, foundingCluster, undecided } from '../domain/rabbitmq/rules/clusters.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
-import { isTooSmall } from '../domain/rabbitmq/rules/queue-members.ts';
 import { FAILOVER_FILE } from '../domain/settings/failover.ts';
+import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import { chooseAdministrator } from './administrator.ts';
 import { expressEntities } from './entities/express.ts';
 import { connectionOf, hostVars } from './hosts.ts';
 import { notesOf } from './notes.ts';
 import { backendAddresses } from './proxies/addresses.ts';
 import { proxiesOf } from './proxies/group.ts';
+import { linesOf } from './proxies/values.ts';
 import { type Adopted, few, groupOf, type Line } from './render.ts';
 import type { Seen } from './seen.ts';
 
 const UNREAD = 'its virtual hosts, users and queues, which could not be read';
 
 /**
- * The inventory with which `site.ts` leaves a cluster as it is.
+ * The inventory with which `site.ts` restarts no broker. Its notes list what that run changes.
  * @throws PlayError `failed` if there is no running cluster, or if it is not clear which one is meant
  */
 export function adopt(seen: Seen): Adopted {
@@ -46,8 +46,7 @@ export function adopt(seen: Seen): Adopted {
       groupOf('brokers', brokers, [
         ...clusterVars(live, source),
         ...failover,
-        ...keptFiles(seen, cluster),
-        ...smallQueues(seen.health.get(source)),
+        keptFiles(seen, cluster),
         ...entities.lines,
       ]),
       proxies.group,
@@ -135,38 +134,33 @@ function clusterVars(live: Live, source: string): readonly Line[] {
   ];
 }
 
-/** Without these lines, `site.ts` would return to the standard failover. */
+/** The failover and the watchdog's seconds that the cluster has. */
 function failoverOf({ installations }: Seen, host: string): readonly Line[] {
   const from = installations.get(host)?.read.find((path) => path.endsWith(`/${FAILOVER_FILE}`));
   const [script = '', ...words] = installations.get(host)?.watchdog ?? [];
+  const timers = words
+    .map((word) => word.split('='))
+    .map(([timer, seconds]) => [`rabbit_watchdog_${timer}_seconds`, seconds]);
   return [
-    ...(from === undefined ? [] : [{ name: 'rabbit_failover', value: 'fast', from }]),
-    ...(words.includes('clients') ? [{ name: 'rabbit_client_failover', value: true, from: script }] : []),
-    ...(words.includes('proxies') ? [{ name: 'rabbit_watchdog_peers', value: 'proxies', from: script }] : []),
-    ...words.flatMap((word) => {
-      const [timer, seconds] = word.split('=');
-      return seconds
-        ? { name: `rabbit_watchdog_${timer}_seconds`, value: Number(seconds), from: script }
-        : [];
-    }),
+    from === undefined
+      ? {
+          name: 'rabbit_failover',
+          value: 'standard',
+          from: 'delete this line for fast failover, with a rolling restart',
+        }
+      : { name: 'rabbit_failover', value: 'fast', from },
+    ...linesOf(Object.fromEntries(timers), joinSettings.vars, script),
   ];
 }
 
-/** Without this line, `site.ts` would empty the files that it wrote for another inventory. */
-function keptFiles({ installations }: Seen, { hosts }: Cluster): readonly Line[] {
-  const value = [...new Set(hosts.flatMap((host) => installations.get(host)?.written ?? []))];
-  const from = 'ts-play wrote them from variables that this inventory does not have';
-  return value.length === 0 ? [] : [{ name: 'rabbit_config_keep', value, from }];
-}
-
-/** Without this line, `site.ts` would add members to queues that have too few. */
-function smallQueues(health: Health | undefined): readonly Line[] {
-  const queues = health?.queues?.filter((queue) => isTooSmall(queue, health.members.length));
-  if (queues?.length === 0) return [];
-  const from = queues
-    ? `${few(queues.map(queueTitle))} should have more members; without this line, site.ts adds them, also to a node that lost its disk`
-    : 'the queues could not be listed';
-  return [{ name: 'ha_policy_members', value: 'keep', from }];
+/** Without this line, `site.ts` would replace the files, and restart the brokers. */
+function keptFiles({ installations }: Seen, { hosts }: Cluster): Line {
+  const written = hosts.flatMap((host) => installations.get(host)?.written ?? []);
+  return {
+    name: 'rabbit_config_keep',
+    value: [...new Set(['/etc/rabbitmq/rabbitmq.conf', ...written])],
+    from: 'delete this line for private ports and a disk reserve, with a rolling restart',
+  };
 }
 
 function passwordFor(user: string, exists: boolean): string {

@@ -1,6 +1,6 @@
 import { openConnectionVars, readableVars, type Value } from '../../lib/index.ts';
 import { isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { privateAccess, unpackagedText } from '../domain/rabbitmq/facts/unpackaged.ts';
+import { unpackagedText } from '../domain/rabbitmq/facts/unpackaged.ts';
 import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
 import type { Line } from './render.ts';
 import type { Seen } from './seen.ts';
@@ -42,7 +42,7 @@ function copiedLine(name: string, value: string | number | boolean): Line {
 export function hostVars(host: string, { brokers, installations, software, pins }: Seen): readonly Line[] {
   const node = brokers.get(host);
   const installation = installations.get(host);
-  const { cookieAccess, isEnabled } = installation ?? {};
+  const { isEnabled } = installation ?? {};
   const pin = pins?.get(host);
   const unpackaged = node?.foreign;
   // A plugin that is in the file but does not run would be started by site.ts.
@@ -68,9 +68,9 @@ export function hostVars(host: string, { brokers, installations, software, pins 
           },
         ]
       : []),
-    ...(cookieAccess === undefined || cookieAccess === privateAccess(cookieAccess, unpackaged)
-      ? []
-      : [{ name: 'erlang_cookie_access', value: 'keep', from: `the Erlang cookie has ${cookieAccess}` }]),
+    ...(unpackaged
+      ? [{ name: 'rabbit_watchdog', value: false, from: `the broker ${unpackagedText(unpackaged)}` }]
+      : []),
     ...(node && isRunning(node) && (unpackaged || node.unit !== 'active' || isEnabled === false)
       ? [{ name: 'rabbit_service', value: 'keep', from: serviceState(node, isEnabled) }]
       : []),

@@ -12,7 +12,7 @@ import { askInstallation } from './installation.ts';
 import { askFronts } from './proxies/facts.ts';
 import { render } from './render.ts';
 
-/** Generates an inventory that matches an existing cluster. Changes nothing itself. */
+/** Generates an inventory for an existing cluster. Changes nothing itself. */
 export const rabbitAdopt = defineRole({
   name: 'rabbit-adopt',
   ...CLUSTER_ROLE,

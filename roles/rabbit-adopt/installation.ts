@@ -1,5 +1,6 @@
 import { defineFact, type Reply, sh } from '../../lib/index.ts';
 import { fieldsOf } from '../domain/fields.ts';
+import { WEAK_COOKIE } from '../domain/rabbitmq/rules/weak-cookie.ts';
 import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
 import { printWritten, setConfigFiles, writtenIn } from '../domain/rabbitmq/scripts/config-files.ts';
 import { cookieFile } from '../domain/rabbitmq/scripts/process.ts';
@@ -16,6 +17,7 @@ export interface Installation {
   readonly addresses: readonly string[];
   /** Mode, owner and group of the broker's cookie, as in `400 rabbitmq rabbitmq`. */
   readonly cookieAccess: string | undefined;
+  readonly isCookieWeak?: true;
   /** The names of the settings in the broker's configuration files, by file. Those with Erlang terms are listed without names. */
   readonly settings: ReadonlyMap<string, readonly string[]>;
   /** The names in files with Erlang terms, by file. */
@@ -38,6 +40,7 @@ if [ -f ${WATCHDOG} ]; then echo watchdog=${WATCHDOG} "$(head -n 1 ${WATCHDOG})"
 elif [ -f ${CLIENT_WATCHDOG} ]; then echo watchdog=${CLIENT_WATCHDOG} clients; fi
 ${setConfigFiles}
 echo "cookie=$(stat -c '%a %U %G' ${cookieFile} 2>/dev/null)"
+if grep -qsE ${WEAK_COOKIE.source} ${cookieFile}; then echo weak=yes; fi
 e=$broker_prefix/etc/rabbitmq
 for f in "$e"/rabbitmq-env.conf "$e"/rabbitmq.conf "$e"/conf.d/*.conf "$e"/advanced.config "$e"/rabbitmq.config "$c" $d "$a"; do
   case $listed in *"
@@ -77,6 +80,7 @@ function parse({ stdout }: Reply): Installation {
     isEnabled: fields.get('enabled') === 'enabled',
     addresses: fields.get('addresses')?.split(' ').filter(Boolean) ?? [],
     cookieAccess: fields.get('cookie') || undefined,
+    ...(fields.has('weak') && { isCookieWeak: true }),
     settings,
     terms,
     read,

@@ -1,8 +1,8 @@
 import { withHosts } from '../domain/per-host.ts';
-import { isRunning, type Live } from '../domain/rabbitmq/facts/snapshot.ts';
+import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
 import { unpackagedText } from '../domain/rabbitmq/facts/unpackaged.ts';
 import type { Cluster } from '../domain/rabbitmq/rules/clusters.ts';
-import { chooseAdministrator } from './administrator.ts';
+import { changesOf } from './changes.ts';
 import { type Front, isProxy } from './proxies/facts.ts';
 import { type Adopted, few } from './render.ts';
 import type { Seen } from './seen.ts';
@@ -17,7 +17,7 @@ export function notesOf(
   unexpressed: { readonly entities: readonly string[]; readonly proxies: readonly string[] },
 ): Adopted['notes'] {
   return [
-    { title: 'site.ts would change this:', lines: changes(seen, cluster, live) },
+    { title: 'site.ts would change this:', lines: changesOf(seen, cluster, live) },
     { title: 'Shadowed: the broker prefers another value.', lines: shadowed(seen, cluster, live) },
     { title: 'Missing in this inventory:', lines: missing(seen, cluster) },
     {
@@ -67,18 +67,6 @@ function versionsOf(
 
 function programOf(name: string, front: Front | undefined): readonly string[] {
   return front ? [`${name} ${front.version ?? 'of an unknown version'} (${front.program})`] : [];
-}
-
-function changes({ brokers }: Seen, { hosts }: Cluster, live: Live): readonly string[] {
-  const { name, exists } = chooseAdministrator(live);
-  const stopped = hosts.filter((host) => {
-    const node = brokers.get(host);
-    return !node || !isRunning(node);
-  });
-  return [
-    ...stopped.map((host) => `${host}: the broker is started`),
-    ...(exists ? [] : [`the administrator ${name} is created`]),
-  ];
 }
 
 function shadowed({ installations, contents }: Seen, { hosts }: Cluster, live: Live): readonly string[] {

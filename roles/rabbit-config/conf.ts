@@ -1,11 +1,12 @@
-import { Secret } from '../../lib/index.ts';
+import { type GateContext, type RoleHost, Secret } from '../../lib/index.ts';
 import { rabbitValue } from '../domain/formats.ts';
 import { reserveLine } from '../domain/rabbitmq/facts/disk-space.ts';
 import { WRITTEN } from '../domain/rabbitmq/scripts/config-files.ts';
-import type { Vars } from '../domain/settings/rabbitmq/config.ts';
+import { configSettings, type Vars } from '../domain/settings/rabbitmq/config.ts';
 import { managementPorts } from '../domain/settings/rabbitmq/listeners.ts';
+import { varsOf } from '../domain/vars-of.ts';
 import { KEY } from './partition-files.ts';
-import { TLS } from './paths.ts';
+import { CONF, TLS } from './paths.ts';
 
 /** A key and its value. */
 type Row = readonly [string, string | Secret];
@@ -61,13 +62,16 @@ function hasSecrets(own: Vars): boolean {
   return Object.keys(own.rabbit_config_secret_settings).length > 0;
 }
 
-/** Whether any variable needs rabbitmq.conf. If none does, a file of others is not touched. */
+/** Whether the role writes rabbitmq.conf. */
 export function isConfManaged(own: Vars): boolean {
-  return (
-    own.rabbit_config_private_ports ||
-    settings(own, []).length > 0 ||
-    own.rabbit_config_peer_discovery !== undefined
-  );
+  return !own.rabbit_config_keep.includes(CONF);
+}
+
+/** The hosts of a gate on which the role writes rabbitmq.conf. */
+export function hostsWithConf({ next }: GateContext): readonly RoleHost<Vars>[] {
+  return next
+    .map((host) => ({ ...host, vars: varsOf<Vars>(host, configSettings) }))
+    .filter(({ vars }) => isConfManaged(vars));
 }
 
 function tls(own: Vars): readonly (readonly [string, string])[] {

@@ -1,4 +1,4 @@
-import type { Gate, HostView } from '../../lib/index.ts';
+import { formatSize, type Gate, type HostView, type StepContext } from '../../lib/index.ts';
 import {
   ABSOLUTE,
   askSpace,
@@ -9,7 +9,12 @@ import {
   settingsOf,
 } from '../domain/rabbitmq/facts/disk-space.ts';
 import { BROKER_CONFIG, mayRun } from '../domain/role-parts.ts';
+import { isGiven } from '../domain/settings/given.ts';
+import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { lineOf } from '../domain/settings/rabbitmq/partition-handling.ts';
+
+/** The bytes that publishers must still be able to write under the default reserve. */
+const HEADROOM = 1e9;
 
 /** Rejects a new disk limit that would raise an alarm at once. An unchanged limit passes, so that a full disk blocks no run. */
 export const diskLimitFits: Gate = {
@@ -19,13 +24,41 @@ export const diskLimitFits: Gate = {
     const reasons = next.map(async (host) => {
       // The absolute limit takes precedence.
       const key = [ABSOLUTE, RELATIVE].find((each) => each in settingsOf(host));
-      if (key === undefined || !mayRun(host, BROKER_CONFIG)) return [];
+      if (key === undefined || hasDefaultReserve(host) || !mayRun(host, BROKER_CONFIG)) return [];
       const space = (await query([host], askSpace)).get(host.name);
       return (space && reasonFor(host, key, space)) ?? [];
     });
     return (await Promise.all(reasons)).flat();
   },
 };
+
+/** Takes the default reserve from the variables of a broker whose disk is too small for it. A broker that has it keeps it when its disk fills up. */
+export async function fittedReserve({
+  hosts,
+  query,
+  warn,
+}: StepContext<Vars>): Promise<(host: string, own: Vars) => Vars> {
+  const asked = hosts.filter(hasDefaultReserve);
+  const spaces = await query(asked, askSpace);
+  const small = new Set<string>();
+  for (const host of asked) {
+    const [space, settings] = [spaces.get(host.name), new Map(Object.entries(settingsOf(host)))];
+    if (space === undefined || space.settings.get(RELATIVE) === settings.get(RELATIVE)) continue;
+    const needed = diskLimitOf({ ...space, settings }) + HEADROOM;
+    if (!(space.free < needed)) continue;
+    small.add(host.name);
+    warn(
+      `${host.name} gets no disk reserve, because that needs ${formatSize(needed, 1000)} of free space, and it has ${formatSize(space.free, 1000)}: enlarge the disk, or set a smaller rabbit_config_disk_reserve`,
+    );
+  }
+  return (host, own) => (small.has(host) ? { ...own, rabbit_config_disk_reserve: 0 } : own);
+}
+
+function hasDefaultReserve(host: HostView): boolean {
+  return (
+    !isGiven(host, 'rabbit_config_disk_reserve') && !lineOf(host, RELATIVE) && RELATIVE in settingsOf(host)
+  );
+}
 
 function reasonFor(host: HostView, key: string, { free, memory, settings }: Space): string | undefined {
   const value = settingsOf(host)[key] ?? '';

@@ -26,18 +26,19 @@ import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { hasFastFailover } from '../domain/settings/failover.ts';
 import { isGiven } from '../domain/settings/given.ts';
 import { configSettings, type Vars } from '../domain/settings/rabbitmq/config.ts';
-import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import { hasPrivatePorts } from '../domain/settings/rabbitmq/listeners.ts';
-import { fittedSharedSettings, sharedSettings } from '../domain/shared-settings/gate.ts';
+import { withFormerPrefix } from '../domain/settings/removed.ts';
+import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { advancedTasks, isAdvancedManaged } from './advanced.ts';
 import { keepsCertificate } from './certificates.ts';
-import { diskLimitFits } from './disk-limit.ts';
-import { emptiedFiles, isConfWritten } from './emptied.ts';
+import { isConfManaged } from './conf.ts';
+import { diskLimitFits, fittedReserve } from './disk-limit.ts';
+import { isAdvancedEmptied } from './emptied.ts';
 import { detectorTasks } from './failover/detector.ts';
-import { oneTickTime } from './failover/gate.ts';
+import { oneTickTime, recoversFromStalls } from './failover/gate.ts';
 import { failoverTasks } from './failover/tasks.ts';
 import { watchdogTasks, watchedProxies } from './failover/watchdog.ts';
-import { fittingGate, fittingHost, fittingStep } from './fitting-defaults.ts';
+import { noForeignSettings } from './foreign-settings.ts';
 import { blank, discovered, type FormationWant } from './formation.ts';
 import { initialMembersOf } from './initial-members.ts';
 import { envOrder, readEnv } from './inter-node.ts';
@@ -64,10 +65,8 @@ function startFiles(host: RoleHost<Vars>, files: PartitionFiles | undefined): re
   const { vars: own } = host;
   const hasDetector = files?.detector === 'ours' && hasFastFailover(host);
   return [
-    ...(isConfWritten(own, files) ? [CONF, INTER_NODE] : []),
-    ...(isAdvancedManaged(own) || emptiedFiles(own, files).includes(ADVANCED) || hasDetector
-      ? [ADVANCED]
-      : []),
+    ...(isConfManaged(own) ? [CONF, INTER_NODE] : []),
+    ...(isAdvancedManaged(own) || isAdvancedEmptied(own, files) || hasDetector ? [ADVANCED] : []),
     ...(hasFastFailover(host) ? [FAILOVER] : []),
   ];
 }
@@ -89,7 +88,7 @@ function withFreed(
   const all = new Map(files);
   for (const host of hosts) {
     const found = files.get(host.name);
-    if (found === undefined || !emptiedFiles(host.vars, found).includes(ADVANCED)) continue;
+    if (found === undefined || !isAdvancedEmptied(host.vars, found)) continue;
     if (detectorTasks(host, undefined).length === 0) continue;
     all.set(host.name, {
       ...found,
@@ -100,32 +99,23 @@ function withFreed(
   return all;
 }
 
-/** The facts of {@link writeConfiguration} that fitting the defaults does not read. */
-function prefetchConfiguration(context: StepContext<Vars>) {
-  const { hosts, query } = context;
-  return Promise.all([
-    query(hosts, readEnv),
-    query(hosts, readSecrecy),
-    query(hosts, askPrivatePorts),
-    query(hosts, askMade),
-    query(hosts, askProtection),
-    watchedProxies(context),
-  ]);
-}
-
 async function writeConfiguration(context: StepContext<Vars>) {
   const { hosts, playHosts, query } = context;
   // In parallel, so that all facts arrive in one round trip.
-  const [nodes, found, tls, secrecy, proxies, portsOf] = await Promise.all([
+  const [nodes, found, tls, secrecy, proxies, portsOf, withReserve] = await Promise.all([
     brokersOf(context),
     query(playHosts, askPartitionFiles),
     query(hosts, readEnv),
     query(hosts, readSecrecy),
     watchedProxies(context),
     privatePorts(context),
+    fittedReserve(context),
+    // For the tasks that follow.
+    query(hosts, askMade),
+    query(hosts, askProtection),
   ]);
   const files = withFreed(hosts, found);
-  const managed = hosts.filter(({ name, vars: own }) => isConfWritten(own, files.get(name)));
+  const managed = hosts.filter(({ vars }) => isConfManaged(vars));
   // New listeners and peer discovery need their ports before the role rabbit-join runs.
   const protection = await protectionTasks(context, brokerNeeds, managed);
   const versions = await versionsOf(context, nodes);
@@ -138,7 +128,7 @@ async function writeConfiguration(context: StepContext<Vars>) {
   return (host: RoleHost<Vars>) => {
     const { name, vars: own } = host;
     const present = files.get(name);
-    const advanced = advancedTasks(own, emptiedFiles(own, present).includes(ADVANCED));
+    const advanced = advancedTasks(own, isAdvancedEmptied(own, present));
     const first = startFiles(host, present).length > 0 ? [configFolder(host), ...advanced] : [];
     const plan = partitions.get(name) ?? {};
     const rest = [
@@ -149,7 +139,7 @@ async function writeConfiguration(context: StepContext<Vars>) {
     const type = name === actor ? newQueueType(own, present) : undefined;
     const ports = portsOf(host);
     const before = { hasInterNode: tls.get(name) ?? false, hasSecrets: secrecy.get(name) ?? false };
-    const tasks = isConfWritten(own, present)
+    const tasks = isConfManaged(own)
       ? [
           ...protection(host),
           ...first,
@@ -160,7 +150,11 @@ async function writeConfiguration(context: StepContext<Vars>) {
             [INTER_NODE, ENV],
             createdOnHost(
               host,
-              warningOfPlainProxies(host, context, configTasks(ports.vars, names, before, plan)),
+              warningOfPlainProxies(
+                host,
+                context,
+                configTasks(withReserve(name, ports.vars), names, before, plan),
+              ),
               /\.pem$/,
             ),
           ),
@@ -175,6 +169,7 @@ async function writeConfiguration(context: StepContext<Vars>) {
 export const rabbitConfig = defineRole({
   ...configSettings,
   ...CLUSTER_ROLE,
+  removedVars: withFormerPrefix('broker_', configSettings),
   description:
     'Configures brokers: rabbitmq.conf, TLS for clients and between nodes, cluster formation by peer discovery.',
   validate,
@@ -184,29 +179,27 @@ export const rabbitConfig = defineRole({
     ...oneCluster,
     reachesPrivatePorts,
     sharedSettings,
-    ...[
-      ownFiles,
-      readByBroker,
-      possibleConfig,
-      reachedByProxies,
-      oneTickTime,
-      keepsCertificate,
-      diskLimitFits,
-      fittedSharedSettings,
-    ].map(fittingGate),
+    ownFiles,
+    readByBroker,
+    noForeignSettings,
+    possibleConfig,
+    reachedByProxies,
+    oneTickTime,
+    recoversFromStalls,
+    keepsCertificate,
+    diskLimitFits,
   ],
   steps: [
     // Before the files are written: a broker that starts later reads them anyway and needs no restart.
     step('clear empty brokers for peer discovery', formationStep(blank)),
-    step('write the configuration', fittingStep(writeConfiguration, prefetchConfiguration)),
+    step('write the configuration', writeConfiguration),
     ...restartSteps<Vars>(async (host, context) => {
-      const [fitted, found, ports] = await Promise.all([
-        fittingHost(host, context),
+      const [found, ports] = await Promise.all([
         context.query([host], askPartitionFiles),
         context.query([host].filter(hasPrivatePorts), askPrivatePorts),
       ]);
-      const files = startFiles(fitted, found.get(host.name));
-      const isMisplaced = hasPrivatePorts(fitted) && !!ports.get(host.name)?.misplaced.length;
+      const files = startFiles(host, found.get(host.name));
+      const isMisplaced = hasPrivatePorts(host) && !!ports.get(host.name)?.misplaced.length;
       const times = isMisplaced ? (await context.query([host], timesOf(files))).get(host.name) : undefined;
       const sockets = times && { misplacedSince: times.started };
       return files.length > 0 ? { what: 'configuration', files, ...sockets } : undefined;
@@ -223,34 +216,31 @@ export const rabbitPartitions = defineRole({
   name: 'rabbit-partitions',
   description: 'Sets how brokers handle network partitions, depending on their number.',
   steps: [
-    step(
-      'set the partition handling',
-      fittingStep(async (context) => {
-        const { playHosts, query } = context;
-        const [nodes, files, proxies] = await Promise.all([
-          brokersOf(context),
-          query(playHosts, askPartitionFiles),
-          watchedProxies(context),
-        ]);
-        const partitions = decide(context, nodes, files);
-        // The default of rabbit_failover also depends on the number of brokers. Turning it off needs no restart.
-        const slowed = context.hosts.filter(
-          (host) => !isGiven(host, joinSettings, 'rabbit_failover') && !hasFastFailover(host),
-        );
-        const failover = failoverTasks({ ...context, hosts: slowed }, nodes, files);
-        return (host) => {
-          const plan = partitions.get(host.name) ?? {};
-          const members = initialMembersOf(host, playHosts, files.get(host.name));
-          const watchdog = watchdogTasks(host, files.get(host.name), plan.pauses, proxies, members);
-          return [
-            ...partitionFiles(plan),
-            ...partitionsRunning(plan),
-            ...watchdog,
-            ...(failover.get(host.name) ?? []),
-          ];
-        };
-      }),
-    ),
+    step('set the partition handling', async (context) => {
+      const { playHosts, query } = context;
+      const [nodes, files, proxies] = await Promise.all([
+        brokersOf(context),
+        query(playHosts, askPartitionFiles),
+        watchedProxies(context),
+      ]);
+      const partitions = decide(context, nodes, files);
+      // The default of rabbit_failover also depends on the number of brokers. Turning it off needs no restart.
+      const slowed = context.hosts.filter(
+        (host) => !isGiven(host, 'rabbit_failover') && !hasFastFailover(host),
+      );
+      const failover = failoverTasks({ ...context, hosts: slowed }, nodes, files);
+      return (host) => {
+        const plan = partitions.get(host.name) ?? {};
+        const members = initialMembersOf(host, playHosts, files.get(host.name));
+        const watchdog = watchdogTasks(host, files.get(host.name), plan.pauses, proxies, members);
+        return [
+          ...partitionFiles(plan),
+          ...partitionsRunning(plan),
+          ...watchdog,
+          ...(failover.get(host.name) ?? []),
+        ];
+      };
+    }),
   ],
 });
 

@@ -27,7 +27,8 @@ export const ownFiles = onlyOwnFiles({
     };
   },
   keep(path) {
-    if (path === CONF) return 'to keep its settings, copy them to rabbit_config_settings';
+    if (path === CONF)
+      return 'to keep its settings, copy them to rabbit_config_settings; to leave the file alone, list it in rabbit_config_keep';
     return path === ADVANCED ? 'to keep its settings, copy them to rabbit_config_advanced' : undefined;
   },
   hidden: (path, text) => (path === ADVANCED ? withoutStrings(text) : withoutPasswords(text)),

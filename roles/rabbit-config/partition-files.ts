@@ -36,8 +36,6 @@ export interface PartitionFiles {
   readonly detector?: 'ours' | 'set' | 'unset';
   /** The file that it reads instead of our rabbitmq-env.conf. */
   readonly env?: string;
-  /** The environment file, if its arguments for Erlang set a tick time. */
-  readonly envWithTickTime?: string;
   /** The words in the first line of the watchdog's script, if it exists. */
   readonly watchdog?: readonly string[];
   /** The scripts of the releases before 0.3.0 exist. */
@@ -82,7 +80,6 @@ if [ -f ${CLIENT_WATCHDOG} ]; then echo client-watchdog; fi
 ${printWritten(sh`"$c" "$a"`)}
 if grep -qs '^default_queue_type' "$c"; then echo queue-type; fi
 sed -nE 's/.*quorum_cluster_size ([0-9]+).* # ts-play.*/members=\1/p' ${ENV} 2>/dev/null
-if grep -qs ${`^[^#]*${TICK_KEY}`} "$e"; then echo "env-tick=$e"; fi
 # shellcheck disable=SC2086
 if grep -hsE '^[^#%]*(quorum_queue[.]initial|quorum)_cluster_size' "$c" $d "$a" "$e" | grep -qv ' # ts-play'; then echo own-members; fi
 if [ -f "$a" ]; then
@@ -105,7 +102,6 @@ function parse({ stdout }: Reply): PartitionFiles {
   const after = (word: string) =>
     lines.find((line) => line.startsWith(`${word}=`))?.slice(word.length + 1) || undefined;
   const [main, advanced, env] = [after('main'), after('advanced'), after('env')];
-  const envWithTickTime = after('env-tick');
   const watchdog = after('watchdog')?.split(' ');
   const written = writtenIn(stdout);
   // The tick time in a rabbitmq.conf of ts-play is that of the variables, or goes with them.
@@ -123,7 +119,6 @@ function parse({ stdout }: Reply): PartitionFiles {
     ...(tickTimes.length === 0 ? {} : { tickTimes }),
     ...(detector === undefined ? {} : { detector }),
     ...(watchdog && { watchdog }),
-    ...(envWithTickTime && { envWithTickTime }),
     ...(lines.includes('rejoin=yes') ? { hasRejoin: true as const } : {}),
     ...(lines.includes('client-watchdog') ? { hasClientWatchdog: true } : {}),
     ...(env === undefined ? {} : { env }),

@@ -2,7 +2,6 @@ import type { StepContext } from '../../lib/index.ts';
 import { knownMembers, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { clustersOf, foundingCluster } from '../domain/rabbitmq/rules/clusters.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
-import { hasClientFailover } from '../domain/settings/failover.ts';
 import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { partitionHandlingOf } from '../domain/settings/rabbitmq/partition-handling.ts';
 import { isWatchdogAllowed } from '../domain/settings/watchdog.ts';
@@ -11,7 +10,7 @@ import { adviceOf } from './partition-advice.ts';
 import type { PartitionFiles } from './partition-files.ts';
 import { type PartitionPlan, type PartitionView, plans, withOutcome } from './partitions.ts';
 
-type Context = Pick<StepContext<Vars>, 'hosts' | 'playHosts' | 'warn' | 'report'>;
+type Context = Pick<StepContext<Vars>, 'hosts' | 'playHosts' | 'warn'>;
 
 /** All known brokers, also those that don't answer now: they must not change the configuration of the others. */
 export function namesOf(nodes: ReadonlyMap<string, Snapshot>): readonly string[] {
@@ -31,9 +30,9 @@ function sizeAfterRun(
   return new Set([...members, ...hosts.flatMap(({ name }) => nodes.get(name)?.node ?? [])]).size;
 }
 
-/** Plans the partition handling of each host, and emits warnings and notes about it. */
+/** Plans the partition handling of each host, and emits warnings about it. */
 export function decide(
-  { hosts, playHosts, warn, report }: Context,
+  { hosts, playHosts, warn }: Context,
   nodes: ReadonlyMap<string, Snapshot>,
   files: ReadonlyMap<string, PartitionFiles>,
   versions?: ReadonlyMap<string, string>,
@@ -43,34 +42,23 @@ export function decide(
     const { name } = host;
     const live = nodes.get(name)?.live;
     if (isKhepriOnly(live?.version ?? versions?.get(name))) return [];
-    const runsWith = (live?.running && live.partitionHandling) || undefined;
     return [
       {
         name,
         own: own.get(name),
         configured: partitionHandlingOf(host)?.value,
         configFiles: files.get(name),
-        runsWith,
       },
     ];
   });
   const count = sizeAfterRun({ hosts, playHosts }, nodes);
   const decided = plans(views, count);
-  const { warnings, notes } = adviceOf(views, decided, count);
-  for (const text of warnings) warn(text);
-  if (notes.length > 0) {
-    const title = 'partition handling was not changed';
-    report({ title, text: notes.join('\n'), data: notes });
-  }
+  for (const text of adviceOf(views, decided)) warn(text);
   const outcomes = new Map(views.map((view) => [view.name, withOutcome(view, decided.get(view.name) ?? {})]));
   for (const host of hosts) {
     const { name } = host;
     const env = files.get(name)?.env;
-    if (
-      env !== undefined &&
-      isWatchdogAllowed(host) &&
-      (outcomes.get(name)?.pauses || hasClientFailover(host))
-    )
+    if (env !== undefined && isWatchdogAllowed(host))
       warn(
         `${name} reads ${env}, which ts-play does not edit: its watchdog ends with each restart, so run this again after a restart`,
       );

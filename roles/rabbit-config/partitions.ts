@@ -1,7 +1,6 @@
 import type { Vars } from '../domain/settings/rabbitmq/config.ts';
-import { isConfWritten } from './emptied.ts';
 import type { PartitionFiles } from './partition-files.ts';
-import { CONF } from './paths.ts';
+import { ADVANCED } from './paths.ts';
 
 /** The values that we set on a running broker and in our drop-in file. */
 export type Handling = 'ignore' | 'pause_minority' | 'autoheal';
@@ -18,8 +17,6 @@ export interface PartitionView {
   readonly configured: string | undefined;
   /** Undefined for a host that doesn't answer. */
   readonly configFiles: PartitionFiles | undefined;
-  /** The value in the running broker; undefined for a stopped one. */
-  readonly runsWith: string | undefined;
 }
 
 /** The changes on one host. A missing property means no change. */
@@ -34,40 +31,25 @@ export interface PartitionPlan {
   readonly pauses?: boolean;
 }
 
-/** A value that somebody set explicitly, and where. */
-export interface ExplicitValue {
-  readonly host: string;
-  readonly value: string;
-  readonly where: string;
-}
-
-export const INVENTORY = 'the inventory';
-
 /**
- * Plans the partition handling of each broker in a cluster. An explicit value is kept. Brokers without one get the value
- * of their peers. If no broker has one, three or more brokers get `pause_minority`.
+ * Plans the partition handling of each broker in a cluster. Brokers without a value in the inventory get that of their peers.
+ * If no broker has one, three or more brokers get `pause_minority`.
  * @param count all brokers of the cluster, including those that are not part of this run
  */
 export function plans(views: readonly PartitionView[], count: number): ReadonlyMap<string, PartitionPlan> {
-  const explicitByHost = new Map(views.map((view) => [view.name, explicitValue(view)]));
-  const values = [...new Set([...explicitByHost.values()].flatMap((explicit) => explicit?.value ?? []))];
-  return new Map(views.map((view) => [view.name, plan(view, explicitByHost.get(view.name), values, count)]));
+  const values = [...new Set(views.flatMap((view) => explicitValue(view) ?? []))];
+  return new Map(views.map((view) => [view.name, plan(view, values, count)]));
 }
 
-function plan(
-  { own, configFiles }: PartitionView,
-  explicit: ExplicitValue | undefined,
-  values: readonly string[],
-  count: number,
-): PartitionPlan {
+function plan(view: PartitionView, values: readonly string[], count: number): PartitionPlan {
+  const { own, configFiles } = view;
   if (own === undefined || own.rabbit_config_partition_handling === 'keep') return {};
   const hasOurs = configFiles?.ours !== undefined;
   const removal: PartitionPlan = hasOurs ? { dropIn: 'absent' } : {};
+  const explicit = explicitValue(view);
   if (explicit !== undefined) {
-    const running = handling(explicit.value);
-    // An operator's own file takes effect at the next restart. If our drop-in file overrode it until now, it applies at
-    // once.
-    return running && (explicit.where === INVENTORY || hasOurs) ? { ...removal, running } : removal;
+    const running = handling(explicit);
+    return running ? { ...removal, running } : removal;
   }
   if (values.length > 1) return {};
   const wanted = handling(values[0] ?? (count >= MIN_FOR_PAUSE ? 'pause_minority' : 'ignore'));
@@ -80,30 +62,14 @@ function plan(
 /** Adds `pauses` to the plan of a broker. */
 export function withOutcome(view: PartitionView, planned: PartitionPlan): PartitionPlan {
   if (view.own === undefined || view.own.rabbit_config_partition_handling === 'keep') return planned;
-  const value = planned.running ?? explicitValue(view)?.value ?? view.configFiles?.ours;
+  const value = planned.running ?? explicitValue(view) ?? view.configFiles?.ours;
   return { ...planned, pauses: value === 'pause_minority' };
 }
 
-/** The explicit value for a broker: from the inventory, from a file that is not ours, or set in the running broker. */
-export function explicitValue({
-  name,
-  own,
-  configured,
-  configFiles,
-  runsWith,
-}: PartitionView): ExplicitValue | undefined {
-  if (configured !== undefined) return { host: name, value: configured, where: INVENTORY };
-  const files = configFiles?.files ?? [];
-  const last = files.filter(({ path }) => path !== CONF || !isRewritten(own, configFiles)).at(-1);
-  if (last !== undefined) return { host: name, value: last.value, where: last.path };
-  const explained = [configFiles?.ours, 'ignore', ...files.map(({ value }) => value)];
-  if (runsWith === undefined || explained.includes(runsWith)) return undefined;
-  return { host: name, value: runsWith, where: 'the running broker' };
-}
-
-/** Whether the role replaces rabbitmq.conf, and with it the values that were there before. */
-export function isRewritten(own: Vars | undefined, files: PartitionFiles | undefined): boolean {
-  return own !== undefined && isConfWritten(own, files);
+/** The inventory's value for a broker, which may be in `rabbit_config_advanced`. The files of others do not count. */
+export function explicitValue({ configured, configFiles }: PartitionView): string | undefined {
+  if (configured !== undefined || !configFiles?.written?.includes(ADVANCED)) return configured;
+  return configFiles.files.find(({ path }) => path === ADVANCED)?.value;
 }
 
 function handling(value: string): Handling | undefined {

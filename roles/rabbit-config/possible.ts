@@ -1,4 +1,4 @@
-import type { StepContext } from '../../lib/index.ts';
+import type { Gate, StepContext } from '../../lib/index.ts';
 import { failedError } from '../domain/errors.ts';
 import { tooOldForPrivatePorts } from '../domain/host-names/private-ports.ts';
 import { byHost, withHosts } from '../domain/per-host.ts';
@@ -10,17 +10,15 @@ import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import { hasPrivatePorts } from '../domain/settings/rabbitmq/listeners.ts';
 import { plainVersion } from '../domain/versions.ts';
-import { hostsWithConf } from './emptied.ts';
-import type { PrefetchingGate } from './fitting-defaults.ts';
+import { hostsWithConf } from './conf.ts';
 import { readEnv, refuseMixture } from './inter-node.ts';
 
 /** The running brokers can get the configuration in the variables. */
-export const possibleConfig: PrefetchingGate = {
+export const possibleConfig: Gate = {
   name: 'the brokers support the configuration',
   at: ['preflight'],
-  prefetch: ({ next, query }) => query(next, readEnv),
   async check(context) {
-    const managed = await hostsWithConf(context);
+    const managed = hostsWithConf(context);
     if (managed.length === 0) return [];
     const [nodes, tls, tooOld] = await Promise.all([
       brokersOf(context),
@@ -79,11 +77,9 @@ export function refuseOld(host: string, own: Vars, version: string | null | unde
   });
 }
 
-/** The installed versions of the stopped brokers with `rabbit_defer_start`, by host. */
+/** The installed versions of the stopped brokers, by host. */
 export function versionsOf({ hosts, query }: StepContext<Vars>, nodes: ReadonlyMap<string, Snapshot>) {
-  const stopped = hosts.filter(
-    (host) => !nodes.get(host.name)?.live && host.setting(joinSettings, 'rabbit_defer_start'),
-  );
+  const stopped = hosts.filter((host) => !nodes.get(host.name)?.live);
   return byHost(stopped, async (host) => {
     const [name = ''] = host.setting(joinSettings, 'rabbit_packages');
     const broker = (await query([host], askInstalled(name))).get(host.name)?.broker;

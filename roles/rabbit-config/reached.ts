@@ -1,4 +1,4 @@
-import type { GateContext, HostView } from '../../lib/index.ts';
+import type { Gate, GateContext, HostView } from '../../lib/index.ts';
 import { askDeployedHaproxy } from '../domain/haproxy/facts/deployed.ts';
 import { askSections, type Section } from '../domain/haproxy/facts/sections.ts';
 import { serverName } from '../domain/haproxy/names.ts';
@@ -9,8 +9,7 @@ import { askListeners, type Running, wantedListeners } from '../domain/routes/li
 import { haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
 import { configSettings } from '../domain/settings/rabbitmq/config.ts';
 import { pluginListeners, portOf } from '../domain/settings/rabbitmq/listeners.ts';
-import { hostsWithConf } from './emptied.ts';
-import type { PrefetchingGate } from './fitting-defaults.ts';
+import { hostsWithConf } from './conf.ts';
 
 /** Nothing has changed before the preflight, so an earlier answer is still right. */
 const askCurrent = { ...askListeners, fresh: false };
@@ -19,16 +18,11 @@ const proxiesIn = (context: GateContext, host: HostView) =>
   proxiesBefore(context, host.setting(configSettings, 'rabbit_config_proxy_group'), host.name);
 
 /** Refuses new listeners that the proxies would not follow. */
-export const reachedByProxies: PrefetchingGate = {
+export const reachedByProxies: Gate = {
   name: 'the proxies reach the brokers with their new settings',
   at: ['preflight'],
-  prefetch(context) {
-    const behind = context.next.filter((host) => proxiesIn(context, host).length > 0);
-    const proxies = behind.slice(0, 1).flatMap((host) => proxiesIn(context, host));
-    return Promise.all([context.query(behind, askCurrent), context.query(proxies, askSections)]);
-  },
   async check(context) {
-    const written = await hostsWithConf(context);
+    const written = hostsWithConf(context);
     const proxiesOf = (host: HostView) => proxiesIn(context, host);
     const behind = written.filter((host) => proxiesOf(host).length > 0);
     const proxies = new Map(behind.flatMap(proxiesOf).map((proxy) => [proxy.name, proxy]));

@@ -24,10 +24,12 @@ export const readByBroker: Gate = {
   },
 };
 
+const KEEP = `replace the variables rabbit_config_* with rabbit_config_keep: [${CONF}]`;
+
 function unread(own: Vars, { main, advanced }: PartitionFiles): readonly string[] {
   if (main === OLD_CONF)
     return [
-      `its broker reads ${OLD_CONF}, which has the old format, and so neither ${CONF} nor ${ADVANCED}. To keep the settings, copy this file to the controller and set rabbit_config_advanced_file to its path there. Then delete it on the host, and run this again. Or remove the variables rabbit_config_*`,
+      `its broker reads ${OLD_CONF}, which has the old format, and so neither ${CONF} nor ${ADVANCED}. To keep the settings, copy this file to the controller and set rabbit_config_advanced_file to its path there. Then delete it on the host, and run this again. Or ${KEEP}`,
     ];
   return [
     ...(main !== undefined && isConfManaged(own) ? [elsewhere('CONFIG_FILE', main, CONF)] : []),
@@ -40,6 +42,6 @@ function unread(own: Vars, { main, advanced }: PartitionFiles): readonly string[
 function elsewhere(setting: string, found: string, ours: string): string {
   // A tarball has an etc of its own.
   if (found.indexOf(FOLDER) > 0)
-    return `its broker reads ${found}, and ts-play writes only ${ours}: remove the variables rabbit_config_* and change that file yourself`;
-  return `its broker reads ${found}, because of RABBITMQ_${setting} in rabbitmq-env.conf or in the unit. ts-play writes only ${ours}: remove RABBITMQ_${setting}, or remove the variables rabbit_config_* and change ${found} yourself`;
+    return `its broker reads ${found}, and ts-play writes only ${ours}: ${KEEP}, and change that file yourself`;
+  return `its broker reads ${found}, because of RABBITMQ_${setting} in rabbitmq-env.conf or in the unit. ts-play writes only ${ours}: remove RABBITMQ_${setting}, or ${KEEP}, and change ${found} yourself`;
 }

@@ -6,14 +6,15 @@ import { refuseMixedFailover } from '../domain/settings/failover.ts';
 import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { advancedConfig } from './advanced.ts';
 import { validateCertificates } from './certificates.ts';
-import { settings } from './conf.ts';
+import { isConfManaged, settings } from './conf.ts';
+import { CONF } from './paths.ts';
 
 /** Checks the variables for contradictions, before any host is contacted. @throws Error */
 export function validate(
   hosts: readonly RoleHost<Vars>[],
   { designOnly = false, playHosts = [], group = () => [], warn = () => {} }: Partial<ValidateContext> = {},
 ): void {
-  const checks = [validateAdvanced, validateTls, validateListeners, validateSettings];
+  const checks = [validateAdvanced, validateTls, validateListeners, validateSettings, validateKept];
   validateAll([
     ...hosts.flatMap(({ vars }) => checks.map((check) => () => check(vars, designOnly))),
     // The linter may run where the files are missing.
@@ -21,6 +22,15 @@ export function validate(
     ...hosts.map((host) => () => validateListenerTable(brokerListeners(host, { group }))),
     () => refuseMixedFailover(playHosts),
   ]);
+}
+
+function validateKept(own: Vars): void {
+  if (isConfManaged(own)) return;
+  const [key] = settings(own, []).map(([each]) => each);
+  if (key !== undefined)
+    throw new Error(
+      `the inventory sets ${key} for ${CONF}, which rabbit_config_keep lists: copy the file's settings to rabbit_config_settings, and move its path to rabbit_config_adopt for one run`,
+    );
 }
 
 function validateAdvanced(own: Vars, designOnly: boolean): void {

@@ -25,9 +25,11 @@ import { takenByJoin } from '../domain/rabbitmq/entities/taken-by-join.ts';
 import { hasLogin } from '../domain/rabbitmq/entities/user.ts';
 import type { Entities } from '../domain/rabbitmq/facts/entities.ts';
 import { completeCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
+import { newCluster } from '../domain/rabbitmq/rules/new-cluster.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { entitiesSettings, type Vars } from '../domain/settings/rabbitmq/entities.ts';
+import { withFormerPrefix } from '../domain/settings/removed.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { lintQueues, lintUsers } from './lint.ts';
 import { undeclaredPolicies, withMirroring } from './mirroring.ts';
@@ -41,6 +43,7 @@ import { administrators, hasEntities, wantedEntities, wantedVhosts } from './wan
 export const rabbitEntities = defineRole({
   ...entitiesSettings,
   ...CLUSTER_ROLE,
+  removedVars: withFormerPrefix('rabbitmq_', entitiesSettings),
   description:
     'Manages virtual hosts, users, permissions, limits, parameters, exchanges, queues, bindings, plugins, feature flags.',
   validate,
@@ -69,6 +72,8 @@ export const rabbitVhosts = defineRole({
 
 /** @param wanted the entities in the variables of a host */
 function entitiesStep(name: string, wanted: typeof wantedEntities): Step<Vars> {
+  const isNew = async (context: StepContext<Vars>) =>
+    wanted === wantedEntities && (await context.received(newCluster, () => false));
   const setEntities: ClusterBody<Vars> = async (cluster, context) => {
     const { host, live } = cluster;
     const { query, check, warn } = context;
@@ -78,7 +83,13 @@ function entitiesStep(name: string, wanted: typeof wantedEntities): Step<Vars> {
     const mirrored = await withMirroring(context, host, live);
     const own = wanted === wantedEntities ? withInheritedKeys(context, cluster, mirrored) : mirrored;
     const users = [...own.rabbit_entities_users, ...checkUsersOf(host, context)];
-    const entities = wanted({ ...own, rabbit_entities_users: users }, isTaken);
+    const flags = own.rabbit_entities_feature_flags;
+    // A flag can't be disabled again, so a cluster in use gets only those that the inventory names.
+    const stable = (await isNew(context)) && !flags.includes('all') ? ['all'] : [];
+    const entities = wanted(
+      { ...own, rabbit_entities_users: users, rabbit_entities_feature_flags: [...flags, ...stable] },
+      isTaken,
+    );
     if (entities.length === 0) return;
     const held = askEntities(entities);
     const state = live?.running ? (await query([host], held)).get(host.name) : undefined;
@@ -107,8 +118,10 @@ function entitiesStep(name: string, wanted: typeof wantedEntities): Step<Vars> {
     ];
   };
   return clusterStep(name, setEntities, {
-    among: (context) =>
-      context.hosts.filter((host) => hasEntities(host.vars) || checkUsersOf(host, context).length > 0),
+    among: async (context) =>
+      (await isNew(context))
+        ? context.hosts
+        : context.hosts.filter((host) => hasEntities(host.vars) || checkUsersOf(host, context).length > 0),
     ifNoneRuns: firstHostOr(
       "no member of the cluster runs: check mode can't predict changes of its entities",
     ),

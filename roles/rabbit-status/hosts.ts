@@ -12,7 +12,7 @@ export function cookies(hosts: ReadonlyMap<string, BrokerHost>): readonly Proble
     )
     .map(([host, { cookieAccess = '', foreign: unpackaged }]) => ({
       text: `the Erlang cookie of ${host} is ${cookieAccess}, not ${privateAccess(cookieAccess, unpackaged)}`,
-      next: `${next} -e erlang_cookie_access=private`,
+      next,
     }));
   const hashes = new Set([...hosts.values()].map(({ cookieHash }) => cookieHash));
   const text = `the brokers have ${hashes.size} different Erlang cookies`;

@@ -6,6 +6,7 @@ import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import { underwayOn } from '../domain/migration/progress/unfinished.ts';
 import { askDeadLetters } from '../domain/rabbitmq/dead-letters/topology.ts';
 import { askChecklist } from '../domain/rabbitmq/facts/checklist.ts';
+import { askFileSettings } from '../domain/rabbitmq/facts/foreign-settings.ts';
 import { askHealthAnswer } from '../domain/rabbitmq/facts/health.ts';
 import { askPeers } from '../domain/rabbitmq/facts/peers.ts';
 import { askPrivatePorts } from '../domain/rabbitmq/facts/private-ports.ts';
@@ -22,6 +23,7 @@ import { statesFrom } from '../domain/rabbitmq/states/read.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { hasFastFailover } from '../domain/settings/failover.ts';
 import { policySettings } from '../domain/settings/rabbitmq/policy.ts';
+import { withFormerPrefix } from '../domain/settings/removed.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import { verdict } from '../domain/verdict.ts';
 import { askAdmission } from './admission.ts';
@@ -29,6 +31,7 @@ import { askUnready } from './boot.ts';
 import { clientsOf } from './clients.ts';
 import { connectionFaults } from './connections.ts';
 import { askDetails } from './details.ts';
+import { foreignSettingProblems } from './foreign-settings.ts';
 import { networkdNotes, vrrpOf } from './keepalived.ts';
 import { askOutOfService, drainedHosts, withUnreachable } from './out-of-service.ts';
 import { pathsOf } from './paths.ts';
@@ -50,6 +53,7 @@ import { askWatchdog, watchdogFindings } from './watchdog.ts';
 export const rabbitStatus = defineRole({
   name: 'rabbit-status',
   ...CLUSTER_ROLE,
+  removedVars: withFormerPrefix('status_', { prefix: 'rabbit_status_', vars }),
   description: 'Shows the cluster on one screen: nodes, alarms, queues, proxies, virtual IPs.',
   prefix: 'rabbit_status_',
   vars,
@@ -62,15 +66,17 @@ export const rabbitStatus = defineRole({
         own?.rabbit_status_clients === undefined
           ? [...playHosts, ...proxies]
           : context.group(own.rabbit_status_clients);
-      const [unready, updates, outOfService, addressed, networkd, privatePorts, vrrp] = await Promise.all([
-        query(playHosts, askUnready),
-        query([...playHosts, ...proxies], askUpdates),
-        query([...playHosts, ...proxies], askOutOfService),
-        clusterAddresses(context, [...playHosts, ...proxies], 'ssh'),
-        networkdNotes(context, proxies),
-        query(playHosts, askPrivatePorts),
-        vrrpOf(context, proxies),
-      ]);
+      const [unready, updates, outOfService, addressed, networkd, privatePorts, vrrp, fileSettings] =
+        await Promise.all([
+          query(playHosts, askUnready),
+          query([...playHosts, ...proxies], askUpdates),
+          query([...playHosts, ...proxies], askOutOfService),
+          clusterAddresses(context, [...playHosts, ...proxies], 'ssh'),
+          networkdNotes(context, proxies),
+          query(playHosts, askPrivatePorts),
+          vrrpOf(context, proxies),
+          query(playHosts, askFileSettings),
+        ]);
       const isInService = ({ name }: HostView) => !drainedHosts(outOfService).includes(name);
       const ready = playHosts.filter(({ name }) => !unready.get(name));
       const greetings = pathsOf(context, proxies.map(addressed).filter(isInService), clients);
@@ -133,6 +139,7 @@ export const rabbitStatus = defineRole({
         networkd,
         vrrp,
         privatePorts,
+        foreignSettings: foreignSettingProblems(playHosts, fileSettings),
         disks: stoppedDisks,
         queryErrors: new Map(
           [...retried].flatMap(([host, answer]) => (answer.state === 'failed' ? [[host, answer.why]] : [])),

@@ -14,6 +14,7 @@ import type { Brokers } from '../domain/rabbitmq/states/state.ts';
 import type { Vars as PolicyVars } from '../domain/settings/rabbitmq/policy.ts';
 import type { Admission } from './admission.ts';
 import type { Unready } from './boot.ts';
+import type { Problem } from './causes.ts';
 import type { Details } from './details.ts';
 import type { Paths } from './paths.ts';
 import type { BrokerHost } from './questions.ts';
@@ -70,6 +71,7 @@ export interface Seen {
   /** Only while no broker runs. */
   readonly disks?: ReadonlyMap<string, Evidence>;
   /** Notes about what the cluster has and the inventory does not list. */
+  readonly foreignSettings?: readonly Problem[];
   readonly unlisted?: readonly string[];
   /** The policies of the inventory that site.ts has created and that are gone. */
   readonly deletedPolicies?: readonly Named[];

@@ -35,7 +35,6 @@ import { unlikeBrokers } from './unlike.ts';
 import { deletedPolicyProblems } from './unlisted.ts';
 import { updateNotes } from './updates.ts';
 import { waitingProblems } from './waiting.ts';
-import { FAILOVER_NOTE } from './watchdog.ts';
 
 /** The status of the cluster as plain data. */
 export interface Status {
@@ -160,6 +159,7 @@ export function statusOf(seen: Seen): Status {
     ...clients.wrong,
     ...lossProblems(losses, seen),
     ...(seen.watchdogs?.problems ?? []),
+    ...(seen.foreignSettings ?? []),
   ];
   return {
     cluster: view?.clusterName ?? null,
@@ -205,9 +205,6 @@ export function statusOf(seen: Seen): Status {
       ...overlaps(seen.policies, queues, view?.version ?? NEWEST_KNOWN),
       ...(disabledFlags.length > 0 ? [`feature flags not enabled: ${few(disabledFlags)}`] : []),
       ...partitionRisks(seen, queues),
-      ...(nodeCount > 1 && (seen.isFast || view?.store === 'khepri') && seen.watchdogs?.lacksClientFailover
-        ? [FAILOVER_NOTE]
-        : []),
       ...(seen.watchdogs?.notes ?? []),
       ...(seen.proxyChecks ?? []),
       ...waitingNotes(seen.details),

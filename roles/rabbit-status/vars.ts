@@ -1,22 +1,19 @@
 import type { VarsSchema } from '../../lib/index.ts';
-import { formerly } from '../domain/formerly.ts';
 
 export const vars = {
   type: 'object',
   additionalProperties: false,
   properties: {
-    ...formerly('status_', 'rabbit_status_', {
-      rabbit_status_proxies: {
-        type: 'string',
-        default: 'proxies',
-        description: 'The inventory group of the proxies.',
-      },
-      rabbit_status_queue_limits: {
-        type: 'boolean',
-        default: false,
-        description: 'Also list queues without a length or size limit, which can fill the disk.',
-      },
-    }),
+    rabbit_status_proxies: {
+      type: 'string',
+      default: 'proxies',
+      description: 'The inventory group of the proxies.',
+    },
+    rabbit_status_queue_limits: {
+      type: 'boolean',
+      default: false,
+      description: 'Also list queues without a length or size limit, which can fill the disk.',
+    },
     rabbit_status_clients: {
       type: 'string',
       description:

@@ -1,17 +1,23 @@
 import type { HostView } from '../../lib/index.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
-import { hasClientFailover } from '../domain/settings/failover.ts';
 import { isWatchdogAllowed, type WatchdogOptions } from '../domain/settings/watchdog.ts';
 import type { Problem } from './causes.ts';
 
 /** `rejoin` and `clients` are the watchdogs of the releases before 0.3.0. */
 type Name = 'watchdog' | 'rejoin' | 'clients';
 
+/** The watchdog of an earlier release may lack the jobs for clients, or watch all addresses. */
+interface RunningOptions extends Partial<Omit<WatchdogOptions, 'peers'>> {
+  readonly peers: 'all' | readonly string[];
+  readonly clients?: boolean;
+  readonly version?: string;
+}
+
 /** What a broker reports about its watchdog. */
 export interface Watchdog {
   readonly scripts: readonly Name[];
   readonly processes: readonly Name[];
-  readonly options: (WatchdogOptions & { readonly version?: string }) | null;
+  readonly options: RunningOptions | null;
   /** The reason for each broken job. */
   readonly broken: readonly string[];
   /** Its actions and errors, newest first. The time is in seconds since 1970. */
@@ -23,8 +29,6 @@ export interface WatchdogFindings {
   readonly notes: readonly string[];
   /** The brokers whose watchdog completes `pause_minority`, or is still starting. */
   readonly rejoining: readonly string[];
-  /** Whether the inventory neither sets `rabbit_client_failover` nor turns the watchdog off. */
-  readonly lacksClientFailover: boolean;
 }
 
 export const askWatchdog = brokerReader<[], Watchdog>('watchdog_log:read', {
@@ -48,13 +52,12 @@ export function watchdogFindings(
     if (answer === undefined) continue;
     const { scripts, processes, options, broken, recent } = answer;
     const subject = `the watchdog of ${host.name}`;
-    const lacksClients = hasClientFailover(host) && !options?.clients && !processes.includes('clients');
-    if (
-      isWatchdogAllowed(host) &&
-      (lacksClients || (!options && scripts.some((name) => !processes.includes(name))))
-    )
+    const isWhole = options
+      ? options.clients !== false
+      : processes.includes('clients') && scripts.every((name) => processes.includes(name));
+    if (isWatchdogAllowed(host) && !isWhole)
       problems.push({
-        text: `${subject} ${options ? 'runs without rabbit_client_failover' : 'is missing'}`,
+        text: `${subject} ${options ? 'lacks most of its jobs' : 'is missing'}`,
         next: REPAIR,
         follows: [`state ${host.name}`],
       });
@@ -71,13 +74,8 @@ export function watchdogFindings(
       if (time > Date.now() / 1000 - WEEK)
         notes.push(`${subject}, ${new Date(time * 1000).toISOString().replace('.000', '')}: ${text}`);
   }
-  const lacksClientFailover = brokers.some((host) => isWatchdogAllowed(host) && !hasClientFailover(host));
   const rejoining = [...answers].flatMap(([host, answer]) =>
     !answer || answer.options?.partitions ? host : [],
   );
-  return { problems, notes, rejoining, lacksClientFailover };
+  return { problems, notes, rejoining };
 }
-
-/** What a cluster without `rabbit_client_failover` risks. */
-export const FAILOVER_NOTE =
-  "a dead proxy's connections can hold messages for minutes; with Khepri, a broker that is cut off also keeps its clients, and a dead broker's exclusive queues can block publishers: set rabbit_client_failover: true and run site.ts, which restarts no broker";

@@ -12,7 +12,6 @@ import {
   sh,
   type Vars,
 } from '../../lib/index.ts';
-import { formerly } from '../../roles/domain/formerly.ts';
 
 const within = { type: 'integer', default: 1, description: 'Seconds.' } as const;
 const titled = (value: number) => [action({ title: String(value), run: sh`:` })];
@@ -76,7 +75,7 @@ describe('a renamed variable of a role @ci', () => {
       vars: {
         type: 'object',
         additionalProperties: false,
-        properties: formerly('site_', 'web_', { web_within: within }),
+        properties: { web_within: { ...within, formerly: ['site_within'] } },
       },
       steps: [
         () =>

@@ -24,7 +24,7 @@ const BROKER = 'hadoop003';
 /** A second address of this broker. */
 const ADDRESS = '192.0.2.113';
 const FAST = ['haproxy_check_inter=1000', 'haproxy_check_timeout=3s', 'haproxy_health_grace=3'];
-const KEEP = { keepalived_networkd_keep_addresses: true, rabbit_client_failover: true };
+const KEEP = { keepalived_networkd_keep_addresses: true };
 const NETWORK = '/etc/systemd/network/eth0.network';
 
 /** Adds or deletes a rule with which a proxy reaches no broker, not even its own. All other traffic continues. */
@@ -131,12 +131,12 @@ systemctl unmask systemd-networkd; systemctl start systemd-networkd`,
       );
     await converge(KEEP);
     assert.equal(await isRemovedByRestart(), false);
-    await converge({ rabbit_client_failover: true });
+    await converge({});
     assert.equal(await isRemovedByRestart(), true);
   });
 
   it('resets the connections to a virtual IP that it releases, although `ss -K` fails', async () => {
-    await converge({ rabbit_client_failover: true });
+    await converge({});
     const holder = await vipHolder();
     const clients = () => on(holder, `ss -Htn state established src ${VIP} | wc -l`);
     await on(

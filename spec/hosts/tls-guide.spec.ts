@@ -122,8 +122,6 @@ describe('the TLS pages of the manual, on real hosts @full', function () {
         /another root than the deployed certificate: CN=MQ root 1 with the same/,
       );
     }
-    const warned = succeeded(await run('site.ts', '--check', '-e', 'rabbit_tls_new_root=warn'));
-    assert.ok(warned.events.some((each) => each.type === 'warning' && each.text.includes('another root')));
     for (const name of folders) cpSync(join(cwd, 'saved', name), join(cwd, name), { recursive: true });
     assert.equal(await clientError(), '');
   });

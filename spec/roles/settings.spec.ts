@@ -228,7 +228,7 @@ describe('a linter rule that reads the settings of another role', () => {
       await finds('partition-ignored', 'x: 1', { config: { rabbit_config_partition_handling: 'ignore' } }),
       ['partition-ignored site.ts'],
     );
-    assert.deepEqual(await finds('partition-ignored', 'broker_partition_handling: ignore'), [
+    assert.deepEqual(await finds('partition-ignored', 'rabbit_config_partition_handling: ignore'), [
       'partition-ignored hosts.yml',
     ]);
   });

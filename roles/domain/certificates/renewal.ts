@@ -103,10 +103,7 @@ export function newRootReason(
     warn?.(`${change}: give all clients both roots, as in rabbit_config_tls_ca`);
     return undefined;
   }
-  const reason = `${change}: first give all clients both roots, and put both in rabbit_config_tls_ca. If they have the new root: -e ${NEW_ROOT}=allow`;
-  if (reaction === 'reject') return reason;
-  warn?.(reason);
-  return undefined;
+  return `${change}: first give all clients both roots, and put both in rabbit_config_tls_ca. If they have the new root: -e ${NEW_ROOT}=allow`;
 }
 
 /** Why a certificate must not replace the deployed one, if it lacks some of its names. @param deployed as PEM */

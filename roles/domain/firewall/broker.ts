@@ -4,7 +4,6 @@ import type { Service } from '../haproxy/names.ts';
 import { proxiesFor, serviceLink, servicesBehind } from '../haproxy/services.ts';
 import { hostOfNode } from '../rabbitmq/facts/node-names.ts';
 import { askBroker, knownMembers, type Snapshot } from '../rabbitmq/facts/snapshot.ts';
-import { hasClientFailover } from '../settings/failover.ts';
 import { isGiven } from '../settings/given.ts';
 import { haproxySettings } from '../settings/haproxy.ts';
 import { configSettings } from '../settings/rabbitmq/config.ts';
@@ -18,6 +17,7 @@ import {
   pluginListeners,
   portOf,
 } from '../settings/rabbitmq/listeners.ts';
+import { isWatchdogAllowed } from '../settings/watchdog.ts';
 import { BROKER_MODULE } from './broker-module.ts';
 import {
   type Context,
@@ -52,8 +52,7 @@ export const brokerNeeds: NeedsOf = async (host, { playHosts, group, query }) =>
     ['management', 'member'].includes(proxy.setting(haproxySettings, 'haproxy_check')),
   );
   // The member check also works through the AMQP port, so a default does not fail a run.
-  const isCheckOptional =
-    checking.length > 0 && checking.every((proxy) => !isGiven(proxy, haproxySettings, 'haproxy_check'));
+  const isCheckOptional = checking.length > 0 && checking.every((proxy) => !isGiven(proxy, 'haproxy_check'));
   const backend = unique(proxies.map((proxy) => proxy.setting(haproxySettings, 'haproxy_backend_port')));
   const checked = unique(checking.map((proxy) => proxy.setting(haproxySettings, 'haproxy_check_port')));
   const clients = [...amqpListeners(host), ...listenersOf(host, CLIENT_PLUGINS)];
@@ -75,7 +74,7 @@ export const brokerNeeds: NeedsOf = async (host, { playHosts, group, query }) =>
         othersOf(host, checking),
       ).map((each) => (isCheckOptional ? each : { ...each, neededBy: 'the proxies' })),
       // The watchdog tests whether other brokers accept clients.
-      ...(hasClientFailover(host) ? [{ port: backend, senders: peers }] : []),
+      ...(isWatchdogAllowed(host) ? [{ port: backend, senders: peers }] : []),
       ...forClients(host, others(clients), peers),
       ...forAdmins(host, others(admins)),
       ...served.openings,

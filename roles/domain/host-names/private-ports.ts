@@ -2,8 +2,6 @@ import type { Gate, GateContext, HostView } from '../../../lib/index.ts';
 import { withClusterAddresses } from '../cluster-address/resolve.ts';
 import { can } from '../rabbitmq/capabilities.ts';
 import { askBroker } from '../rabbitmq/facts/snapshot.ts';
-import { isGiven } from '../settings/given.ts';
-import { configSettings } from '../settings/rabbitmq/config.ts';
 import { hasPrivatePorts } from '../settings/rabbitmq/listeners.ts';
 import { plainVersion } from '../versions.ts';
 import { askHostsFile, misleadingTemplate } from './hosts-file.ts';
@@ -22,8 +20,7 @@ export const reachesPrivatePorts: Gate = {
     return hosts.flatMap((host) => {
       const { name, address } = host;
       const template = misleadingTemplate(host, files.get(name), address);
-      // The role rabbit-config leaves a default off that does not fit.
-      if (template === undefined || !isGiven(host, configSettings, 'rabbit_config_private_ports')) return [];
+      if (template === undefined) return [];
       return `${name}: cloud-init rewrites /etc/hosts at every boot, after which the broker would not find its own ports: make "${address} {{fqdn}} {{hostname}}" the first entry of ${template}, or set rabbit_config_private_ports: false`;
     });
   },

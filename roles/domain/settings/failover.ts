@@ -22,12 +22,8 @@ export function hasFastFailover({ setting }: Pick<HostView, 'setting'>): boolean
   return setting(joinSettings, 'rabbit_failover') === 'fast';
 }
 
-/** The script for `rabbit_client_failover` before 0.3.0. */
+/** The script of the client watchdog before 0.3.0. */
 export const CLIENT_WATCHDOG = '/etc/rabbitmq/ts-play-clients.erl';
-
-export function hasClientFailover({ setting }: Pick<HostView, 'setting'>): boolean {
-  return setting(joinSettings, 'rabbit_client_failover') === true;
-}
 
 /** @throws PlayError `input` if only some of these hosts have fast failover */
 export function refuseMixedFailover(hosts: readonly HostView[]): void {

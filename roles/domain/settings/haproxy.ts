@@ -1,7 +1,7 @@
 import type { HostView, RoleSettings, StepContext, VarsOf } from '../../../lib/index.ts';
 import type { Cluster } from './cluster.ts';
 import { derivedDefaults } from './derived.ts';
-import { FAST, hasClientFailover, hasFastFailover } from './failover.ts';
+import { FAST, hasFastFailover } from './failover.ts';
 import { isGiven } from './given.ts';
 import { MAX_MEMBER_CHECKS } from './haproxy/backend.ts';
 import { haproxySchema, haproxyVars } from './haproxy/schema.ts';
@@ -18,13 +18,11 @@ export const haproxySettings = {
     haproxy_check_timeout: (host) => (hasFastFailover(host) ? FAST.haproxy.haproxy_check_timeout : undefined),
     haproxy_timeout_connect: (host) =>
       hasFastFailover(host) ? FAST.haproxy.haproxy_timeout_connect : undefined,
-    haproxy_front_transparent: (host) => hasClientFailover(host) || undefined,
+    haproxy_front_transparent: () => true,
     haproxy_private_ports: hasClusterNetwork,
     // An archive without a version is that of the first default.
     haproxy_version: (host) =>
-      ['haproxy_source', 'haproxy_sha256'].some((name) => isGiven(host, haproxySchema, name))
-        ? '2.6.12'
-        : undefined,
+      ['haproxy_source', 'haproxy_sha256'].some((name) => isGiven(host, name)) ? '2.6.12' : undefined,
   }),
 } as const satisfies RoleSettings<typeof haproxyVars>;
 
@@ -32,7 +30,7 @@ function canCheckMembers(host: HostView, { brokers, proxies }: Cluster): boolean
   if (brokers.length > MAX_MEMBER_CHECKS || host.setting(haproxySchema, 'haproxy_check_fall') < 2)
     return false;
   const passwords = proxies
-    .filter((proxy) => isGiven(proxy, haproxySchema, 'haproxy_stats_password'))
+    .filter((proxy) => isGiven(proxy, 'haproxy_stats_password'))
     .map(({ setting }) => setting(haproxySchema, 'haproxy_stats_password')?.reveal());
   return new Set(passwords).size <= 1;
 }

@@ -174,8 +174,7 @@ export const keepalivedVars = {
     },
     keepalived_reset_connections: {
       type: 'boolean',
-      description:
-        'Reset the TCP connections to a virtual IP when the host releases it. Default: `rabbit_client_failover`',
+      description: 'Reset the TCP connections to a virtual IP when the host releases it. Default: true',
     },
     keepalived_networkd_keep_addresses: {
       type: 'boolean',

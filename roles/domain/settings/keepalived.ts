@@ -1,6 +1,5 @@
 import type { HostView, RoleSettings, VarsOf } from '../../../lib/index.ts';
 import { derivedDefaults } from './derived.ts';
-import { hasClientFailover } from './failover.ts';
 import { isGiven } from './given.ts';
 import { keepalivedSchema, keepalivedVars } from './keepalived-schema.ts';
 import { hasClusterNetwork } from './network-defaults.ts';
@@ -12,19 +11,16 @@ export type KeepalivedVars = VarsOf<typeof keepalivedVars>;
 export const keepalivedSettings = {
   ...keepalivedSchema,
   defaults: derivedDefaults({
-    keepalived_reset_connections: (host) => hasClientFailover(host) || undefined,
+    keepalived_reset_connections: () => true,
     keepalived_unicast: (host, { proxies }) =>
       [host, ...proxies].every(
         (each) =>
           hasClusterNetwork(each) &&
-          (!isGiven(each, keepalivedSchema, 'keepalived_unicast') ||
-            each.setting(keepalivedSchema, 'keepalived_unicast')),
+          (!isGiven(each, 'keepalived_unicast') || each.setting(keepalivedSchema, 'keepalived_unicast')),
       ),
     // An archive without a version is that of the first default.
     keepalived_version: (host) =>
-      ['keepalived_source', 'keepalived_sha256'].some((name) => isGiven(host, keepalivedSchema, name))
-        ? '2.2.7'
-        : undefined,
+      ['keepalived_source', 'keepalived_sha256'].some((name) => isGiven(host, name)) ? '2.2.7' : undefined,
   }),
 } as const satisfies RoleSettings<typeof keepalivedVars>;
 

@@ -17,6 +17,6 @@ export function canWriteHostsEntries(host: HostView, { brokers }: Cluster): bool
 }
 
 export function canBindPrivatePorts(host: HostView, cluster: Cluster): boolean {
-  if (!isGiven(host, joinSchema, 'rabbit_hosts_entries')) return canWriteHostsEntries(host, cluster);
+  if (!isGiven(host, 'rabbit_hosts_entries')) return canWriteHostsEntries(host, cluster);
   return host.setting(joinSchema, 'rabbit_hosts_entries') && hasClusterNetwork(host);
 }

@@ -1,5 +1,28 @@
+import type { RoleSettings, VarsSchema } from '../../../lib/index.ts';
+
 /** The variables of earlier releases that no longer exist, with what to do. Setting one is an error in every role and operation of the cluster. */
 export const REMOVED_VARIABLES: Readonly<Record<string, string>> = {
   rabbit_defaults:
     'remove it: every cluster has the defaults of 0.5. If its value was older, preview the changes with ts-play site.ts --check --diff',
+  rabbit_client_failover:
+    'remove it: connections that no longer work are always ended. rabbit_watchdog: false turns that off on the brokers',
+  rabbit_watchdog_peers:
+    'remove it: the watchdog closes the connections of silent proxies. Direct clients need a heartbeat',
+  rabbit_defer_start: 'remove it: a new broker always starts with its configuration',
+  erlang_cookie_weak:
+    'remove it: a weak cookie is replaced without a restart. To keep a cookie, set erlang_cookie',
+  erlang_cookie_access:
+    'remove it: only the broker can read its cookie. erlang_cookie_root: true gives root a copy',
+  rabbit_proxy_protocol: 'rename it to rabbit_config_proxy_protocol',
 };
+
+/** The same, and the names that a role's variables once had. Their prefix is common, so it is an error only in a playbook with that role. */
+export function withFormerPrefix(
+  former: string,
+  { prefix, vars }: Pick<RoleSettings<VarsSchema>, 'prefix' | 'vars'>,
+): Readonly<Record<string, string>> {
+  const renamed = [...Object.keys(vars.properties), ...Object.keys(REMOVED_VARIABLES)]
+    .filter((name) => name.startsWith(prefix))
+    .map((name) => [name.replace(prefix, former), REMOVED_VARIABLES[name] ?? `rename it to ${name}`]);
+  return { ...REMOVED_VARIABLES, ...Object.fromEntries(renamed) };
+}

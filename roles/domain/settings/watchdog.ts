@@ -7,27 +7,17 @@ export const WATCHDOG = '/etc/rabbitmq/ts-play-watchdog.erl';
 /** The start of the script's first line, with the format. The words `partitions`, `clients`, `proxies` and `TIMER=SECONDS` may follow. */
 export const WATCHDOG_HEADER = '%% ts-play watchdog 1:';
 
-/** The options that a variable `rabbit_watchdog_TIMER_seconds` sets. */
-export const WATCHDOG_TIMERS = ['exclusive', 'silent'] as const;
-
 /** What the inventory asks of the watchdog. The broker chooses the jobs that its version needs for this. */
 export interface WatchdogOptions {
   /** Whether it completes `pause_minority`. */
   readonly partitions: boolean;
-  /** `rabbit_client_failover`. */
-  readonly clients: boolean;
   /** The addresses whose connections it closes after `silent` seconds without an answer. */
-  readonly peers: 'all' | readonly string[];
-  /** Default: 10. */
-  readonly silent?: number;
-  /** The seconds after which it deletes the exclusive queues of a lost broker. Default: 10. */
-  readonly exclusive?: number;
+  readonly peers: readonly string[];
+  readonly silent: number;
+  /** The seconds after which it deletes the exclusive queues of a lost broker. */
+  readonly exclusive: number;
 }
 
 export function isWatchdogAllowed({ setting }: Pick<HostView, 'setting'>): boolean {
-  return setting(joinSettings, 'rabbit_watchdog') !== false;
-}
-
-export function isLimitedToProxies({ setting }: Pick<HostView, 'setting'>): boolean {
-  return setting(joinSettings, 'rabbit_watchdog_peers') === 'proxies';
+  return setting(joinSettings, 'rabbit_watchdog');
 }

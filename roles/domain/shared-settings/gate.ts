@@ -1,9 +1,7 @@
 import { defineHandoff, type Gate, type GateContext, type HostView } from '../../../lib/index.ts';
 import { few } from '../few.ts';
 import { uniqueHosts } from '../per-host.ts';
-import { BROKER_CONFIG, statusOf } from '../role-parts.ts';
-import { isGiven } from '../settings/given.ts';
-import { joinSettings } from '../settings/rabbitmq/join.ts';
+import { statusOf } from '../role-parts.ts';
 import { workingCommand } from './advice.ts';
 import { Comparison, type Conflict, type Selection } from './compare.ts';
 import { siteOf } from './relations.ts';
@@ -19,21 +17,8 @@ const isCompared = defineHandoff<boolean>({
 export const sharedSettings: Gate = {
   name: 'all hosts and roles agree on their shared settings',
   at: ['preflight'],
-  check: (context) => (dependsOnFit(context) ? [] : compare(context)),
+  check: compare,
 };
-
-/** Takes the place of `sharedSettings` if only the role rabbit-config knows the tick time. That role removes the defaults that do not fit. */
-export const fittedSharedSettings: Gate = {
-  name: `${sharedSettings.name}, with the defaults that fit`,
-  at: ['preflight'],
-  check: (context) => (dependsOnFit(context) ? compare(context) : []),
-};
-
-/** Whether the run may give a broker fast failover by default. */
-function dependsOnFit({ group }: GateContext): boolean {
-  const isConfigured = (host: HostView) => ['selected', 'uncertain'].includes(statusOf(host, BROKER_CONFIG));
-  return group('all').some((host) => isConfigured(host) && !isGiven(host, joinSettings, 'rabbit_failover'));
-}
 
 async function compare(context: GateContext): Promise<readonly string[]> {
   // One comparison covers all plays. Their preflights start together, so the mark is set before anything is awaited.

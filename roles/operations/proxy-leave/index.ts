@@ -10,11 +10,11 @@ import {
   step,
   type Task,
 } from '../../../lib/index.ts';
-import { replacing } from '../../domain/formerly.ts';
 import { answersFact } from '../../domain/haproxy/facts/answers.ts';
 import { hasWorkingServer } from '../../domain/haproxy/facts/servers.ts';
 import { virtualAddresses } from '../../domain/keepalived/instances.ts';
 import { awaitVips } from '../../domain/keepalived/vip.ts';
+import { replacing } from '../../domain/replacing.ts';
 import { endingConnections } from '../../domain/rolling/release.ts';
 import { CLUSTER_ROLE, PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 import { haproxySettings, managesHaproxy } from '../../domain/settings/haproxy.ts';

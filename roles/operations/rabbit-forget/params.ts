@@ -1,5 +1,5 @@
 import type { VarsOf, VarsSchema } from '../../../lib/index.ts';
-import { replacing } from '../../domain/formerly.ts';
+import { replacing } from '../../domain/replacing.ts';
 
 export const params = {
   type: 'object',

@@ -8,7 +8,6 @@ import {
   until,
 } from '../../../lib/index.ts';
 import { failedError } from '../../domain/errors.ts';
-import { replacing } from '../../domain/formerly.ts';
 import { growthScript, parseGrowth, synchronised } from '../../domain/rabbitmq/facts/growth.ts';
 import type { Health } from '../../domain/rabbitmq/facts/health.ts';
 import { askBroker } from '../../domain/rabbitmq/facts/snapshot.ts';
@@ -18,6 +17,7 @@ import { getsFirstLeader } from '../../domain/rabbitmq/leaders/balance.ts';
 import { balanceSteps, noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
 import { afterJoining } from '../../domain/rabbitmq/rules/queue-members.ts';
 import { type MembersWant, membersComplete } from '../../domain/rabbitmq/tasks/members-complete.ts';
+import { replacing } from '../../domain/replacing.ts';
 import { CLUSTER_ROLE, PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 import { warnAboutOthers } from '../../domain/settings/haproxy.ts';
 

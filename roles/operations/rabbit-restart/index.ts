@@ -1,7 +1,7 @@
 import { defineFact, defineOperation, type StepContext, sh, step } from '../../../lib/index.ts';
-import { replacing } from '../../domain/formerly.ts';
 import { bookkeeping, OUT_FOLDER, putBack, recordOf, takeOut } from '../../domain/markers/out-of-service.ts';
 import { noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
+import { replacing } from '../../domain/replacing.ts';
 import { whileDown } from '../../domain/rolling/brokers/components.ts';
 import { rollingStep } from '../../domain/rolling/brokers/operation-step.ts';
 import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';

@@ -1,6 +1,5 @@
 import { defineHandoff, defineOperation, type Gate, step, type Task, until } from '../../../lib/index.ts';
 import { failedError } from '../../domain/errors.ts';
-import { replacing } from '../../domain/formerly.ts';
 import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
 import { disksMounted } from '../../domain/rabbitmq/location/mounts.ts';
 import {
@@ -17,6 +16,7 @@ import { SITE, sentenceOf } from '../../domain/rabbitmq/states/explain.ts';
 import { readStates } from '../../domain/rabbitmq/states/read.ts';
 import { stateRefusals } from '../../domain/rabbitmq/states/refusals.ts';
 import { brokerStopped } from '../../domain/rabbitmq/tasks/broker-stopped.ts';
+import { replacing } from '../../domain/replacing.ts';
 import { CLUSTER_ROLE, PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 import { blockedError } from './advice.ts';
 import { stopStaleSide } from './rejoin.ts';

@@ -8,7 +8,6 @@ import {
   type StepContext,
   step,
 } from '../../../lib/index.ts';
-import { replacing } from '../../domain/formerly.ts';
 import { bookkeeping } from '../../domain/markers/out-of-service.ts';
 import { keepsRetries } from '../../domain/rabbitmq/dead-letters/gate.ts';
 import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
@@ -20,6 +19,7 @@ import { stateRefusals } from '../../domain/rabbitmq/states/refusals.ts';
 import { STOP_RECORD } from '../../domain/rabbitmq/states/start-conditions.ts';
 import { brokerStopped } from '../../domain/rabbitmq/tasks/broker-stopped.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
+import { replacing } from '../../domain/replacing.ts';
 import { CLUSTER_ROLE, PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 import { type Placed, stopOrder } from './order.ts';
 

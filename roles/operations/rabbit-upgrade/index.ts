@@ -6,10 +6,10 @@ import {
   step,
   type Task,
 } from '../../../lib/index.ts';
-import { replacing } from '../../domain/formerly.ts';
 import { runningHosts } from '../../domain/rabbitmq/gates/cluster.ts';
 import { askPin, seriesPin } from '../../domain/rabbitmq/install/series-pin.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
+import { replacing } from '../../domain/replacing.ts';
 import { whileDown } from '../../domain/rolling/brokers/components.ts';
 import { rollingStep } from '../../domain/rolling/brokers/operation-step.ts';
 import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';

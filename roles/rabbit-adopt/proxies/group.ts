@@ -23,18 +23,18 @@ export interface Proxies {
  * The group `proxies`: all hosts with HAProxy or Keepalived. What others built is kept. Its variables say how it is configured,
  * for the day on which ts-play manages it.
  * @param login the variables for the connection to a host that is in no other group
- * @param failover the brokers' lines for `rabbit_failover` and `rabbit_client_failover`
+ * @param failover the brokers' lines for `rabbit_failover` and the watchdog
  */
 export function proxiesOf(
   seen: Seen,
   login: (host: string) => readonly Line[],
   failover: readonly Line[],
 ): Proxies {
-  const has = (variable: string) => failover.some(({ name }) => name === variable);
+  const isFast = failover.some(({ name, value }) => name === 'rabbit_failover' && value === 'fast');
   const defaults = {
-    ...(has('rabbit_failover') && FAST.haproxy),
-    haproxy_front_transparent: has('rabbit_client_failover'),
-    keepalived_reset_connections: has('rabbit_client_failover'),
+    ...(isFast && FAST.haproxy),
+    haproxy_front_transparent: true,
+    keepalived_reset_connections: true,
   };
   const found = [...seen.fronts].filter(([, fronts]) => isProxy(fronts));
   const rest: (readonly [host: string, text: string])[] = [];
@@ -69,7 +69,7 @@ export function proxiesOf(
     if (keepalived === undefined) return [absent('keepalived')];
     const { config, isOwn, program } = keepalived;
     const { vars, rest: lines } = expressKeepalived(host, addresses);
-    const found = linesOf({ keepalived_reset_connections: false, ...vars }, keepalivedVars, config, defaults);
+    const found = linesOf(vars, keepalivedVars, config, defaults);
     if (isOwn)
       return [
         ...installedAs('keepalived', program),

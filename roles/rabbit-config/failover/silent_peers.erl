@@ -3,14 +3,14 @@
 -module(silent_peers).
 -export([step/3, is_silent/2, restore/0]).
 
-%% Peers are names or addresses, or `all`. With very many connections, the pause grows to limit the CPU time.
+%% Peers are names or addresses. With very many connections, the pause grows to limit the CPU time.
 step(Peers, Seconds, Round) ->
-    [put(Peer, Found) || is_list(Peers), Round rem 60 =:= 0, Peer <- Peers, [_ | _] = Found <- [resolve(binary_to_list(Peer))]],
-    Addresses = if is_list(Peers) -> lists:flatten([get(Peer) || Peer <- Peers]); true -> all end,
+    [put(Peer, Found) || Round rem 60 =:= 0, Peer <- Peers, [_ | _] = Found <- [resolve(binary_to_list(Peer))]],
+    Addresses = lists:flatten([get(Peer) || Peer <- Peers]),
     {Microseconds, Closed} = timer:tc(fun() -> sweep(clients:sockets(), Addresses, Seconds) end),
     [watchdog_log:add("closing connections from ~s, which has not answered for ~b s", [inet:ntoa(Each), Seconds]) || Each <- lists:usort(Closed)],
     timer:sleep(max(0, min(Microseconds div 50, length(erlang:ports())) - 1000)),
-    [error({cannot_resolve_proxy, Peer}) || is_list(Peers), Peer <- Peers, get(Peer) =:= undefined],
+    [error({cannot_resolve_proxy, Peer}) || Peer <- Peers, get(Peer) =:= undefined],
     Round + 1.
 
 resolve(Name) ->
@@ -22,7 +22,7 @@ resolve(Name) ->
 
 %% The raw options are Linux's TCP_KEEPIDLE (4), TCP_KEEPINTVL (5) and TCP_INFO (11).
 sweep(Sockets, Addresses, Seconds) ->
-    [Address || {Socket, Address} <- Sockets, Addresses =:= all orelse lists:member(Address, Addresses),
+    [Address || {Socket, Address} <- Sockets, lists:member(Address, Addresses),
      case inet:getopts(Socket, [{raw, 6, 4, 4}, {raw, 6, 11, 60}]) of
          {ok, [{raw, _, _, <<5:32/native>>}, {raw, _, _, Info}]} -> is_silent(Info, Seconds) andalso gen_tcp:shutdown(Socket, read) =:= ok;
          _ -> probe(Socket, 5, 1), false

@@ -3,7 +3,7 @@
 -export([start/2, stop/0, jobs/3, run/3]).
 
 %% Replaces a running watchdog. Options: `WatchdogOptions` of settings/watchdog.ts, and `version`.
-start(#{<<"version">> := Version, <<"clients">> := Clients} = Options, IsBoot) ->
+start(#{<<"version">> := Version} = Options, IsBoot) ->
     stop(),
     Caller = self(),
     Series = [list_to_integer(Part) || Part <- lists:sublist(string:lexemes(rabbit_misc:version(), "."), 2)],
@@ -11,7 +11,8 @@ start(#{<<"version">> := Version, <<"clients">> := Clients} = Options, IsBoot) -
         group_leader(whereis(init), self()),
         [put(Key, Value) || {Key, Value} <- [{version, Version}, {options, Options}, {is_boot, IsBoot}]],
         register(ts_play_watchdog, self()),
-        Clients andalso [consumer_timeout(60000, 3001), dead_letter_log:quiet()],
+        consumer_timeout(60000, 3001),
+        dead_letter_log:quiet(),
         Caller ! {self(), started},
         supervise(Options, Series, none)
     end),
@@ -50,10 +51,9 @@ store(_, Before) ->
     end.
 
 %% Each has a name, the milliseconds between its rounds, when it applies, its function, and its first state.
-jobs(#{<<"partitions">> := Partitions, <<"clients">> := Clients, <<"peers">> := Peers} = Options, Series, Store) ->
-    [Patience, Silence] = [maps:get(Timer, Options, 10) || Timer <- [<<"exclusive">>, <<"silent">>]],
+jobs(#{<<"partitions">> := Partitions, <<"peers">> := Peers, <<"exclusive">> := Patience, <<"silent">> := Silence}, Series, Store) ->
     IsMnesia = Store =:= mnesia,
-    [{rejoin, 250, always, fun rejoin_loop:step/1, []} || Partitions, IsMnesia] ++ [Job || Clients, {true, Job} <- [
+    [{rejoin, 250, always, fun rejoin_loop:step/1, []} || Partitions, IsMnesia] ++ [Job || {true, Job} <- [
         {IsMnesia, {paused, 500, always, fun paused:step/1, []}},
         {IsMnesia and (Series < [4]), {stopped_leaders, 1000, running, fun stopped_leaders:step/1, {[], 0, []}}},
         {not IsMnesia, {isolation, 500, running, fun isolation:step/1, 0}},

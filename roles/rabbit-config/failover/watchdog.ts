@@ -16,15 +16,13 @@ import { askBroker, type Snapshot } from '../../domain/rabbitmq/facts/snapshot.t
 import { configFolder } from '../../domain/rabbitmq/install/tarball.ts';
 import { FIRST_START } from '../../domain/rabbitmq/tasks/restarted.ts';
 import { hasResource, resource } from '../../domain/resources.ts';
-import { CLIENT_WATCHDOG, FAST, hasClientFailover, hasFastFailover } from '../../domain/settings/failover.ts';
+import { CLIENT_WATCHDOG, FAST, hasFastFailover } from '../../domain/settings/failover.ts';
 import type { Vars } from '../../domain/settings/rabbitmq/config.ts';
 import { joinSettings } from '../../domain/settings/rabbitmq/join.ts';
 import {
-  isLimitedToProxies,
   isWatchdogAllowed,
   WATCHDOG,
   WATCHDOG_HEADER,
-  WATCHDOG_TIMERS,
   type WatchdogOptions,
 } from '../../domain/settings/watchdog.ts';
 import { keptLast } from '../env-order.ts';
@@ -73,9 +71,9 @@ export const watchdogType: TaskType<{ readonly options?: WatchdogOptions }, Snap
 
 const watchdog = defineTask(watchdogType);
 
-/** The proxies with their cluster addresses, if a broker limits the watchdog to them. */
+/** The proxies with their cluster addresses, if a broker has the watchdog. */
 export function watchedProxies(context: StepContext<Vars>): Promise<readonly HostView[]> {
-  const group = context.hosts.find(isLimitedToProxies)?.vars.rabbit_config_proxy_group;
+  const group = context.hosts.find(isWatchdogAllowed)?.vars.rabbit_config_proxy_group;
   return withClusterAddresses(context, group === undefined ? [] : context.group(group), 'ssh');
 }
 
@@ -99,26 +97,18 @@ export function watchdogTasks(
   ];
   const hadPartitions = (files?.hasRejoin ?? files?.watchdog?.includes('partitions')) === true;
   const partitions = isAllowed && (isFast || (pauses ?? (hadPartitions && !wasFast)));
-  const clients = isAllowed && hasClientFailover(host);
-  const isLimited = clients && isLimitedToProxies(host);
-  const timers = WATCHDOG_TIMERS.flatMap((name) => {
-    const seconds = clients && host.setting(joinSettings, `rabbit_watchdog_${name}_seconds`);
-    return seconds ? [[name, seconds] as const] : [];
-  });
   const options: WatchdogOptions = {
     partitions,
-    clients,
-    peers: isLimited ? proxies.map(({ address }) => address).sort() : 'all',
-    ...Object.fromEntries(timers),
+    peers: proxies.map(({ address }) => address).sort(),
+    exclusive: host.setting(joinSettings, 'rabbit_watchdog_exclusive_seconds'),
+    silent: host.setting(joinSettings, 'rabbit_watchdog_silent_seconds'),
   };
-  const runs = partitions || clients;
-  const running = watchdog(runs ? { options } : {});
+  const running = watchdog(isAllowed ? { options } : {});
   const hasMembers = members.tasks.length > 0 || files?.members;
-  if (!clients && !hasMembers && !files?.hasClientWatchdog && !files?.watchdog && isFast === wasFast) {
-    // An adopted broker stays as it is, and a broker that does not read our rabbitmq-env.conf gets no files.
-    if (isAllowed && pauses === undefined && partitions === hadPartitions) return [];
-    if (!isFast && files?.env !== undefined) return [running];
-    if (!isFast && !runs && !hadPartitions) return [];
+  if (!isAllowed && !hasMembers && !files?.hasClientWatchdog && !files?.watchdog && !isFast && !wasFast) {
+    // A broker that does not read our rabbitmq-env.conf gets no files.
+    if (files?.env !== undefined) return [running];
+    if (!hadPartitions) return [];
   }
   const former = [
     ...(files?.hasRejoin ? [REJOIN] : []),
@@ -127,14 +117,12 @@ export function watchdogTasks(
   const added = [
     isFast ? ` -kernel net_setuptime ${FAST.setupTime}` : '',
     members.args,
-    runs ? ` -run file eval ${WATCHDOG}` : '',
+    isAllowed ? ` -run file eval ${WATCHDOG}` : '',
   ].join('');
   const header = [
     WATCHDOG_HEADER,
     partitions && 'partitions',
-    clients && 'clients',
-    isLimited && 'proxies',
-    ...timers.map((timer) => timer.join('=')),
+    `clients proxies exclusive=${options.exclusive} silent=${options.silent}`,
   ];
   const content = `${header.filter(Boolean).join(' ')}
 %% Managed by ts-play. rabbitmq-env.conf makes the broker run this after its boot. rabbit_watchdog: false removes it.
@@ -146,12 +134,12 @@ ${callWith(versioned(options))}\n`;
     // Fast failover has made the directory for its other files.
     ...(added && !isFast ? [configFolder(host)] : []),
     // The script has Erlang's atom `undefined`: the engine would call the step many times to look for an unset variable.
-    ...(runs ? [{ ...file({ path: WATCHDOG, content, mode: '0644' }), given: () => [] }] : []),
+    ...(isAllowed ? [{ ...file({ path: WATCHDOG, content, mode: '0644' }), given: () => [] }] : []),
     ...(added
       ? [line({ ...OURS, line: text, create: true }), keptLast(NAME, OURS.match)]
       : [line({ ...OURS, state: 'absent' })]),
     ...former.map((path) => line({ path: ENV, match: `^RABBITMQ_\\w+=.*${path}`, state: 'absent' })),
     running,
-    ...[...former, ...(runs ? [] : [WATCHDOG])].map((path) => file({ path, state: 'absent' })),
+    ...[...former, ...(isAllowed ? [] : [WATCHDOG])].map((path) => file({ path, state: 'absent' })),
   ];
 }

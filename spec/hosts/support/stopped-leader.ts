@@ -27,7 +27,7 @@ export function describeStoppedLeader(): void {
       await api(leader, 'PUT', 'queues', 'orders', { durable: true });
       await api(leader, 'POST', 'exchanges', 'amq.default/publish', message);
       // The watchdog would restart the queue before status.ts sees it.
-      succeeded(await site(['-e', 'rabbit_client_failover=false']));
+      succeeded(await site(['-e', 'rabbit_watchdog=false']));
       await on(leader, erlang(STOP_LEADER));
       const status = await play(join(packageRoot, 'playbooks', 'status.ts'), []);
       assert.equal(status.code, 2);

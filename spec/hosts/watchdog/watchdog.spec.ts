@@ -70,12 +70,6 @@ for (const [version, image, isKhepri] of [
       await on(TARGET, `grep -q 'ts-play: ${action}' /var/log/rabbitmq/*.log`);
     });
 
-    it('drops every silent client with rabbit_watchdog_peers: all', async () => {
-      await configure({ rabbit_watchdog_peers: 'all' });
-      assert.equal(await survivesOutage(), false);
-      assert.match(await actions(), /closing connections from \S*192\.0\.2\.1,/);
-    });
-
     it("starts beside the operator's Erlang options", async () => {
       const own = ['RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="-first 1"', 'SERVER_START_ARGS="-second 2"'];
       await on(TARGET, `echo '${own.join('\n')}' >>/etc/rabbitmq/rabbitmq-env.conf; ${RESTART}`);

@@ -33,9 +33,6 @@ const DEFAULTS = {
   rabbit_hosts_entries: true,
   rabbit_config_private_ports: true,
   rabbit_failover: 'fast',
-  rabbit_client_failover: true,
-  rabbit_watchdog_peers: 'proxies',
-  rabbit_defer_start: true,
   rabbit_automatic_updates: 'exclude',
   rabbit_plugins: ['rabbitmq_management', 'rabbitmq_prometheus'],
   rabbit_config_disk_reserve: 0.6,
@@ -103,21 +100,18 @@ describe('the defaults of a cluster @quick', () => {
     assert.equal(values['keepalived_reset_connections'], true);
   });
 
-  it('yield to the inventory, a former name, the playbook and -e', async () => {
+  it('yield to the inventory, the playbook and -e', async () => {
     assert.equal(effective({ ...NETWORK, haproxy_check: 'amqp' })['haproxy_check'], 'amqp');
     assert.equal(
-      effective({ ...NETWORK, broker_private_ports: false })['rabbit_config_private_ports'],
+      effective({ ...NETWORK, rabbit_config_private_ports: false })['rabbit_config_private_ports'],
       false,
     );
     assert.equal(
       effective(NETWORK, { join: { rabbit_failover: 'standard' } })['haproxy_check_timeout'],
       '5s',
     );
-    const extra = await parseExtraVars(['rabbit_client_failover=false'], process.cwd());
-    assert.equal(
-      valuesOf(firstBroker(inventory(NETWORK), {}, extra))['haproxy_front_transparent'],
-      undefined,
-    );
+    const extra = await parseExtraVars(['rabbit_failover=standard'], process.cwd());
+    assert.equal(valuesOf(firstBroker(inventory(NETWORK), {}, extra))['haproxy_timeout_connect'], '5s');
   });
 
   it('count the brokers of the group that the proxies serve', () => {

@@ -5,7 +5,6 @@ import { earlyEpmd } from '../../../roles/erlang-cookie/early-epmd.ts';
 import { argumentsOf, type Facts, first, hostsWith, scene } from '../scene.ts';
 
 const PRIVATE = {
-  rabbit_defer_start: true,
   rabbit_config_private_ports: true,
   rabbit_cluster_address: '10.0.0.1',
 };
@@ -26,7 +25,6 @@ describe('the address of epmd before the broker is installed', () => {
   });
 
   it('is not set if the broker would start before its name resolves to that address', async () => {
-    assert.deepEqual(await addresses({ rabbit_defer_start: false }), []);
     assert.deepEqual(await addresses({ rabbit_config_settings: { heartbeat: '5' } }), []);
     assert.deepEqual(await addresses({}, {}, 'rabbit-config'), []);
   });
@@ -34,7 +32,10 @@ describe('the address of epmd before the broker is installed', () => {
   it('is not set if the private ports may stay off', async () => {
     const path = '/etc/cloud/templates/hosts.debian.tmpl';
     const cloudInit = `# manage_etc_hosts\n# edit ${path}\n${path}:127.0.1.1 {{hostname}}`;
-    assert.deepEqual(await addresses({}, { 'entries of /etc/hosts': cloudInit }), []);
+    assert.deepEqual(
+      await addresses({ rabbit_hosts_template: false }, { 'entries of /etc/hosts': cloudInit }),
+      [],
+    );
     assert.deepEqual(
       await addresses({}, { 'whether the host has no configuration of a broker': 'x.conf' }),
       [],

@@ -29,6 +29,7 @@ async function layout(
     hosts,
     playHosts: hosts,
     warn: () => {},
+    handOff: () => {},
     query: async (queried, { parse, name: fact }) =>
       new Map(
         queried
@@ -123,6 +124,7 @@ describe('the role erlang-cookie', () => {
       hosts: [host('a')],
       playHosts: [host('a')],
       warn: () => {},
+      handOff: () => {},
       query: async (_, { parse, name }) => {
         const value = parse(answerOf(name, 'C00KIE\n', running('a')));
         if (name !== askBroker.name) seen.push(value);

@@ -7,10 +7,10 @@ import { answer, context, down, known, running } from '../domain/rabbitmq/nodes.
 
 const WEAK = 'ABCDEFGHIJKLMNOPQRST';
 
-async function outcome(stdout: string, queues: number, weak = 'warn', rest: Partial<StepContext<Vars>> = {}) {
+async function outcome(stdout: string, queues: number, rest: Partial<StepContext<Vars>> = {}) {
   const hosts = ['a', 'b'].map((name) => ({
     ...known(name, name),
-    vars: { erlang_cookie_weak: weak } as Vars,
+    vars: {} as Vars,
   }));
   const reply = (host: string, fact: string) =>
     fact.includes('cookie')
@@ -26,21 +26,19 @@ async function outcome(stdout: string, queues: number, weak = 'warn', rest: Part
     },
   );
   if ((await sharedCookie(made.context)).cookie.reveal() !== stdout) return 'replaced';
-  return made.warnings.join().includes('-e erlang_cookie_weak=replace') ? 'warned' : 'kept';
+  return made.warnings.join().includes('cookie is weak') ? 'warned' : 'kept';
 }
 
 describe('a weak Erlang cookie', () => {
-  it('is replaced while no broker has data, or on request', async () => {
+  it('is replaced, also in a cluster with data', async () => {
     assert.equal(await outcome(WEAK, 0), 'replaced');
-    assert.equal(await outcome(WEAK, 1), 'warned');
-    assert.equal(await outcome(WEAK, 1, 'replace'), 'replaced');
-    assert.equal(await outcome(WEAK, 0, 'keep'), 'kept');
-    assert.equal(await outcome(`${WEAK}+4kQ`, 0, 'replace'), 'kept');
+    assert.equal(await outcome(WEAK, 1), 'replaced');
+    assert.equal(await outcome(`${WEAK}+4kQ`, 0), 'kept');
   });
 
   it('is judged after the boot of a broker that is still booting', async () => {
     const afterBoot = (booted: Snapshot) =>
-      outcome(WEAK, 0, 'warn', {
+      outcome(WEAK, 0, {
         async query(asked, fact) {
           const slow = fact.name === askBootedBroker.name ? booted : { ...down('b'), unit: 'activating' };
           const reply = (host: string) =>
@@ -51,12 +49,12 @@ describe('a weak Erlang cookie', () => {
         },
       });
     assert.equal(await afterBoot(running('b')), 'replaced');
-    assert.equal(await afterBoot(running('b', { queues: 1 })), 'warned');
-    assert.equal(await afterBoot(down('b')), 'warned');
+    assert.equal(await afterBoot(running('b', { members: ['rabbit@b', 'rabbit@unlisted'] })), 'warned');
+    assert.equal(await afterBoot({ ...down('b'), unit: 'activating' }), 'warned');
   });
 
   it('stays in a limited run', async () => {
     const playHosts = ['a', 'b', 'c'].map((name) => known(name, name));
-    assert.equal(await outcome(WEAK, 0, 'warn', { playHosts }), 'warned');
+    assert.equal(await outcome(WEAK, 0, { playHosts }), 'warned');
   });
 });

@@ -56,12 +56,8 @@ describe('the owner of the Erlang cookie', () => {
     assert.match(scriptOf(first(tasks), state('644 root staff')), /^chown mq \/home\/mq\/.erlang.cookie$/m);
   });
 
-  it('stays as it is only with erlang_cookie_access: keep', async () => {
+  it('is corrected, with the mode', async () => {
     const task = async (vars: object) => taskNamed(await tasksFor(vars), 'Erlang cookie');
-    assert.deepEqual(
-      assessed(await task({ erlang_cookie_access: 'keep' }), state('640 root root')).changes,
-      [],
-    );
     assert.equal(assessed(await task({}), state('640 root root')).changes.length, 1);
     assert.match(scriptOf(await task({}), state('640 root root')), /^chown rabbitmq:rabbitmq /m);
   });
@@ -79,17 +75,28 @@ describe('the owner of the Erlang cookie', () => {
 });
 
 describe('a generated Erlang cookie', () => {
-  it('replaces a weak cookie only if the inventory neither sets nor selects one', async () => {
+  it('replaces a weak cookie only if the inventory sets none', async () => {
     const cases = [
       [{}, true],
       [{ erlang_cookie: WEAK }, false],
-      [{ erlang_cookie_seed: 'b' }, false],
-      [{ erlang_cookie_weak: 'keep' }, false],
+      [{ erlang_cookie_seed: 'b' }, true],
     ] as const;
     for (const [vars, expected] of cases) {
       const shared = await sharedCookie(brokers(vars, { [VALUE]: WEAK }).context);
       assert.deepEqual([shared.isNew, shared.cookie.reveal() !== WEAK], [expected, expected]);
     }
+  });
+
+  it('leaves a weak cookie that a member would keep', async () => {
+    const cases: readonly Facts[] = [
+      { [STATE]: (host) => (host === 'c' ? UNREACHABLE : running(host, { members: [a, b, c] })) },
+      { "whether the broker's environment overrides its key file": (host) => host === 'b' },
+    ];
+    for (const facts of cases)
+      assert.equal(
+        (await sharedCookie(brokers({}, { [VALUE]: WEAK, ...facts }).context)).cookie.reveal(),
+        WEAK,
+      );
   });
 
   it('is new if no host has a cookie', async () => {
@@ -113,8 +120,8 @@ describe('a generated Erlang cookie', () => {
           [STATE]: (host) => (host === 'c' ? UNREACHABLE : running(host, { members: [a, b, c] })),
         }).gate,
       );
-    assertMatches(await reasons({ erlang_cookie_weak: 'replace' }, WEAK), /would not reach rabbit@c/);
-    assertMatches(await reasons({ erlang_cookie_weak: 'replace' }, STRONG));
+    assertMatches(await reasons({ erlang_cookie: STRONG }, WEAK), /would not reach rabbit@c/);
+    assertMatches(await reasons({ erlang_cookie: STRONG }, STRONG));
     assertMatches(await reasons({}, WEAK));
     assertMatches(await reasons({ erlang_cookie: STRONG }, (host) => (host === 'b' ? STRONG : WEAK)));
     assert.ok(definition.gates?.includes(reachesAllMembers) && reachesAllMembers.at?.includes('preflight'));

@@ -83,7 +83,7 @@ frontend health
 describe("HAProxy's configuration", () => {
   it('has these defaults', () => assert.equal(haproxyConfig(haproxyWith(), brokers), GOLDEN));
 
-  it('keeps haproxy_keepalive_idle on both sides with rabbit_client_failover', () => {
+  it('keeps haproxy_keepalive_idle on both sides', () => {
     const vars = haproxyWith({ haproxy_front_transparent: true, haproxy_keepalive_idle: '9s' });
     assert.deepEqual(haproxyConfig(vars, brokers).match(/\w+-idle .*/g), [
       'clitcpka-idle 9s',

@@ -19,7 +19,8 @@ const valuesOf = (lines: readonly Line[]) =>
 describe('the variables of a HAProxy that ts-play built', () => {
   const cases: readonly Partial<HaproxyVars>[] = [
     {},
-    { haproxy_check: 'member', haproxy_check_port: 15680 },
+    { haproxy_check_port: 15680 },
+    { haproxy_check: 'amqp' },
     {
       haproxy_front_port: 5680,
       haproxy_front_transparent: true,
@@ -30,7 +31,6 @@ describe('the variables of a HAProxy that ts-play built', () => {
       haproxy_check_inter: 700,
       haproxy_weight: 3,
       haproxy_keepalive_idle: '9s',
-      haproxy_pause_failover: true,
       haproxy_proxy_protocol: true,
       haproxy_timeout_client: '1h',
       haproxy_timeout_server: '2h',
@@ -131,7 +131,7 @@ name hadoop002
     {},
     {
       keepalived_preempt: true,
-      keepalived_unicast: true,
+      keepalived_unicast: false,
       keepalived_reset_connections: true,
       keepalived_virtual_router_id: 7,
       keepalived_advert_int: 2,

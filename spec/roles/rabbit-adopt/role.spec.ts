@@ -122,7 +122,7 @@ async function adopted(
 describe('the role rabbit-adopt', () => {
   const three = { a: member('a'), b: member('b'), c: member('c') };
 
-  it('writes an inventory whose variables keep everything as it is', async () => {
+  it('writes an inventory whose variables restart nothing, and lists the changes', async () => {
     const { text, inventory } = await adopted(three);
     assert.deepEqual(inventory.groups.get('brokers'), ['a', 'b', 'c']);
     assert.deepEqual(inventory.groups.get('proxies'), []);
@@ -130,6 +130,8 @@ describe('the role rabbit-adopt', () => {
       ansible_host: '192.0.2.1',
       ansible_user: 'root',
       rabbit_plugins: plugins,
+      rabbit_failover: 'standard',
+      rabbit_config_keep: ['/etc/rabbitmq/rabbitmq.conf'],
       rabbit_cluster_name: 'rabbit@a',
       rabbit_admin_user: 'ops',
       rabbit_admin_password: null,
@@ -153,7 +155,10 @@ describe('the role rabbit-adopt', () => {
     });
     assert.equal(inventory.hosts.get('b')?.vars['rabbit_node_type'], 'ram');
     assert.match(text, /rabbit_admin_permissions: keep +# ops does not have all permissions on shop$/m);
-    assert.doesNotMatch(text, /site\.ts would change this/);
+    assert.match(
+      text,
+      /would change this:\n# - a, b, c: the watchdog is installed.*\n.*\/etc\/hosts.*\n.*automatic updates.*\n\n/,
+    );
     assert.doesNotMatch(text, /Shadowed/);
     assert.match(text, /# - settings on a, b, c in \/etc\/rabbitmq\/rabbitmq\.conf: heartbeat$/m);
     for (const line of text.split('\n').filter((each) => /^ {8}/.test(each))) assert.match(line, / {2}# \S/);
@@ -283,14 +288,10 @@ describe('the role rabbit-adopt', () => {
     assert.match(text, /^# - a: HAProxy 2\.6\.12 \(\/opt\/haproxy\/sbin\/haproxy\)$/m);
   });
 
-  it('keeps the members of queues only if some have too few already', async () => {
+  it('lists the queues that get more members', async () => {
     const thin = queue({ name: 'thin', members: [a, b], online: [a, b] });
     const { text } = await adopted(three, {}, {}, '', {}, {}, [queue(), thin]);
-    assert.match(text, /ha_policy_members: keep +# thin should have more members; without this line/);
-    assert.match(
-      (await adopted(three, {}, {}, '', {}, {}, null)).text,
-      /ha_policy_members: keep +# the queues could not/,
-    );
+    assert.match(text, /^# - these queues get their missing members: thin$/m);
   });
 
   it('lists where settings are, also in the old format and in the environment', async () => {
@@ -370,10 +371,10 @@ text }`;
     assert.match(text, /# - a, lb: \/etc\/keepalived\/keepalived\.conf: .*: the address 2001:db8::200$/m);
   });
 
-  it('keeps a broker that does not run as a service, an open cookie, and a broker that is not packaged', async () => {
+  it('keeps a broker that does not run as a service or is not packaged, and lists the changes', async () => {
     const { text, inventory } = await adopted(
       { ...three, a: { ...member('a'), unit: 'inactive' } },
-      { c: 'login=root\nenabled=disabled\ncookie=600 rabbitmq rabbitmq' },
+      { c: 'login=root\nenabled=disabled\ncookie=600 rabbitmq rabbitmq\nweak=yes' },
     );
     assert.match(text, /rabbit_service: keep +# started by hand; the service rabbitmq-server is inactive$/m);
     const both = await adopted(
@@ -382,7 +383,12 @@ text }`;
     );
     assert.match(both.text, /the service rabbitmq-server is failed and does not start at boot$/m);
     assert.match(text, /rabbit_service: keep +# the service rabbitmq-server does not start at boot$/m);
-    assert.equal(inventory.hosts.get('c')?.vars['erlang_cookie_access'], 'keep');
+    assert.match(
+      text,
+      /^# - c: the Erlang cookie gets 400 rabbitmq rabbitmq instead of 600 rabbitmq rabbitmq$/m,
+    );
+    assert.match(text, /^# - c: the weak Erlang cookie is replaced/m);
+    assert.match(text, /^# - a, b, c: the watchdog is installed/m);
     assert.equal(inventory.hosts.get('b')?.vars['rabbit_service'], undefined);
     assert.equal(inventory.hosts.get('c')?.vars['rabbit_install'], false);
     assert.equal(inventory.hosts.get('c')?.vars['erlang_install'], false);
@@ -418,7 +424,7 @@ ${second.address} STREAM ${second.name}`);
     assert.deepEqual([haproxy_use_installed, haproxy_stats_user], ['2.6.12-ab', 'ops']);
     assert.deepEqual([keepalived_install, keepalived_vips], ['package', ['192.0.2.200/24']]);
     assert.equal(vars['haproxy_backend_address'], '198.51.100.1');
-    assert.equal(vars['haproxy_reload_failover'], true);
+    assert.match(text, /^# - a: the proxy is reloaded if/m);
     assert.equal(inventory.hosts.get('b')?.vars['haproxy_backend_address'], undefined);
     assert.match(text, /haproxy_stats_password: +# FILL IN the password of ops for the stats page$/m);
   });
@@ -435,9 +441,12 @@ ${second.address} STREAM ${second.name}`);
 
   it('keeps the files that ts-play wrote for another inventory', async () => {
     const nodes = { a: member('a'), b: member('b'), c: member('c') };
-    const { inventory } = await adopted(nodes, { b: `${INSTALLED}\nwritten=/etc/rabbitmq/rabbitmq.conf` });
-    assert.deepEqual(inventory.hosts.get('b')?.vars['rabbit_config_keep'], ['/etc/rabbitmq/rabbitmq.conf']);
-    assert.doesNotMatch((await adopted(nodes)).text, /rabbit_config_keep/);
+    const { inventory } = await adopted(nodes, { b: `${INSTALLED}\nwritten=/etc/rabbitmq/advanced.config` });
+    assert.deepEqual(inventory.hosts.get('b')?.vars['rabbit_config_keep'], [
+      '/etc/rabbitmq/rabbitmq.conf',
+      '/etc/rabbitmq/advanced.config',
+    ]);
+    assert.doesNotMatch((await adopted(nodes)).text, /rabbit_config_keep.*advanced/);
   });
 
   it('lists what else is in the cluster, and shortens long lists', async () => {

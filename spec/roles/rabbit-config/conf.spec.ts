@@ -14,20 +14,20 @@ const own = (vars: Partial<Vars> = {}): Vars => ({
   ...vars,
 });
 const rows = (vars: Partial<Vars>, nodes: readonly string[] = []) =>
-  shownConf(own(vars), nodes).split('\n').slice(1, -1);
+  shownConf(own({ rabbit_config_disk_reserve: 0, ...vars }), nodes)
+    .split('\n')
+    .slice(1, -1);
 const tls = { rabbit_config_tls_certificate: '/c.pem', rabbit_config_tls_key: '/k.pem' };
 
 describe('rabbitmq.conf', () => {
-  it('is not managed unless a variable needs it', () => {
-    assert.equal(isConfManaged(own()), false);
-    for (const vars of [tls, { rabbit_config_proxy_protocol: true }, { rabbit_config_listeners: ['5672'] }])
-      assert.equal(isConfManaged(own(vars)), true);
+  it('is managed unless the inventory keeps it', () => {
+    assert.equal(isConfManaged(own()), true);
+    assert.equal(isConfManaged(own({ rabbit_config_keep: ['/etc/rabbitmq/rabbitmq.conf'] })), false);
   });
 
   it('keeps the disk reserve beside other settings, unless they have a disk limit', () => {
     const withReserve = (reserve: number, settings = {}) =>
       rows({ rabbit_config_disk_reserve: reserve, rabbit_config_settings: settings });
-    assert.equal(isConfManaged(own({ rabbit_config_disk_reserve: 0.6 })), true);
     assert.deepEqual(withReserve(0.6, { heartbeat: '30' }), [
       'disk_free_limit.relative = 0.6',
       'heartbeat = 30',

@@ -16,6 +16,7 @@ import { answer, context, defaultsOf, known, running } from '../domain/rabbitmq/
 const { definition } = rabbitConfig;
 const defaults = defaultsOf(definition.vars.properties) as unknown as Vars;
 const BOTH = `written=${CONF}\nwritten=${ADVANCED}\ndetector=unset`;
+const KEPT = { rabbit_config_keep: [CONF] };
 const [WRITES, RESTARTS] = [1, 3];
 
 interface Given {
@@ -27,7 +28,7 @@ interface Given {
 
 /** The titles of the tasks that a step gives a broker whose files changed after its start. */
 async function titles(step: number, { vars = {}, files, hasInterNode }: Given) {
-  const host = { ...known('a', 'a', vars), vars: { ...defaults, ...vars } };
+  const host = { ...known('a', 'a', { rabbit_watchdog: false, ...vars }), vars: { ...defaults, ...vars } };
   const said: Readonly<Record<string, string>> = {
     'state of the broker': answer(running('a', hasInterNode ? { up: ['rabbit@a', 'rabbit@b'] } : {})).stdout,
     'partition handling in configuration files': files,
@@ -46,9 +47,9 @@ describe('the files of rabbit-config after the last variable has gone', () => {
   it('lose their settings, and the broker restarts', async () => {
     const both = ['directory /etc/rabbitmq', `file ${ADVANCED}`, `file ${CONF}`];
     assert.deepEqual(await titles(WRITES, { files: BOTH }), both);
-    assert.deepEqual(await titles(WRITES, { files: `written=${ADVANCED}` }), both.slice(0, 2));
-    for (const path of [CONF, ADVANCED])
-      assert.deepEqual(await titles(RESTARTS, { files: `written=${path}` }), [
+    assert.deepEqual(await titles(WRITES, { files: `written=${ADVANCED}`, vars: KEPT }), both.slice(0, 2));
+    for (const given of [{ files: `written=${CONF}` }, { files: `written=${ADVANCED}`, vars: KEPT }])
+      assert.deepEqual(await titles(RESTARTS, given), [
         'broker runs with its configuration',
         'wait until a has no alarm',
       ]);
@@ -56,7 +57,7 @@ describe('the files of rabbit-config after the last variable has gone', () => {
 
   it('stay if others wrote them, or if the inventory keeps them', async () => {
     const cases: readonly Given[] = [
-      { files: 'detector=unset' },
+      { files: 'detector=unset', vars: KEPT },
       { files: BOTH, vars: { rabbit_config_keep: [CONF, ADVANCED] } },
     ];
     for (const given of cases)

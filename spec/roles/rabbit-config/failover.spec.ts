@@ -6,7 +6,6 @@ import { plan } from '../../../lib/run/prepare/plan.ts';
 import { layOut } from '../../../lib/testing/index.ts';
 import { askBroker } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { haproxySettings } from '../../../roles/domain/settings/haproxy.ts';
-import { keepalivedSettings } from '../../../roles/domain/settings/keepalived.ts';
 import { WATCHDOG } from '../../../roles/domain/settings/watchdog.ts';
 import { haproxyBuild } from '../../../roles/haproxy-build/index.ts';
 import { oneTickTime } from '../../../roles/rabbit-config/failover/gate.ts';
@@ -16,6 +15,7 @@ import { ADVANCED, CONF, FAILOVER } from '../../../roles/rabbit-config/paths.ts'
 import { answer, context, known, running } from '../domain/rabbitmq/nodes.ts';
 
 const fast = { rabbit_failover: 'fast' };
+const KEPT = { rabbit_config_keep: [CONF] };
 const OURS = `tick=3 ${FAILOVER}\ndetector=ours`;
 
 function inventoryWith(vars: object, ofBrokers: object = {}) {
@@ -47,14 +47,17 @@ describe('rabbit_failover on brokers', () => {
     return { ticks, files: b.filter((title) => title.startsWith('file ')), warnings: warnings.join('\n') };
   };
 
-  it('leaves the timing of a cluster without the variable', async () => {
-    const { ticks, files } = await laidOut({}, 20, `tick=20 ${CONF}`);
-    assert.deepEqual([ticks, files], [[], []]);
+  it('leaves the timing of two brokers', async () => {
+    const { ticks, files } = await laidOut(KEPT, 20, `tick=20 ${CONF}`);
+    assert.deepEqual([ticks, files], [[], [`file ${WATCHDOG}`]]);
   });
 
   it('writes its files, and lets one member change the tick time of all', async () => {
     const { ticks, files } = await laidOut(fast, 60);
-    assert.deepEqual([ticks, files], [['3'], [WATCHDOG, FAILOVER, ADVANCED].map((path) => `file ${path}`)]);
+    assert.deepEqual(
+      [ticks, files],
+      [['3'], [CONF, WATCHDOG, FAILOVER, ADVANCED].map((path) => `file ${path}`)],
+    );
   });
 
   it('prefers a tick time in the variables', async () => {
@@ -63,12 +66,12 @@ describe('rabbit_failover on brokers', () => {
   });
 
   it('returns to the tick time of the remaining files', async () => {
-    const { ticks, files } = await laidOut({}, 3, OURS);
+    const { ticks, files } = await laidOut(KEPT, 3, OURS);
     assert.deepEqual(
       [ticks, files],
-      [['60'], [WATCHDOG, ADVANCED, FAILOVER].map((path) => `file ${path} absent`)],
+      [['60'], [`file ${WATCHDOG}`, `file ${ADVANCED} absent`, `file ${FAILOVER} absent`]],
     );
-    assert.deepEqual((await laidOut({}, 3, `tick=20 ${CONF}\n${OURS}`)).ticks, ['20']);
+    assert.deepEqual((await laidOut(KEPT, 3, `tick=20 ${CONF}\n${OURS}`)).ticks, ['20']);
   });
 
   it('leaves another advanced.config alone, and names what it lacks', async () => {
@@ -103,8 +106,11 @@ describe('rabbit_failover on brokers', () => {
     );
   });
 
-  it('is refused if the files of others decide', async () => {
-    assert.match(await refusal(fast, `tick=120 ${CONF}`), /a: \S+rabbitmq.conf sets net_ticktime to 120/);
+  it('is refused if a managed advanced.config decides, or the broker reads another directory', async () => {
+    assert.match(
+      await refusal(fast, `tick=120 ${ADVANCED}\nwritten=${ADVANCED}`),
+      /a: \S+advanced.config sets net_ticktime to 120/,
+    );
     assert.match(await refusal(fast, 'elsewhere=/srv/conf'), /the broker reads \/srv\/conf/);
   });
 });
@@ -119,18 +125,17 @@ describe('rabbit_failover on proxies', () => {
     );
     const host = play?.allHosts[0];
     return [
-      play?.roles[0]?.vars.get('p')?.['haproxy_check_inter'],
-      host?.setting(haproxySettings, 'haproxy_check_inter'),
-      host?.setting(keepalivedSettings, 'keepalived_check_interval'),
+      play?.roles[0]?.vars.get('p')?.['haproxy_check_timeout'],
+      host?.setting(haproxySettings, 'haproxy_check_timeout'),
     ];
   };
 
   it('changes only defaults', () => {
-    const slow = { haproxy_check_inter: 5000 };
-    assert.deepEqual(timing(haproxyBuild(), {}), [5000, 5000, 2]);
-    assert.deepEqual(timing(haproxyBuild(), fast), [1000, 1000, 1]);
-    assert.deepEqual(timing(haproxyBuild(), { ...fast, ...slow }), [5000, 5000, 1]);
-    assert.deepEqual(timing(haproxyBuild(slow), fast), [5000, 5000, 1]);
+    const slow = { haproxy_check_timeout: '9s' };
+    assert.deepEqual(timing(haproxyBuild(), {}), ['5s', '5s']);
+    assert.deepEqual(timing(haproxyBuild(), fast), ['1s', '1s']);
+    assert.deepEqual(timing(haproxyBuild(), { ...fast, ...slow }), ['9s', '9s']);
+    assert.deepEqual(timing(haproxyBuild(slow), fast), ['9s', '9s']);
   });
 
   it('must be that of the brokers', () => {

@@ -18,7 +18,7 @@ import {
   partitionsRunning,
 } from '../../../roles/rabbit-config/partition-tasks.ts';
 import { type PartitionView, plans } from '../../../roles/rabbit-config/partitions.ts';
-import { CONF } from '../../../roles/rabbit-config/paths.ts';
+import { ADVANCED, CONF } from '../../../roles/rabbit-config/paths.ts';
 import { knownHost } from '../../known-host.ts';
 import { resourcesOf } from '../../resources.ts';
 import { inEveryShell } from '../../support/sandbox.ts';
@@ -34,7 +34,6 @@ const inFile = (value: string, path = CONF): Partial<PartitionView> => ({
 });
 const ours = (value: string, more: Partial<PartitionFiles> = {}): Partial<PartitionView> => ({
   configFiles: { ...nothing, ...more, ours: value },
-  runsWith: value,
 });
 const inventory = (vars: Partial<Vars>): Partial<PartitionView> => ({
   own: own(vars),
@@ -45,28 +44,27 @@ const view = (name: string, overrides: Partial<PartitionView> = {}): PartitionVi
   own: own(),
   configured: undefined,
   configFiles: nothing,
-  runsWith: 'ignore',
   ...overrides,
 });
 /** The plans and messages for hosts a, b, c …, one for each case. */
 const planned = (cases: readonly Partial<PartitionView>[], count = cases.length) => {
   const views = cases.map((overrides, i) => view('abcdefg'.charAt(i), overrides));
   const decided = plans(views, count);
-  return { plans: [...decided.values()], ...adviceOf(views, decided, count) };
+  return { plans: [...decided.values()], warnings: adviceOf(views, decided) };
 };
 const PAUSE = { dropIn: 'pause_minority', running: 'pause_minority' } as const;
 const HEAL = { dropIn: 'autoheal', running: 'autoheal' } as const;
 
 describe('the partition handling of brokers', () => {
   it('is pause_minority by default with three or more brokers', () => {
-    assert.deepEqual(planned([{}, {}, {}]), { plans: [PAUSE, PAUSE, PAUSE], warnings: [], notes: [] });
+    assert.deepEqual(planned([{}, {}, {}]), { plans: [PAUSE, PAUSE, PAUSE], warnings: [] });
     assert.deepEqual(planned([{}, {}]).plans, [{}, {}]);
     assert.deepEqual(planned([{}, {}], 3).plans, [PAUSE, PAUSE], 'one broker is not part of this run');
   });
 
   it('is the same in a second run, and on hosts without a broker yet', () => {
-    const again = planned([ours('pause_minority'), ours('pause_minority'), { runsWith: undefined }]);
-    assert.deepEqual(again, { plans: [PAUSE, PAUSE, PAUSE], warnings: [], notes: [] });
+    const again = planned([ours('pause_minority'), ours('pause_minority'), {}]);
+    assert.deepEqual(again, { plans: [PAUSE, PAUSE, PAUSE], warnings: [] });
   });
 
   it('returns to RabbitMQ’s default when only two brokers are left', () => {
@@ -80,65 +78,46 @@ describe('the partition handling of brokers', () => {
     const later = { ...ours('pause_minority'), ...set };
     assert.deepEqual(planned([later, later, later]).plans[0], { dropIn: 'absent', running: 'autoheal' });
     const line = inventory({ rabbit_config_settings: { cluster_partition_handling: 'pause_if_all_down' } });
-    assert.deepEqual(planned([line, line, line]), { plans: [{}, {}, {}], warnings: [], notes: [] });
+    assert.deepEqual(planned([line, line, line]), { plans: [{}, {}, {}], warnings: [] });
   });
 
   it('is not changed with keep', () => {
     const keep = { ...ours('pause_minority'), ...inventory({ rabbit_config_partition_handling: 'keep' }) };
-    assert.deepEqual(planned([keep, keep, keep]), { plans: [{}, {}, {}], warnings: [], notes: [] });
+    assert.deepEqual(planned([keep, keep, keep]), { plans: [{}, {}, {}], warnings: [] });
   });
 
-  it('comes from any file of an operator, with a note, and a warning about ignore', () => {
-    const heal = inFile('autoheal', '/etc/rabbitmq/advanced.config');
-    const healed = planned([heal, heal, heal]);
-    assert.deepEqual(healed.plans, [{}, {}, {}]);
-    assert.deepEqual(healed.warnings, []);
-    assert.deepEqual(healed.notes, [
-      'a, b, c: cluster_partition_handling = autoheal in /etc/rabbitmq/advanced.config',
-    ]);
-    const ignoring = planned([inFile('ignore'), inFile('ignore'), inFile('ignore')]);
-    assert.deepEqual(ignoring.plans, [{}, {}, {}]);
-    assert.match(
-      ignoring.warnings.join('|'),
-      /^a, b, c: .* = ignore in \/etc\/rabbitmq\/rabbitmq\.conf\. It was not changed[^|]*$/,
-    );
-    assert.deepEqual(planned([inFile('ignore'), inFile('ignore')]).warnings, []);
-    const same = inFile('pause_minority');
-    assert.deepEqual(planned([same, same, same]), { plans: [{}, {}, {}], warnings: [], notes: [] });
+  it('is the same on all brokers, whatever a file of others says on one', () => {
+    for (const value of ['ignore', 'autoheal', 'pause_if_all_down']) {
+      const other = ours('pause_minority', { files: [{ path: '/etc/rabbitmq/conf.d/90-own.conf', value }] });
+      const rest = [ours('pause_minority'), ours('pause_minority')];
+      assert.deepEqual(planned([other, ...rest]).plans, [PAUSE, PAUSE, PAUSE]);
+      assert.deepEqual(planned([{ ...other, own: undefined }, ...rest]).plans, [{}, PAUSE, PAUSE]);
+    }
   });
 
-  it('keeps a value that an operator set only in the running brokers', () => {
-    const set = { runsWith: 'autoheal' };
-    const { plans: decided, notes } = planned([set, set, set]);
-    assert.deepEqual(decided, [{}, {}, {}]);
-    assert.match(notes.join(), /autoheal in the running broker/);
+  it("comes from the inventory's advanced.config", () => {
+    const heal = ours('pause_minority', {
+      files: [{ path: ADVANCED, value: 'autoheal' }],
+      written: [ADVANCED],
+    });
+    assert.deepEqual(planned([heal, heal, heal]).plans[0], { dropIn: 'absent', running: 'autoheal' });
   });
 
   it('is copied to a new broker that has no value', () => {
-    assert.deepEqual(planned([inFile('autoheal'), inFile('autoheal'), {}]).plans, [{}, {}, HEAL]);
-    assert.deepEqual(planned([inFile('ignore'), inFile('ignore'), {}]).plans, [{}, {}, {}]);
-    const line = inFile('pause_if_all_down');
-    assert.deepEqual(planned([line, line, {}]).plans, [{}, {}, {}]);
     const limited = { own: undefined, configured: 'autoheal' };
     assert.deepEqual(planned([limited, limited, {}]).plans, [{}, {}, HEAL]);
   });
 
-  it('is not changed if brokers have different values, with a warning', () => {
-    const { plans: decided, warnings, notes } = planned([inFile('autoheal'), inFile('ignore'), {}]);
-    assert.deepEqual([decided, notes], [[{}, {}, {}], []]);
+  it('gets a warning if the inventory has different values', () => {
+    const { plans: decided, warnings } = planned([{ configured: 'autoheal' }, { configured: 'ignore' }, {}]);
+    assert.deepEqual(decided[2], {});
     assert.match(warnings.join('|'), /^the brokers .* different settings.*a: .*autoheal.*b: .*ignore[^|]*$/);
-  });
-
-  it('follows an operator’s file instead of ours, also in the running broker', () => {
-    const both = ours('pause_minority', { files: [{ path: CONF, value: 'autoheal' }] });
-    assert.deepEqual(planned([both, both, both]).plans[0], { dropIn: 'absent', running: 'autoheal' });
   });
 
   it('ignores the old value in a rabbitmq.conf that is replaced, with a warning', () => {
     const rewritten = {
       ...inFile('autoheal'),
       ...inventory({ rabbit_config_listeners: ['5672'] }),
-      runsWith: 'autoheal',
     };
     const { plans: decided, warnings } = planned([rewritten, {}, {}]);
     assert.deepEqual(decided, [PAUSE, PAUSE, PAUSE]);

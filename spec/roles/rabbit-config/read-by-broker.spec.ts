@@ -23,7 +23,7 @@ describe('the configuration files of ts-play', () => {
 
   it('are accepted if the broker reads them, or if there are none', async () => {
     assert.deepEqual(await reasons({ ...conf, ...advanced }, ''), []);
-    assert.deepEqual(await reasons({}, old), []);
+    assert.deepEqual(await reasons({ rabbit_config_keep: ['/etc/rabbitmq/rabbitmq.conf'] }, old), []);
   });
 
   it('are refused next to a rabbitmq.config, which the broker prefers', async () => {

@@ -3,14 +3,16 @@ import { parseInventory } from '../../../lib/inventory/load.ts';
 import { layOut } from '../../../lib/testing/index.ts';
 import { definitionsOf, variableOf } from '../../../roles/domain/rabbitmq/erlang/program.ts';
 import { askBroker, type Live } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { WatchdogOptions } from '../../../roles/domain/settings/watchdog.ts';
 import { watchdogType } from '../../../roles/rabbit-config/failover/watchdog.ts';
 import { rabbitConfig, rabbitPartitions } from '../../../roles/rabbit-config/index.ts';
 import { askPartitionFiles } from '../../../roles/rabbit-config/partition-files.ts';
 import { CONF, FAILOVER } from '../../../roles/rabbit-config/paths.ts';
 import { erl } from '../domain/rabbitmq/erlang/erl.ts';
 import { answer, down, running } from '../domain/rabbitmq/nodes.ts';
+import { argumentsOf as argumentsOfTask } from '../scene.ts';
 
-const OPTIONS = { partitions: true, clients: false, peers: 'all' } as const;
+const OPTIONS = { partitions: true, peers: [], silent: 8, exclusive: 2 } as const;
 
 interface Cluster {
   readonly names?: readonly string[];
@@ -19,22 +21,27 @@ interface Cluster {
   readonly version?: string;
 }
 
-/** What a role does about the loop: `with`, `without`, or nothing. */
+/** What a role does about the watchdog: `with` or `without` the loop, `removed`, or nothing. */
 async function loopOf(
   { names = ['a', 'b', 'c'], vars = {}, files = '', version = '3.10.8' }: Cluster,
   role = rabbitConfig(),
 ) {
   const hosts = Object.fromEntries(names.map((name) => [name, {}]));
   const members = names.map((name) => `rabbit@${name}`);
-  const { titles } = await layOut(role, {
-    inventory: parseInventory(JSON.stringify({ brokers: { vars, hosts } }), 'hosts.yml'),
+  const all = { rabbit_failover: 'standard', ...vars };
+  const { tasks } = await layOut(role, {
+    inventory: parseInventory(JSON.stringify({ brokers: { vars: all, hosts } }), 'hosts.yml'),
     hosts: 'brokers',
     answer: (host, { name }) =>
       name === askBroker.name
         ? answer(running(host, { members, version }))
         : { code: 0, stderr: '', stdout: name === askPartitionFiles.name ? files : '' },
   });
-  return /broker runs (\w+) the watchdog/.exec(titles['b']?.join() ?? '')?.[1];
+  const task = tasks['b']?.find(({ type }) => type === watchdogType.name);
+  if (task === undefined) return undefined;
+  const { options } = argumentsOfTask<{ readonly options?: WatchdogOptions }>(task);
+  if (options === undefined) return 'removed';
+  return options.partitions ? 'with' : 'without';
 }
 
 describe('the rejoin loop @ci', () => {
@@ -44,12 +51,11 @@ describe('the rejoin loop @ci', () => {
 
   it('is installed wherever pause_minority is set', async () => {
     assert.equal(await loopOf({}), 'with');
-    assert.equal(await loopOf({ files: operators }), 'with');
     assert.equal(await loopOf({ vars: handling('pause_minority') }), 'with');
-    assert.equal(await loopOf({ files: `${operators}\nenv=/opt/env.conf` }), 'with');
-    assert.equal(await loopOf({ vars: handling('autoheal') }), undefined);
-    assert.equal(await loopOf({ names: ['a', 'b'] }), undefined);
-    assert.equal(await loopOf({ version: '4.3.0' }), undefined);
+    assert.equal(await loopOf({ files: 'env=/opt/env.conf' }), 'with');
+    assert.equal(await loopOf({ vars: handling('autoheal') }), 'without');
+    assert.equal(await loopOf({ names: ['a', 'b'] }), 'without');
+    assert.equal(await loopOf({ version: '4.3.0' }), 'without');
   });
 
   it('goes away with that setting, also after a scale-in', async () => {
@@ -60,23 +66,23 @@ describe('the rejoin loop @ci', () => {
   it('stays as it is in an adopted cluster', async () => {
     const keep = handling('keep');
     const fast = { ...keep, rabbit_failover: 'fast' };
-    assert.equal(await loopOf({ vars: keep, files: operators }), undefined);
-    assert.equal(await loopOf({ vars: keep, files: installed }), undefined);
-    assert.equal(await loopOf({ vars: fast, files: `${installed}\ntick=3 ${FAILOVER}` }), undefined);
+    assert.equal(await loopOf({ vars: keep, files: operators }), 'without');
+    assert.equal(await loopOf({ vars: keep, files: installed }), 'with');
+    assert.equal(await loopOf({ vars: fast, files: `${installed}\ntick=3 ${FAILOVER}` }), 'with');
     assert.equal(await loopOf({ vars: fast, files: operators }), 'with');
   });
 
   it('is removed by rabbit_watchdog: false, whatever else is set', async () => {
-    const off = { rabbit_watchdog: false, rabbit_client_failover: true };
+    const off = { rabbit_watchdog: false };
     assert.equal(await loopOf({ vars: off }), undefined);
     for (const files of [installed, 'client-watchdog', 'watchdog=yes partitions'])
       for (const more of [{}, handling('keep'), { rabbit_failover: 'fast' }])
-        assert.equal(await loopOf({ vars: { ...off, ...more }, files }), 'without');
+        assert.equal(await loopOf({ vars: { ...off, ...more }, files }), 'removed');
   });
 
-  const changes = (live: Partial<Live>, runs: boolean, clients = false) =>
+  const changes = (live: Partial<Live>, runs: boolean, silent = 8) =>
     watchdogType
-      .diff(running('a', live), runs ? { options: { ...OPTIONS, clients } } : {}, [])
+      .diff(running('a', live), runs ? { options: { ...OPTIONS, silent } } : {}, [])
       .map(({ from, to }) => `${from} ${to}`);
 
   it('replaces the watchdogs of an earlier release, or with other options, in a running broker', () => {
@@ -87,7 +93,7 @@ describe('the rejoin loop @ci', () => {
       assert.deepEqual(changes({ [name]: null }, false), []);
     }
     assert.deepEqual(changes({ watchdog: version }, true), []);
-    assert.equal(changes({ watchdog: version }, true, true).length, 1);
+    assert.equal(changes({ watchdog: version }, true, 9).length, 1);
     assert.deepEqual(watchdogType.diff(down('a'), { options: OPTIONS }, []), []);
   });
 

@@ -12,8 +12,9 @@ const nodesOf = (names: readonly string[]) =>
   Object.fromEntries(
     names.map((name) => [name, running(name, { members: names.map((each) => `rabbit@${each}`) })]),
   );
+/** The watchdog has its own spec. */
 const host = (name: string, vars: Partial<Vars>): RoleHost<Vars> => ({
-  ...known(name, '192.0.2.11', vars),
+  ...known(name, '192.0.2.11', { rabbit_watchdog: false, ...vars }),
   vars: { ...(defaultsOf(definition.vars.properties) as unknown as Vars), ...vars },
 });
 
@@ -40,15 +41,17 @@ async function step(
   return hosts.map((each) => layout(each).map(({ title }) => title));
 }
 
+const KEPT = { rabbit_config_keep: ['/etc/rabbitmq/rabbitmq.conf'] } as const;
+
 describe('the role rabbit-config', () => {
-  it('does nothing for two brokers without variables', async () => {
+  it('does nothing for two brokers that keep their rabbitmq.conf', async () => {
     const query = () => Promise.reject(new Error('asked'));
     for (const index of [0, 5]) assert.deepEqual(await step(index, {}, { query }), [[], []]);
-    for (const index of [1, 2, 3, 4]) assert.deepEqual(await step(index, {}), [[], []]);
+    for (const index of [1, 2, 3, 4]) assert.deepEqual(await step(index, KEPT), [[], []]);
   });
 
   it('creates the folder before advanced.config, also without rabbitmq.conf', async () => {
-    const [titles] = await step(1, { rabbit_config_advanced: secret('[].') });
+    const [titles] = await step(1, { ...KEPT, rabbit_config_advanced: secret('[].') });
     assert.deepEqual(titles, ['directory /etc/rabbitmq', 'file /etc/rabbitmq/advanced.config']);
   });
 
@@ -56,15 +59,19 @@ describe('the role rabbit-config', () => {
   const dropIn = ['directory /etc/rabbitmq/conf.d', 'file /etc/rabbitmq/conf.d/50-ts-play-partitions.conf'];
   const runs = (handling: string) => `broker runs with cluster_partition_handling ${handling}`;
 
-  it('sets pause_minority for three brokers, without touching rabbitmq.conf', async () => {
+  it('sets pause_minority for three brokers, without touching a kept rabbitmq.conf', async () => {
     const names = ['a', 'b', 'c'];
-    const [titles = [], ...rest] = await step(1, {}, {}, names);
+    const [titles = [], ...rest] = await step(1, KEPT, {}, names);
     assert.deepEqual(titles.slice(0, 3), [...dropIn, runs('pause_minority')]);
     assert.doesNotMatch(titles.join(), /rabbitmq\.conf/);
     assert.deepEqual(rest, [titles, titles]);
     const limited = { playHosts: names.map((name) => known(name, '192.0.2.11')) };
     const cluster = nodesOf(names);
-    assert.deepEqual(await step(1, {}, limited, ['a', 'b'], cluster), [titles, titles], 'also with a limit');
+    assert.deepEqual(
+      await step(1, KEPT, limited, ['a', 'b'], cluster),
+      [titles, titles],
+      'also with a limit',
+    );
     const others = ['directory /etc/rabbitmq', file, ...titles];
     assert.deepEqual((await step(1, { rabbit_config_listeners: ['5672'] }, {}, names))[2], others);
   });
@@ -72,8 +79,8 @@ describe('the role rabbit-config', () => {
   it('counts the brokers of the cluster, not the hosts of the inventory', async () => {
     const listed = { playHosts: ['a', 'b', 'c'].map((name) => known(name, '192.0.2.11')) };
     const pair = nodesOf(['a', 'b']);
-    assert.deepEqual(await step(1, {}, listed, ['a', 'b'], pair), [[], []], 'the third is not built');
-    const [third] = await step(1, {}, listed, ['c'], { ...pair, c: running('c') });
+    assert.deepEqual(await step(1, KEPT, listed, ['a', 'b'], pair), [[], []], 'the third is not built');
+    const [third] = await step(1, KEPT, listed, ['c'], { ...pair, c: running('c') });
     assert.ok(third?.includes(runs('pause_minority')), 'it joins');
   });
 
@@ -90,7 +97,7 @@ describe('the role rabbit-config', () => {
           ),
         ]),
       );
-    const hosts = ['a', 'b', 'c'].map((name) => host(name, {}));
+    const hosts = ['a', 'b', 'c'].map((name) => host(name, KEPT));
     const layout = await definition.steps[1]?.({ ...context(hosts, {}).context, query });
     assert.deepEqual(
       hosts.map((each) => layout?.(each)),

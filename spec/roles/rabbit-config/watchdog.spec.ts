@@ -23,18 +23,16 @@ const LISTEN = '{ok, L} = gen_tcp:listen(0, [{ip, loopback}, {active, false}]), 
 describe('the watchdog @ci', () => {
   it('chooses its jobs from the options, the version and the metadata store', () => {
     const cases = {
-      'true, true, all, [3, 8], mnesia': '[rejoin,paused,stopped_leaders,silent_peers]',
-      'false, true, [], [3, 10], mnesia': '[paused,stopped_leaders,dead_letter_workers]',
-      'true, true, [], [4, 0], mnesia': '[rejoin,paused,dead_letter_workers]',
-      'true, true, [p], [4, 3], khepri': '[isolation,stranded,dead_letter_workers,silent_peers]',
-      'true, false, all, [3, 10], mnesia': '[rejoin]',
-      'true, false, all, [4, 3], khepri': '[]',
+      'true, [p], [3, 8], mnesia': '[rejoin,paused,stopped_leaders,silent_peers]',
+      'false, [], [3, 10], mnesia': '[paused,stopped_leaders,dead_letter_workers]',
+      'true, [], [4, 0], mnesia': '[rejoin,paused,dead_letter_workers]',
+      'true, [p], [4, 3], khepri': '[isolation,stranded,dead_letter_workers,silent_peers]',
     };
     const names =
-      '[element(1, Job) || Job <- F(#{<<"partitions">> => P, <<"clients">> => C, <<"peers">> => A}, V, S)]';
+      '[element(1, Job) || Job <- F(#{<<"partitions">> => P, <<"peers">> => A, <<"silent">> => 8, <<"exclusive">> => 2}, V, S)]';
     const rows = Object.keys(cases).map((row) => `{${row}}`);
     assert.equal(
-      evaluate('watchdog:jobs', `[${names} || {P, C, A, V, S} <- [${rows}]]`),
+      evaluate('watchdog:jobs', `[${names} || {P, A, V, S} <- [${rows}]]`),
       `[${Object.values(cases)}]`,
     );
   });
@@ -71,7 +69,7 @@ receive {stack_size, Words} -> {[element(1, Event) || Event <- element(2, proces
 
   it('ends the watchdog of an earlier release, and yields if that release starts it again', () => {
     const former = 'register(ts_play_rejoin, spawn(timer, sleep, [infinity]))';
-    const body = `${former}, Watchdog@start(#{<<"version">> => 1, <<"partitions">> => false, <<"clients">> => false, <<"peers">> => []}, false),
+    const body = `${former}, Watchdog@start(#{<<"version">> => 1, <<"partitions">> => false, <<"peers">> => [], <<"silent">> => 8, <<"exclusive">> => 2}, false),
 Replaced = whereis(ts_play_rejoin), monitor(process, ts_play_watchdog), ${former},
 receive {'DOWN', _, _, _, Reason} -> {Replaced, Reason} after 20000 -> running end`;
     const stubs =
@@ -136,10 +134,10 @@ receive {'DOWN', _, _, _, Reason} -> {Replaced, Reason} after 20000 -> running e
         `Silent_peers@step(${peers}, 10, Silent_peers@step(${peers}, 10, 0)), ${then},
 [inet:getopts(Each, [keepalive, {raw, 6, 4, 4}]) =:= {ok, [{keepalive, true}, {raw, 6, 4, <<5:32/native>>}]} || Each <- [S, C, L]] ++ [gen_tcp:recv(S, 0, 0)]`,
       );
-    for (const peers of ['<<"all">>', '[<<"127.0.0.1">>]', '[<<"localhost">>]'])
+    for (const peers of ['[<<"127.0.0.1">>]', '[<<"localhost">>]'])
       assert.equal(probed(peers), '[true,false,false,{error,timeout}]');
     assert.equal(probed('[<<"127.0.0.2">>]'), '[false,false,false,{error,timeout}]');
-    assert.equal(probed('<<"all">>', 'Silent_peers@restore()'), '[false,false,false,{error,timeout}]');
+    assert.equal(probed('Silent_peers@restore()'), '[false,false,false,{error,timeout}]');
   });
 
   it('closes messaging listeners but not the metrics, and remembers only the open listeners', () => {

@@ -73,9 +73,10 @@ describe('the linter’s check of a cluster', () => {
     assert.deepEqual(await rules(disc(3), handling), ['warning partition-ignored']);
     assert.deepEqual(await rules(disc(1), handling), ['warning one-broker']);
     assert.match((await lint(disc(3), handling))[0]?.next ?? '', /pause_minority/);
-    assert.deepEqual(await rules(disc(3), 'rabbit_config_partition_handling: keep'), [
-      'hint left-out-unguarded',
-    ]);
+    assert.deepEqual(
+      await rules(disc(3), 'rabbit_config_partition_handling: keep, rabbit_failover: standard'),
+      ['hint left-out-unguarded'],
+    );
   });
 
   it('finds ram nodes', async () => {

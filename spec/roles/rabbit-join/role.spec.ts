@@ -105,6 +105,9 @@ describe('the first step of rabbit-join', () => {
     assert.deepEqual(titles['c'], [
       'package rabbitmq-server',
       'release series of RabbitMQ and Erlang',
+      'directory /etc/needrestart/conf.d',
+      'file /etc/apt/apt.conf.d/52ts-play-rabbitmq',
+      'file /etc/needrestart/conf.d/ts-play-rabbitmq.conf',
       'check that a resolves',
       'check that b resolves',
       'check that c resolves',
@@ -116,7 +119,7 @@ describe('the first step of rabbit-join', () => {
   it('writes host names and then checks those of the other hosts', async () => {
     const hosts = [host('a', { rabbit_hosts_entries: true }), host('b', {}, '192.0.2.12')];
     const { titles } = await step(0, hosts, fresh, { playHosts: hosts });
-    assert.deepEqual(titles['a']?.slice(2, 5), [
+    assert.deepEqual(titles['a']?.slice(5, 8), [
       'line in /etc/hosts: 192.0.2.11 a',
       'line in /etc/hosts: 192.0.2.12 b',
       'check that b resolves',
@@ -127,7 +130,7 @@ describe('the first step of rabbit-join', () => {
     const hosts = [host('mq-a'), host('mq-b')];
     const nodes = { 'mq-a': running('a.example.org'), 'mq-b': running('b') };
     const { titles } = await step(0, hosts, nodes, { playHosts: hosts });
-    assert.equal(titles['mq-b']?.[2], 'check that a.example.org resolves');
+    assert.equal(titles['mq-b']?.[5], 'check that a.example.org resolves');
   });
 
   it('leaves the start of forgotten nodes and ram nodes to the next step', async () => {
@@ -241,8 +244,8 @@ describe('the third step of rabbit-join', () => {
 
   it('manages plugins on every node, and cluster settings on one', async () => {
     const { titles } = await step(2, named, cluster);
-    assert.deepEqual(titles['a'], ['plugins rabbitmq_management', ...CLUSTER]);
-    assert.deepEqual(titles['b'], ['plugins rabbitmq_management']);
+    assert.deepEqual(titles['a'], ['plugins rabbitmq_management, rabbitmq_prometheus', ...CLUSTER]);
+    assert.deepEqual(titles['b'], ['plugins rabbitmq_management, rabbitmq_prometheus']);
   });
 
   it('keeps guest if configured, or if it is the administrator', async () => {
@@ -267,7 +270,7 @@ describe('the third step of rabbit-join', () => {
     const wiped = { ...cluster, a: running('a') };
     assert.ok((await step(2, named, wiped, { check: true })).titles['c']?.includes('cluster name prod'));
     const joiner = await step(2, [host('a')], wiped, { check: true });
-    assert.deepEqual(joiner.titles['a'], ['plugins rabbitmq_management']);
+    assert.deepEqual(joiner.titles['a'], ['plugins rabbitmq_management, rabbitmq_prometheus']);
     assert.match(joiner.warnings[0] ?? '', /check mode can't predict/);
   });
 });

@@ -21,7 +21,10 @@ function notes(vars: Vars, stats?: string, playHosts = brokers): string {
 
 describe("the notes of status.ts about the proxies' checks", () => {
   it('name the variables that an existing cluster lacks', () => {
-    assert.match(notes({}), /^.*haproxy_check: member.*\n.*haproxy_reload_failover: true.*$/);
+    assert.match(
+      notes({ haproxy_check: 'amqp', haproxy_reload_failover: false }),
+      /^.*haproxy_check: member.*\n.*haproxy_reload_failover: true.*$/,
+    );
   });
 
   it('say that the user of the check is missing or has another password', () => {

@@ -693,17 +693,9 @@ describe('the status of three brokers', () => {
     assert.match(durable, /of rabbit@c: audit; start that broker.*rabbit_binding:remove/);
   });
 
-  it('notes a cluster without client failover, and dead letters that accumulate', () => {
-    const notes = (more: object, isFast = true, lacksClientFailover = false) =>
-      statusOf(
-        seen({
-          isFast,
-          watchdogs: { problems: [], notes: [], rejoining: [], lacksClientFailover },
-          details: { drained: [], expiring: [], ...more },
-        }),
-      ).remarks.join();
-    assert.match(notes({}, true, true), /set rabbit_client_failover: true/);
-    assert.equal(notes({}, false, true), '');
+  it('notes dead letters that accumulate', () => {
+    const notes = (more: object) =>
+      statusOf(seen({ details: { drained: [], expiring: [], ...more } })).remarks.join();
     assert.match(notes({ waiting: [subscriber] }), /^dead letters are accumulating in sub:/);
     assert.equal(notes({ waiting: [] }), '');
   });

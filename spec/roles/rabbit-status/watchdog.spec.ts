@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { HostView } from '../../../lib/index.ts';
 import { type Watchdog, watchdogFindings } from '../../../roles/rabbit-status/watchdog.ts';
 
-const OPTIONS = { partitions: true, clients: true, peers: ['10.0.0.1'] };
+const OPTIONS = { partitions: true, peers: ['10.0.0.1'] };
 const HEALTHY: Watchdog = {
   scripts: ['watchdog'],
   processes: ['watchdog'],
@@ -12,10 +12,7 @@ const HEALTHY: Watchdog = {
 };
 const ENDED = { processes: [], options: null };
 
-function findings(
-  answer: Partial<Watchdog>,
-  vars: Record<string, unknown> = { rabbit_client_failover: true },
-) {
+function findings(answer: Partial<Watchdog>, vars: Record<string, unknown> = { rabbit_watchdog: true }) {
   const host = {
     name: 'a',
     address: '10.0.0.1',
@@ -26,18 +23,17 @@ function findings(
 }
 
 describe('the watchdog in the status', () => {
-  it('is not mentioned if it runs, is turned off, or was never installed', () => {
+  it('is not mentioned if it runs or is turned off', () => {
     assert.equal(findings({}), '');
-    assert.equal(findings(ENDED, { rabbit_client_failover: true, rabbit_watchdog: false }), '');
-    assert.equal(findings({ ...ENDED, scripts: [] }, {}), '');
+    assert.equal(findings(ENDED, { rabbit_watchdog: false }), '');
   });
 
-  it('is a problem if its script or the inventory asks for it and it does not run', () => {
+  it('is a problem if it does not run', () => {
     const missing = 'PROBLEM the watchdog of a is missing';
-    assert.equal(findings(ENDED, {}), missing);
-    assert.equal(findings({ ...ENDED, scripts: ['rejoin'] }, {}), missing);
+    assert.equal(findings(ENDED), missing);
+    assert.equal(findings({ ...ENDED, scripts: ['rejoin'] }), missing);
     assert.equal(findings({ ...ENDED, scripts: [] }), missing);
-    assert.match(findings({ options: { ...OPTIONS, clients: false } }), /^PROBLEM .* runs without/);
+    assert.match(findings({ options: { ...OPTIONS, clients: false } }), /^PROBLEM .* lacks most of its jobs/);
   });
 
   it('is a problem if a job is broken', () =>

@@ -17,8 +17,6 @@ export interface Space {
   readonly memory: number;
   /** The settings that decide the limit. */
   readonly settings: ReadonlyMap<string, string>;
-  /** A file besides rabbitmq.conf that sets a limit. */
-  readonly otherFile?: string | undefined;
 }
 
 export const askSpace = defineFact<Space>({
@@ -28,14 +26,11 @@ ${setFolders}
 until [ -d "$d" ]; do d=$(dirname -- "$d"); done
 df -kP -- "$d"
 grep -s '^MemTotal:' /proc/meminfo || :
-${printSettings(ABSOLUTE, RELATIVE, MEMORY)}
-# shellcheck disable=SC2086
-echo "limit_file=$(grep -ls '^[^#%]*disk_free_limit' $d "$a" "\${RABBITMQ_CONF_ENV_FILE:-$broker_prefix/etc/rabbitmq/rabbitmq-env.conf}")"`,
+${printSettings(ABSOLUTE, RELATIVE, MEMORY)}`,
   parse: ({ stdout }) => ({
     free: 1024 * Number(/(\d+) +\d+% /.exec(stdout)?.[1]),
     memory: 1024 * Number(/^MemTotal: *(\d+)/m.exec(stdout)?.[1]),
     settings: fieldsOf(stdout.replaceAll(' = ', '=')),
-    otherFile: /^limit_file=(.+)/m.exec(stdout)?.[1],
   }),
 });
 

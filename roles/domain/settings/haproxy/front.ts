@@ -18,7 +18,7 @@ export const frontVars = {
   haproxy_front_transparent: {
     type: 'boolean',
     description:
-      "Bind the clients' ports with `transparent`, so that a reset still reaches clients after the host has released the virtual IP. Default: `rabbit_client_failover`",
+      "Bind the clients' ports with `transparent`, so that a reset still reaches clients after the host has released the virtual IP. Default: true",
   },
   haproxy_front_port: {
     type: 'integer',

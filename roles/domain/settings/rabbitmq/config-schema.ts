@@ -1,13 +1,11 @@
 import type { RoleSettings, VarsSchema } from '../../../../lib/index.ts';
-import { formerly } from '../../formerly.ts';
 
 export const vars = {
   type: 'object',
   additionalProperties: false,
-  properties: formerly('broker_', 'rabbit_config_', {
+  properties: {
     rabbit_config_proxy_protocol: {
       type: 'boolean',
-      formerly: ['rabbit_proxy_protocol'],
       default: false,
       description:
         'All AMQP listeners expect the PROXY protocol. Clients that connect without it are rejected, so the proxies must send it.',
@@ -16,7 +14,7 @@ export const vars = {
       type: 'string',
       enum: ['pause_minority', 'autoheal', 'ignore', 'keep'],
       description:
-        'The value of `cluster_partition_handling`. Default: `pause_minority` with three or more brokers, unless the brokers already have a value. `keep` changes nothing.',
+        'The value of `cluster_partition_handling`. Default: `pause_minority` with three or more brokers. `keep` changes nothing, and allows other files to set the value.',
     },
     rabbit_config_default_queue_type: {
       type: 'string',
@@ -128,7 +126,7 @@ export const vars = {
       examples: [0.6, 1],
       default: 0.6,
       description:
-        'The free disk space below which a broker blocks publishers, as a multiple of its memory; 0 sets no limit. A `disk_free_limit` in `rabbit_config_settings` replaces it.',
+        'The free disk space below which a broker blocks publishers, as a multiple of its memory; 0 sets no limit. A `disk_free_limit` in `rabbit_config_settings` replaces it. The default applies only if it leaves 1 GB.',
     },
     rabbit_config_settings: {
       type: 'object',
@@ -162,7 +160,7 @@ export const vars = {
       items: { type: 'string', enum: ['/etc/rabbitmq/rabbitmq.conf', '/etc/rabbitmq/advanced.config'] },
       default: [],
       description:
-        'Configuration files that keep their content even if the inventory has no settings for them. `adopt.ts` sets this variable when needed.',
+        'Configuration files that keep their content. With `rabbitmq.conf`, a broker gets neither private ports nor a disk reserve. `adopt.ts` sets this variable when needed.',
     },
     rabbit_config_adopt: {
       type: 'array',
@@ -171,7 +169,7 @@ export const vars = {
       description:
         'Unmanaged files that ts-play may replace, such as `/etc/rabbitmq/rabbitmq.conf`. Each file is backed up. Set this variable for one run only.',
     },
-  }),
+  },
 } as const satisfies VarsSchema;
 
 /** The variables without the defaults that depend on other variables. */

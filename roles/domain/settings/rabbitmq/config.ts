@@ -1,4 +1,4 @@
-import type { RoleSettings, VarsOf } from '../../../../lib/index.ts';
+import type { HostView, RoleSettings, VarsOf } from '../../../../lib/index.ts';
 import { derivedDefaults } from '../derived.ts';
 import { canBindPrivatePorts } from '../network-defaults.ts';
 import { configSchema, vars } from './config-schema.ts';
@@ -9,5 +9,13 @@ export type Vars = VarsOf<typeof vars>;
 
 export const configSettings = {
   ...configSchema,
-  defaults: derivedDefaults({ rabbit_config_private_ports: canBindPrivatePorts }),
+  defaults: derivedDefaults({
+    rabbit_config_private_ports: canBindPrivatePorts,
+    rabbit_config_disk_reserve: (host) => (keepsConf(host) ? 0 : undefined),
+  }),
 } as const satisfies RoleSettings<typeof vars>;
+
+/** Whether the inventory leaves rabbitmq.conf to others, and with it the private ports and the disk reserve. */
+export function keepsConf({ setting }: HostView): boolean {
+  return setting(configSchema, 'rabbit_config_keep').includes('/etc/rabbitmq/rabbitmq.conf');
+}

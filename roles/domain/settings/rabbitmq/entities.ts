@@ -1,5 +1,4 @@
 import type { RoleSettings, VarsOf, VarsSchema } from '../../../../lib/index.ts';
-import { formerly } from '../../formerly.ts';
 
 /** Any JSON value: the schema refuses nothing. Its type is that of a value other than null. */
 export const ANYTHING = {} as unknown as {
@@ -41,13 +40,13 @@ const binding = {
 export const vars = {
   type: 'object',
   additionalProperties: false,
-  properties: formerly('rabbitmq_', 'rabbit_entities_', {
+  properties: {
     rabbit_entities_plugins: { ...names, description: 'Plugins to enable on every node.' },
     rabbit_entities_plugins_absent: { ...names, description: 'Plugins to disable on every node.' },
     rabbit_entities_feature_flags: {
       ...names,
       description:
-        'Feature flags to enable. `all` enables every stable flag except `khepri_db`, which moves the metadata to another store.',
+        'Feature flags to enable. `all` enables every stable flag except `khepri_db`, which moves the metadata to another store. A new cluster always gets `all`.',
     },
     rabbit_entities_vhosts: {
       ...list(
@@ -187,7 +186,7 @@ export const vars = {
       description:
         'Definitions files on the controller, as `rabbitmqctl export_definitions` writes them. Only differences are imported.',
     },
-  }),
+  },
 } as const satisfies VarsSchema;
 
 export type Vars = VarsOf<typeof vars>;

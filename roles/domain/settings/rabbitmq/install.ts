@@ -23,12 +23,6 @@ export const installVars = {
     description:
       'The version to install, as in `4.1.2`. To change an installed version, use `upgrade-rolling.ts`. Default: the newest available version.',
   },
-  rabbit_defer_start: {
-    type: 'boolean',
-    default: true,
-    description:
-      'A new broker first starts in the role rabbit-join, with its configuration, instead of during its installation.',
-  },
   rabbit_pin_series: {
     type: 'boolean',
     default: true,

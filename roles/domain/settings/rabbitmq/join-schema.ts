@@ -12,7 +12,7 @@ export const vars = {
   properties: {
     rabbit_tls_new_root: {
       type: 'string',
-      enum: ['warn', 'reject', 'allow'],
+      enum: ['reject', 'allow'],
       default: 'reject',
       description:
         'What to do if the certificate of a broker or proxy is replaced by one from a new root, unless the system or `rabbit_config_tls_ca` already trusts that root. Pass `allow` for one run, once all clients trust the new root.',
@@ -139,37 +139,25 @@ export const vars = {
       description:
         '`fast`: brokers, HAProxy and Keepalived treat an unresponsive host as failed after seconds instead of a minute, even if it has only stalled. With fewer than three brokers, or the partition handling `ignore`, the default is `standard`. Set it in the group `all`.',
     },
-    rabbit_client_failover: {
+    rabbit_watchdog: {
       type: 'boolean',
       default: true,
       description:
-        'Ends the client connections of a broker that is cut off from other brokers, of a proxy that has lost the virtual IP, and of a host that is silent for 10 s. Set it in the group `all`.',
-    },
-    rabbit_watchdog: {
-      type: 'boolean',
-      description:
-        "`false` removes ts-play's watchdog with all its jobs from the brokers, without a restart. By default, it runs where `pause_minority` or `rabbit_client_failover` needs it.",
-    },
-    rabbit_watchdog_peers: {
-      type: 'string',
-      enum: ['all', 'proxies'],
-      default: 'proxies',
-      description:
-        'The hosts whose connections a broker closes when they are silent, with `rabbit_client_failover`.',
+        "`false` removes ts-play's watchdog with all its jobs from the brokers, without a restart.",
     },
     rabbit_watchdog_silent_seconds: {
       type: 'integer',
       minimum: 8,
       default: 8,
       description:
-        'The seconds of silence after which a broker closes the connections of `rabbit_watchdog_peers`, and redelivers their messages.',
+        'The seconds of silence after which a broker closes the connections of a proxy, and redelivers their messages.',
     },
     rabbit_watchdog_exclusive_seconds: {
       type: 'integer',
       minimum: 1,
       default: 2,
       description:
-        'With Khepri and `rabbit_client_failover`, the seconds after which the exclusive queues of a lost broker are deleted. Until then, they block their exchanges.',
+        'With Khepri, the seconds after which the exclusive queues of a lost broker are deleted. Until then, they block their exchanges.',
     },
     rabbit_admin_user: {
       type: 'string',

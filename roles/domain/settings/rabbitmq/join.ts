@@ -26,9 +26,7 @@ function canFailOverFast({ brokers, proxies }: Cluster): boolean {
       setting(configSchema, 'rabbit_config_partition_handling'),
   );
   const isDeclined = [...brokers, ...proxies].some(
-    (host) =>
-      isGiven(host, joinSchema, 'rabbit_failover') &&
-      host.setting(joinSchema, 'rabbit_failover') === 'standard',
+    (host) => isGiven(host, 'rabbit_failover') && host.setting(joinSchema, 'rabbit_failover') === 'standard',
   );
   return brokers.length >= 3 && !handlings.includes('ignore') && !isDeclined;
 }

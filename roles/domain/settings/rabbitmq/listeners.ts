@@ -1,5 +1,5 @@
 import type { HostView } from '../../../../lib/index.ts';
-import { configSettings, type Vars } from './config.ts';
+import { configSettings, keepsConf, type Vars } from './config.ts';
 import { entitiesSettings } from './entities.ts';
 import { joinSettings } from './join.ts';
 
@@ -69,8 +69,8 @@ export function pluginListeners(host: HostView, plugin: Plugin): Listening {
   return { tcp: [at(ip, PLUGIN_PORTS[plugin])], ssl };
 }
 
-export function hasPrivatePorts({ setting }: HostView): boolean {
-  return setting(configSettings, 'rabbit_config_private_ports');
+export function hasPrivatePorts(host: HostView): boolean {
+  return !keepsConf(host) && host.setting(configSettings, 'rabbit_config_private_ports');
 }
 
 /** The keys of rabbitmq.conf that bind the private ports. A key for a listener that is not configured would open that listener. */

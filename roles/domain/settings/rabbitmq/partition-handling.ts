@@ -14,6 +14,13 @@ export function partitionHandlingOf(host: HostView): ConfiguredLine | undefined 
   return lineOf(host, 'cluster_partition_handling');
 }
 
+/** Whether the inventory leaves `cluster_partition_handling` to the files of others. */
+export function keepsPartitionHandling(host: HostView): boolean {
+  return (
+    host.setting(configSettings, 'rabbit_config_partition_handling') === 'keep' && !partitionHandlingOf(host)
+  );
+}
+
 /** A line among `rabbit_config_settings`. */
 export function lineOf(host: HostView, line: string): ConfiguredLine | undefined {
   const { [line]: value } = host.setting(configSettings, 'rabbit_config_settings');

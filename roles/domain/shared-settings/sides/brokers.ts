@@ -4,7 +4,6 @@ import { readableCertificates, readPem } from '../../certificates/pem.ts';
 import { readCookie } from '../../rabbitmq/facts/cookie.ts';
 import { askNodeTls, type NodeTls, nodePath, normalized } from '../../rabbitmq/facts/node-tls.ts';
 import { askBroker } from '../../rabbitmq/facts/snapshot.ts';
-import { WEAK_COOKIE } from '../../rabbitmq/rules/weak-cookie.ts';
 import { WRITTEN } from '../../rabbitmq/scripts/config-files.ts';
 import { BROKER_CONFIG, COOKIE } from '../../role-parts.ts';
 import { FAILOVER_FILE, FAST, hasFastFailover } from '../../settings/failover.ts';
@@ -31,19 +30,13 @@ grep -hsE ${`^(${TICK_KEY}|${LISTENER_KEYS}) = `} "$f" ${DIRECTORY}/conf.d/${FAI
     new Map([...stdout.matchAll(/^(\S+) = (.*)$/gm)].map(([, key = '', value = '']) => [key, value])),
 });
 
-/** Without a configured cookie or a replacement, the role copies the cluster's cookie, so there is nothing to compare. */
+/** Without a configured cookie, the role copies the cluster's cookie or replaces it on all brokers, so there is nothing to compare. */
 export const cookie = writtenSide({
   program: 'RabbitMQ',
   part: COOKIE,
   fact: readCookie,
   deployed: (found) => found?.fingerprint(),
-  wanted({ setting }, found) {
-    const isReplaced =
-      setting(cookieSettings, 'erlang_cookie_weak') === 'replace' &&
-      found &&
-      WEAK_COOKIE.test(found.reveal());
-    return setting(cookieSettings, 'erlang_cookie')?.fingerprint() ?? (isReplaced ? 'generated' : undefined);
-  },
+  wanted: ({ setting }) => setting(cookieSettings, 'erlang_cookie')?.fingerprint(),
 });
 
 /** The tick time with which a broker starts. */

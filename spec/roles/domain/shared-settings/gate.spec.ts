@@ -101,14 +101,11 @@ describe('shared settings @ci', () => {
         assert.equal([...gates].filter((gate) => gate.name === name).length, 1, name);
     });
 
-    it('compares the default tick time only if the brokers can have it', async () => {
-      const ONE = { hosts: ['one'] };
-      const fits = {};
-      const staysOff = { ...fits, rabbit_config_partition_handling: 'keep' };
-      assert.equal(await rejection(staysOff, staysOff, ONE), '');
-      assert.equal(await rejection(staysOff, staysOff, { ...ONE, roles: ['rabbit-config'] }), '');
-      assert.match(await rejection({}, fits, ONE), /about the tick time/);
-      assert.match(await rejection(staysOff, { ...staysOff, ...PASSWORD }, ONE), /VRRP password/);
+    it('compares the default tick time', async () => {
+      assert.match(
+        await rejection({ rabbit_failover: 'standard' }, {}, { hosts: ['one'] }),
+        /about the tick time/,
+      );
     });
 
     it('rejects a VRRP change while the other proxy is unreachable', async () => {

@@ -1,0 +1,17 @@
+import { defineHandoff } from '../../../../lib/index.ts';
+import { knownMembers, type Snapshot } from '../facts/snapshot.ts';
+
+/** Whether the play has found all of its brokers unused. */
+export const newCluster = defineHandoff<boolean>({
+  name: 'whether the cluster is new',
+  from: 'the role erlang-cookie',
+  scope: 'play',
+});
+
+/** Whether a broker has never started, or is as its package left it. */
+export function isUnused(node: Snapshot | undefined): boolean {
+  if (node === undefined) return false;
+  const users = node.live?.users;
+  if (!users) return !node.disk.present;
+  return knownMembers(node).length <= 1 && !node.live?.queues && users.every(({ name }) => name === 'guest');
+}
