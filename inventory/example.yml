@@ -37,8 +37,8 @@ all:
     # The SSH login: root, or a user with sudo (-K asks for its password). ~/.ssh/config and the agent apply.
     ansible_user: ops
     # ansible_ssh_common_args: -J bastion.example.com
-    # The hosts reach each other in this subnet, and the administrative ports listen only there.
-    rabbit_cluster_network: 192.0.2.0/24
+    # With several networks, name the one in which the hosts reach each other. The administrative ports listen only there.
+    # rabbit_cluster_network: 192.0.2.0/24
     rabbit_cluster_name: production
     ha_policy_delivery_limit: -1
     ha_policy_dead_letter_strategy: at-least-once

@@ -6,7 +6,6 @@ all:
     lab_name: lab
     ansible_user: root
     # The values that `ts-play init --template rabbitmq` writes.
-    rabbit_cluster_network: 192.0.2.0/24
     ha_policy_delivery_limit: -1
     ha_policy_dead_letter_strategy: at-least-once
     # The three brokers share the memory and the disk of one machine.

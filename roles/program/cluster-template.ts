@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
 import { stringify } from 'yaml';
 import type { Answers, TemplateContent, TemplateMaker } from '../../lib/cli/shipped.ts';
-import { isReserved, isVip, subnetOf } from '../domain/keepalived/addresses.ts';
+import { isReserved, isVip } from '../domain/keepalived/addresses.ts';
 import { NEWEST_TESTED } from '../domain/rabbitmq/capabilities.ts';
 import { knownSeries } from '../domain/rabbitmq/rules/upgrade-path.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
@@ -117,7 +117,7 @@ function contentOf(answers: Answers): TemplateContent {
 }
 
 function inventoryOf(answers: Answers): string {
-  const { user, data, names, subnet, vip = '', install = 'source', rabbitmq = 'distribution' } = answers;
+  const { user, data, names, subnet, vip = '', install, rabbitmq = 'distribution' } = answers;
   const series = knownSeries().includes(rabbitmq) ? rabbitmq : NEWEST_TESTED;
   const scalar = (text: string) => stringify(text, { version: '1.1', directives: false }).trimEnd();
   const members = (group: string) =>
@@ -130,15 +130,12 @@ function inventoryOf(answers: Answers): string {
       address === undefined ? [] : [`\n    ${scalar(name)}: { ansible_host: ${scalar(address)} }`],
     ),
   );
-  // A virtual IP with the prefix 32 has no subnet.
-  const network = subnet ?? (vip === '' || vip.endsWith('/32') ? undefined : subnetOf(vip));
   const proxies = `proxies: # HAProxy and Keepalived
   hosts:${members('proxies')}
   vars:
-    keepalived_vips: [${vip}] # clients connect to this address, on port 5673
-    haproxy_install: ${install} # source: compile upstream's release; package: use the distribution's
-    keepalived_install: ${install}`;
-  const location = [
+    keepalived_vips: [${vip}] # clients connect to this address, on port 5673${install === undefined ? '' : `\n    haproxy_install: ${install}\n    keepalived_install: ${install}`}`;
+  const optional = [
+    subnet === undefined ? '' : `\n    rabbit_cluster_network: ${subnet}`,
     data === undefined ? '' : `\n    rabbit_data_dir: ${data}`,
     names === 'long' ? '\n    rabbit_long_names: true' : '',
   ];
@@ -150,9 +147,8 @@ spares: # unused until \`ts-play scale-out.ts --node HOST\` makes one a broker
 all:${addresses.size === 0 ? '' : `\n  hosts:${[...addresses].join('')}`}
   vars: # node_modules/ts-play/docs/reference/variables.md lists all variables
     ${user === undefined ? '# ansible_user: ops' : `ansible_user: ${scalar(user)}`} # the SSH login: root, or a user with sudo
-    ${network === undefined ? '# ' : ''}rabbit_cluster_network: ${network ?? '10.0.0.0/24'} # the hosts reach each other here, and the administrative ports listen only here
     ${rabbitmq === 'distribution' ? '# ' : ''}rabbit_source: { upstream: true, series: '${series}' } # the default is the distribution's package; Red Hat systems have none, so they need this line
-    rabbit_leftovers_owner: project-${randomBytes(4).toString('hex')} # marks the resources that this inventory creates; do not change it${location.join('')}
+    rabbit_leftovers_owner: project-${randomBytes(4).toString('hex')} # marks the resources that this inventory creates; do not change it${optional.join('')}
     ha_policy_delivery_limit: -1 # a requeued message is never dropped, even if it always crashes its consumer
     ha_policy_dead_letter_strategy: at-least-once # quorum queues keep a dead letter until its target has it
 `;

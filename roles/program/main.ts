@@ -72,7 +72,7 @@ export const shipped: Shipped = {
           description:
             'the network in which the hosts reach each other, and to which the administrative ports are limited',
           example: '10.0.0.0/24',
-          ifEmpty: 'these ports listen on all addresses',
+          ifEmpty: 'site.ts finds it on the hosts',
           impliedBy: 'vip',
         },
         {

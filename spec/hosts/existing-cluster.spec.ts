@@ -15,13 +15,16 @@ import {
 } from './support/cluster.ts';
 import { copyPackages } from './support/debian-packages.ts';
 import { LAB, lab, on, type Played, play, SITE, site, tasksWith, troubles, tsPlay } from './support/lab.ts';
-import { assertAsPredicted, assertRejected, assertUnchanged } from './support/outcomes.ts';
+import { assertAsPredicted, assertRejected, assertUnchanged, changedTasks } from './support/outcomes.ts';
 
 const [FIRST, , LAST] = BROKERS;
 const COOKIE = 'sha256sum </var/lib/rabbitmq/.erlang.cookie';
 const OLD = 'lab-admin-password';
 const NEW = 'another-admin-password';
 const ROTATED = ['-e', `rabbit_admin_password=${NEW}`];
+
+/** The tasks for the changes that adopt.ts lists. */
+const LISTED = /watchdog|SERVER_START_ARGS|\/etc\/hosts|needrestart|apt\.conf\.d|directory \/etc\/rabbitmq$/;
 
 const only = (...roles: readonly string[]) => roles.flatMap((role) => ['--role', role]);
 const JOINED = only('erlang-cookie', 'rabbit-join');
@@ -60,8 +63,6 @@ const warnings = ({ events }: Played) =>
 describe('site.ts on existing brokers @full', function () {
   this.timeout('15m');
 
-  let cookie: string;
-
   before(async () => {
     await freshLab();
     // A durable queue with messages, and a user that belongs to an application.
@@ -83,7 +84,6 @@ ${api('queues/%2F/orders', `-X PUT -d '{"durable":true}'`)}
 for i in 1 2 3; do ${api('exchanges/%2F/amq.default/publish', `-d '${JSON.stringify(message)}'`)}; done`,
     );
     await until(messages, (count) => count === 3, 60);
-    cookie = await on(LAST, COOKIE);
   });
   after(() => lab('down'));
 
@@ -129,10 +129,11 @@ for i in 1 2 3; do ${api('exchanges/%2F/amq.default/publish', `-d '${JSON.string
     await on(FIRST, 'rabbitmqctl -q delete_vhost billing');
   });
 
-  it('joins brokers without data to the one with data, as predicted, with its cookie and without loss', async () => {
+  it('joins brokers without data to the one with data, as predicted, without loss', async () => {
     const predicted = await site(['--check', ...JOINED]);
     const built = await site(JOINED);
     assertAsPredicted(built, predicted);
+    const cookie = await on(LAST, COOKIE);
     for (const host of BROKERS) {
       assert.equal(await on(host, COOKIE), cookie, host);
       assert.deepEqual(await runningNodes(host), [...BROKERS]);
@@ -197,7 +198,7 @@ for i in 1 2 3; do ${api('exchanges/%2F/amq.default/publish', `-d '${JSON.string
     assert.equal(await messages(), 3);
   });
 
-  it('is not changed by site.ts with the inventory of adopt.ts, nor are the HAProxy and Keepalived of others', async () => {
+  it('gets only the changes that adopt.ts lists, and the HAProxy and Keepalived of others get none', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'ts-play-adopt-'));
     await installPackages();
     const working = join(folder, 'working');
@@ -225,10 +226,15 @@ for i in 1 2 3; do ${api('exchanges/%2F/amq.default/publish', `-d '${JSON.string
     assert.equal(code, 0, stderr);
     const inventory = join(folder, 'inventory.yml');
     writeFileSync(inventory, stdout.replace(/(rabbit_admin_password:) /, `$1 ${NEW} `));
-    for (const check of [['--check'], []]) {
-      const played = await play(SITE, [...connection, ...check], { inventory });
-      assertUnchanged(played);
-    }
+    assert.match(stdout, /the watchdog is installed without a restart/);
+    const brokers = await mainPids('rabbitmq-server', BROKERS);
+    const changed = changedTasks(await play(SITE, connection, { inventory }));
+    assert.deepEqual(
+      changed.filter((task) => !LISTED.test(task)),
+      [],
+    );
+    assert.deepEqual(await mainPids('rabbitmq-server', BROKERS), brokers);
+    assertUnchanged(await play(SITE, connection, { inventory }));
     const seen = await play(join(packageRoot, 'playbooks', 'status.ts'), [...connection, ...UNREPLICATED], {
       inventory,
     });

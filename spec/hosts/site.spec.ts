@@ -108,14 +108,11 @@ describe('site.ts on real hosts @ci', function () {
     }
   });
 
-  it('sets pause_minority on every broker by default, and does not change rabbitmq.conf', async () => {
+  it('sets pause_minority on every broker by default', async () => {
     assert.deepEqual(
       await partitionHandling(),
       BROKERS.map(() => 'pause_minority'),
     );
-    for (const host of BROKERS) {
-      assert.equal(await on(host, 'ls /etc/rabbitmq/rabbitmq.conf 2>/dev/null || echo none'), 'none');
-    }
   });
 
   it('has the same cookie on all hosts, with mode 0400 and the broker’s user as owner', async () => {

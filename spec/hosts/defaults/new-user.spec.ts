@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { until } from '../../support/polling.ts';
 import { BROKERS, untilBackendsUp, vipHolder } from '../support/cluster.ts';
-import { describeHosts, play, remove, succeeds } from '../support/init-cluster.ts';
-import { lab, on, troubles } from '../support/lab.ts';
+import { describeHosts, inventoryPath, play, remove, succeeds } from '../support/init-cluster.ts';
+import { LAB, lab, on, SITE, troubles, tsPlay } from '../support/lab.ts';
 import { underApplication } from '../support/load/load.ts';
-import { assertUnchanged, endedWith } from '../support/outcomes.ts';
-import { brokerSettings, publicPorts, starts } from './support.ts';
+import { assertRejected, assertUnchanged, endedWith } from '../support/outcomes.ts';
+import { brokerSettings, onBrokers, publicPorts, starts } from './support.ts';
 
 describe('the first run of the README on Debian 13 @ci', function () {
   firstRun.call(this, 'trixie');
@@ -66,15 +66,50 @@ function firstRun(this: Mocha.Suite, image: string): void {
   });
   after(remove);
 
-  it('starts each broker once, with the newest defaults', async () => {
+  it('starts each broker once, with the safe defaults', async () => {
     assert.deepEqual(await starts(), [1, 1, 1]);
     assert.deepEqual(await brokerSettings(), Array(3).fill('{3,true}'));
     for (const host of BROKERS) assert.equal(await publicPorts(host), '', host);
   });
 
+  it('enables all stable feature flags', async () => {
+    const flags = await on('hadoop001', 'rabbitmqctl -q list_feature_flags name state stability');
+    assert.match(flags, /\tenabled\t/);
+    assert.doesNotMatch(flags, /^(?!khepri_db)\w+\tdisabled\tstable/m);
+  });
+
   it('leaves a healthy cluster, and nothing to do', async () => {
     await untilBackendsUp();
-    assert.doesNotMatch((await succeeds('status.ts')).stdout, /stays off/);
+    await succeeds('status.ts');
+    assertUnchanged(await succeeds('site.ts'));
+  });
+
+  it('reports a file in conf.d that sets a managed key, before any change', async () => {
+    const path = '/etc/rabbitmq/conf.d/90-own.conf';
+    const named = /90-own\.conf on hadoop002 sets management\.tcp\.ip, cluster_partition_handling, which/;
+    await on(
+      'hadoop002',
+      `printf 'heartbeat = 20\\nmanagement.tcp.ip = 0.0.0.0\\ncluster_partition_handling = ignore\\n' >${path}`,
+    );
+    const refused = await play('site.ts');
+    assertRejected(refused);
+    assert.match(troubles(refused), named);
+    assert.match(endedWith(2, await play('status.ts')).stdout, named);
+    const drift = await tsPlay(['drift', SITE, '-i', inventoryPath(), '-e', `lab_name=${LAB}`]);
+    assert.equal(drift.code, 2);
+    assert.match(drift.stdout + drift.stderr, named);
+    await on('hadoop002', `sed -i '2,$d' ${path}`);
+    assertUnchanged(await succeeds('site.ts'));
+  });
+
+  it('replaces a weak cookie without a restart, as adopt.ts announces @full', async () => {
+    const file = '/var/lib/rabbitmq/.erlang.cookie';
+    await succeeds('site.ts', '-e', 'erlang_cookie=ABCDEFGHIJKLMNOPQRST');
+    const adopted = await tsPlay(['playbooks/adopt.ts', '-i', inventoryPath(), '-e', `lab_name=${LAB}`]);
+    assert.match(adopted.stdout, /hadoop001, hadoop002, hadoop003: the weak Erlang cookie is replaced/);
+    await underApplication(() => succeeds('site.ts'));
+    assert.deepEqual(await onBrokers(`wc -c <${file}`), ['64', '64', '64']);
+    assert.deepEqual(await starts(), [1, 1, 1]);
     assertUnchanged(await succeeds('site.ts'));
   });
 

@@ -194,11 +194,11 @@ describe('the inventories for real servers @quick', () => {
     assert.ok(text.split('\n').length <= 40, text);
   });
 
-  it('get their network from --subnet, or else from --vip', () => {
+  it('get their network only from --subnet', () => {
     const networkOf = (more: object) => varsIn(ofInit(more))['rabbit_cluster_network'];
     assert.deepEqual(
       [{}, { subnet: '10.0.0.0/16' }, withVip, { ...withVip, subnet: '10.1.0.0/24' }].map(networkOf),
-      [undefined, '10.0.0.0/16', '10.0.0.0/24', '10.1.0.0/24'],
+      [undefined, '10.0.0.0/16', undefined, '10.1.0.0/24'],
     );
     for (const subnet of ['10.0.0.0', '10.0.0.0/32', 'lan/24'])
       assert.match(clusterTemplate.mistakeIn('subnet', { subnet }) ?? '', /not an IPv4 subnet/);
