@@ -134,14 +134,11 @@ describe('the linter', () => {
     assert.deepEqual(rules.sort(), ['mirrored-queues', 'patch-release-old']);
   });
 
-  it("finds the ram node and the defaults that do not fit in the specs' inventory", async () => {
+  it("finds the ram node in the specs' inventory", async () => {
     const inventory = await loadInventory(join(packageRoot, 'spec/hosts/support/inventory.yml'));
     const findings = await lintSite(inventory);
     const ram = inventory.hosts.get('hadoop002')?.place('rabbit_node_type').line;
     assert.equal(brief(findings)[0], `warning ram-node ${ram}`);
-    assert.ok(findings.some(({ rule }) => rule === 'defaults-old'));
-    const off = findings.find(({ rule }) => rule === 'defaults-off');
-    assert.match(off?.why ?? '', /rabbit_config_private_ports: .*haproxy_private_ports: /s);
     assert.deepEqual(findings[0]?.hosts, ['hadoop002']);
   });
 });

@@ -74,7 +74,9 @@ describe('the linter’s check of what RabbitMQ cannot promise', () => {
   it('names a partition handling with which a broker that was left out goes on confirming', async () => {
     const handling = (value: string) => ({ rabbit_config_partition_handling: value });
     assert.deepEqual(await rules(handling('autoheal')), ['warning left-out-unguarded']);
-    assert.deepEqual(await rules(handling('keep')), ['hint left-out-unguarded']);
+    assert.deepEqual(await rules({ ...handling('keep'), rabbit_failover: 'standard' }), [
+      'hint left-out-unguarded',
+    ]);
     assert.deepEqual(await rules({ ...handling('keep'), rabbit_failover: 'fast' }), []);
     assert.deepEqual(await rules(handling('keep'), { a: {}, b: {} }), []);
     assert.deepEqual(await rules(handling('pause_minority')), []);

@@ -37,6 +37,7 @@ const ADDRESSES: Readonly<Record<string, string>> = {
 /** The required variables, and those that give the hosts more to manage. */
 const BASE = {
   rabbit_admin_password: 'admin-password',
+  ha_policy_replication: 'mirrored',
   rabbit_firewall: 'manage',
   haproxy_stats_password: 'stats-password',
   keepalived_auth_pass: 'vrrp',

@@ -50,6 +50,8 @@ describe('the firewall of a cluster', () => {
       'firewall 4369/tcp, 25672/tcp open only to 10.0.0.2, 192.0.2.2',
       'firewall 6000-6500/tcp, 35672-35682/tcp open only to 10.0.0.2, 192.0.2.2',
       'firewall 5672/tcp open to 192.0.2.2',
+      'firewall 15672/tcp open to 192.0.2.2',
+      'firewall 5672/tcp open to 10.0.0.2, 192.0.2.2',
       'firewall 5673/tcp open',
       'firewall vrrp open to 192.0.2.2',
     ]);
@@ -69,8 +71,10 @@ describe('the firewall of a cluster', () => {
       rabbit_config_settings: { 'management.tcp.port': '8080', 'stomp.listeners.tcp.1': '127.0.0.1:61613' },
     });
     assert.deepEqual((await titles(brokerNeeds)).slice(3), [
+      'firewall 15672/tcp open only to 10.2.0.0/16, 192.0.2.2',
+      'firewall 5672/tcp open to 10.0.0.2, 192.0.2.2',
       'firewall 1883/tcp open only to 10.0.0.2, 10.1.0.0/16, 192.0.2.2',
-      'firewall 8080/tcp open only to 10.2.0.0/16',
+      'firewall 8080/tcp, 15692/tcp open only to 10.2.0.0/16',
     ]);
   });
 
@@ -80,6 +84,8 @@ describe('the firewall of a cluster', () => {
     assert.deepEqual(
       [...(await titles(brokerNeeds)).slice(3), ...(await titles(haproxyNeeds))],
       [
+        'firewall 5672/tcp open to 10.0.0.2, 192.0.2.2',
+        'firewall 15692/tcp open only to 10.2.0.0/16',
         'firewall 1883/tcp open to 192.0.2.2',
         'firewall 5552/tcp open',
         'firewall 15672/tcp open only to 10.2.0.0/16, 192.0.2.2',
@@ -116,7 +122,7 @@ describe('the firewall of a cluster', () => {
   });
 
   it('refuses a peer without an address', () =>
-    assert.rejects(world(manage, {}, 'alias').titles(keepalivedNeeds), /can't be opened to b/));
+    assert.rejects(world(manage, {}, 'alias').titles(keepalivedNeeds), /cluster address of b is unknown/));
 
   it('names only what is closed to all addresses of a peer', async () => {
     const answers = {
@@ -147,7 +153,7 @@ describe('SELinux in a cluster', () => {
     const answers = { 'whether a firewall or SELinux is on': 'Enforcing' };
     assert.match(
       (await world({}, answers).titles(brokerNeeds)).join(),
-      /policycoreutils.*4369, 25672, 5672, 15672, 6000-6500$/,
+      /policycoreutils.*4369, 25672, 5672, 15672, 15692, 6000-6500$/,
     );
     assert.deepEqual(await world({ rabbit_selinux: 'ignore' }, answers).titles(brokerNeeds), []);
   });

@@ -1,7 +1,7 @@
 import type { Values } from '../../rabbit-leftovers/site.ts';
 
 /** Simulated hosts would get a new random cookie in each run. */
-export const BASE: Values = { erlang_cookie: 'A1'.repeat(32), ha_policy_replication: 'mirrored' };
+export const BASE: Values = { erlang_cookie: 'A1'.repeat(32) };
 
 /** A management check with a dedicated user. */
 export function checkedBy(name: string, password = `${name}-password`): Values {
