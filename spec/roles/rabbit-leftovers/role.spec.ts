@@ -249,7 +249,7 @@ describe('the role rabbit-leftovers @ci', () => {
       {
         ha_policy_name: 'one',
         rabbit_entities_policies: [policy('ha-all')],
-        rabbit_plugins: ['rabbitmq_management', 'rabbitmq_shovel'],
+        rabbit_plugins: ['rabbitmq_management', 'rabbitmq_prometheus', 'rabbitmq_shovel'],
         rabbit_entities_bindings: binding({ b: 2, a: 1 }),
       },
     );
