@@ -31,6 +31,7 @@ import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { entitiesSettings, type Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { withFormerPrefix } from '../domain/settings/removed.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
+import { withCheckUser } from './check-user.ts';
 import { lintQueues, lintUsers } from './lint.ts';
 import { undeclaredPolicies, withMirroring } from './mirroring.ts';
 import { pluginsOff } from './plugins-off.ts';
@@ -82,12 +83,11 @@ function entitiesStep(name: string, wanted: typeof wantedEntities): Step<Vars> {
     const isTaken = (item: string) => managed.has(item) || byJoin(item);
     const mirrored = await withMirroring(context, host, live);
     const own = wanted === wantedEntities ? withInheritedKeys(context, cluster, mirrored) : mirrored;
-    const users = [...own.rabbit_entities_users, ...checkUsersOf(host, context)];
     const flags = own.rabbit_entities_feature_flags;
     // A flag can't be disabled again, so a cluster in use gets only those that the inventory names.
     const stable = (await isNew(context)) && !flags.includes('all') ? ['all'] : [];
     const entities = wanted(
-      { ...own, rabbit_entities_users: users, rabbit_entities_feature_flags: [...flags, ...stable] },
+      { ...withCheckUser(own, cluster, context), rabbit_entities_feature_flags: [...flags, ...stable] },
       isTaken,
     );
     if (entities.length === 0) return;

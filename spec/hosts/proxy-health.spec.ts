@@ -192,6 +192,18 @@ systemctl unmask systemd-networkd; systemctl start systemd-networkd`,
       await untilBackendsUp();
     });
 
+    it('gives no new clients to a broker that closes each handshake, and keeps its connections', async () => {
+      const expectHeader = (value: boolean) =>
+        on(BROKER, `rabbitmqctl eval 'application:set_env(rabbit, proxy_protocol, ${value}).'`);
+      const closed = await closedDuring(async () => {
+        await expectHeader(true);
+        await becomes('NOLB');
+        await sleep(5000);
+      }).finally(() => expectHeader(false));
+      assert.equal(closed, 0);
+      await untilBackendsUp();
+    });
+
     it('keeps the connections while the management plugin is off', async () => {
       assert.equal(await closedDuring(plugin('disable')), 0);
       assert.equal(await closedDuring(plugin('enable')), 0);

@@ -19,6 +19,7 @@ const SINCE = {
   'tcp-check send-lf': '2.2',
   'strong DH parameters': '2.2',
   'clitcpka-idle': '2.3',
+  'error-status L7OKC': '2.4',
   USE_PROMEX: '2.4',
   'OpenSSL 3': '2.5',
   'systemd without a flag': '3.1',

@@ -1,5 +1,6 @@
 // What an earlier attempt has copied to the new cluster, and was removed from the old one since.
 import { PlayError, sh } from '../../../lib/index.ts';
+import { CHECK_USER } from '../../domain/haproxy/check-user.ts';
 import type { ClusterState } from '../../domain/migration/report/cluster-state.ts';
 import { type Evaluation, hasNamesake, idOfQueue, type Target } from '../../domain/migration/report/model.ts';
 import type { Entities } from '../../domain/rabbitmq/facts/entities.ts';
@@ -17,7 +18,7 @@ interface Cluster {
 
 /** The logins, rights, queues and bindings that only the new cluster has. */
 export function leftovers(fresh: Cluster, old: Cluster): readonly string[] {
-  const isCopied = (name: string) => ![MOVER, 'guest'].includes(name);
+  const isCopied = (name: string) => ![MOVER, CHECK_USER, 'guest'].includes(name);
   const titles = ({ clusterState, entities }: Cluster) => [
     ...entities.users.filter(({ name }) => isCopied(name)).map(({ name }) => `user ${name}`),
     ...entities.permissions

@@ -25,16 +25,74 @@ describe('haproxy_check: member', () => {
     backend.run(3);
   });
 
-  it('sends healthy brokers only the request that they do not log', () => {
-    backend.run(20);
-    assert.deepEqual([backend.states(), backend.closed, [...backend.sent]], ['UP UP UP', [], ['api']]);
+  /** Whether the brokers get the requests of healthy ones. */
+  function assertUsualRequests(): void {
+    const { sent } = backend.run(100);
+    assert.deepEqual(new Set(sent), new Set(['api', 'amqp']));
+    assert.equal(Math.round(sent.filter((kind) => kind === 'amqp').length / 3), 10);
+  }
+
+  it('sends healthy brokers mostly the request that they do not log', () => {
+    assertUsualRequests();
+    assert.deepEqual([backend.states(), backend.closed], ['UP UP UP', []]);
+  });
+
+  for (const refuses of ['greeting', 'open'] as const) {
+    /** The different states in the next checks. */
+    const seen = () => [...new Set(Array.from({ length: 40 }, () => backend.run(1).states()))];
+
+    it(`gives a broker that refuses the ${refuses} no new connections, and keeps its old ones`, () => {
+      backend.change([3], { refuses }).run(13);
+      assert.deepEqual(seen(), ['UP UP NOLB']);
+      backend.change([3], { refuses: undefined }).run(2);
+      assert.deepEqual([seen(), backend.closed], [['UP UP UP'], []]);
+    });
+
+    it(`leaves the only working broker if two refuse the ${refuses}`, () => {
+      backend.change([1, 3], { refuses }).run(13);
+      assert.deepEqual([seen(), backend.closed], [['NOLB UP NOLB'], []]);
+    });
+
+    it(`keeps one server usable if all refuse the ${refuses}, until another one recovers`, () => {
+      backend.change([1, 2], { refuses }).run(13).change([3], { refuses });
+      assert.deepEqual(seen(), ['NOLB NOLB UP']);
+      backend.change([1], { refuses: undefined }).run(15);
+      assert.deepEqual([seen(), backend.closed], [['UP NOLB NOLB'], []]);
+    });
+
+    it(`gives a broker no connections that refuses the ${refuses} after a restart`, () => {
+      backend.change([3], { state: 'stopped' }).run(3).change([3], { state: 'running', refuses });
+      assert.doesNotMatch(seen().join(), /UP UP UP/);
+    });
+
+    it(`takes a broker that refuses the ${refuses} down before HAProxy 2.4`, () => {
+      const old = member({ haproxy_version: '2.2.9' });
+      backend = new CheckedBackend(checkLines(old), checkLogin(old)?.reveal() ?? '');
+      backend.run(3).change([3], { refuses }).run(13);
+      assert.deepEqual(seen(), ['UP UP DOWN']);
+    });
+
+    it(`takes a broker that refuses the ${refuses} down when it freezes`, () => {
+      backend.change([3], { refuses }).run(13).change([3], { state: 'frozen' });
+      assert.equal(backend.run(2).states(), 'UP UP DOWN');
+    });
+  }
+
+  it('notices the connection limit without the management plugin', () => {
+    backend.change([1, 2, 3], { hasApi: false }).run(10).change([2], { refuses: 'open' });
+    assert.deepEqual([backend.run(10).states(), backend.closed], ['UP NOLB UP', []]);
+  });
+
+  it('does not apply the limit of AMQP connections to other protocols', () => {
+    const mqtt = new CheckedBackend(checkLines(member(), 'mqtt'), checkLogin(member())?.reveal() ?? '');
+    assert.equal(mqtt.change([3], { refuses: 'open' }).run(30).states(), 'UP UP UP');
   });
 
   it('closes no connection while the management plugin is turned off, one broker after another', () => {
     for (const id of [1, 2, 3]) backend.change([id], { hasApi: false }).run(30);
     assert.deepEqual([backend.states(), backend.closed], ['UP UP UP', []]);
-    backend.change([1, 2, 3], { hasApi: true }).run(20).run(1);
-    assert.deepEqual([...backend.sent], ['api']);
+    backend.change([1, 2, 3], { hasApi: true }).run(20);
+    assertUsualRequests();
   });
 
   for (const hasApi of [true, false]) {
@@ -44,8 +102,9 @@ describe('haproxy_check: member', () => {
       backend.change([1, 2, 3], { hasApi }).run(5).change([1, 2, 3], { hasUser: false }).run(40);
       assert.deepEqual([backend.states(), backend.closed], ['UP UP UP', []]);
       backend.change([3], { state: 'stopped' }).run(5).change([3], { state: 'running' }).run(4);
-      backend.change([1, 2, 3], { hasUser: true, hasApi: true }).run(20).run(1);
-      assert.deepEqual([backend.states(), backend.closed, [...backend.sent]], ['UP UP UP', [3], ['api']]);
+      backend.change([1, 2, 3], { hasUser: true, hasApi: true }).run(20);
+      assertUsualRequests();
+      assert.deepEqual([backend.states(), backend.closed], ['UP UP UP', [3]]);
     });
 
     for (const slow of [0.3, 0.5, 0.8, 1])
@@ -104,7 +163,7 @@ describe('haproxy_check: member', () => {
 
   it('requires a login from a broker that has been down', () => {
     backend.change([3], { state: 'stopped' }).run(2).change([3], { state: 'running', hasUser: false });
-    assert.equal(backend.run(10).sent.has('greeting'), false);
+    assert.equal(backend.run(10).sent.includes('greeting'), false);
   });
 
   it('takes a reset broker out although no check has seen it stopped', () => {
@@ -140,12 +199,26 @@ describe('haproxy_check: member', () => {
     );
   });
 
-  it('logs in with a complete AMQP frame, and keeps the password out of haproxy.cfg', () => {
+  it('opens and closes a connection with complete AMQP frames, and keeps the password out of haproxy.cfg', () => {
     const frame = Buffer.from(requests(member()).at(-1) ?? '', 'latin1').subarray(8);
-    assert.equal(frame.readUInt32BE(3), frame.length - 8);
+    const methods: number[] = [];
+    for (let at = 0; at < frame.length; at += frame.readUInt32BE(at + 3) + 8) {
+      assert.equal(frame[at + frame.readUInt32BE(at + 3) + 7], 0xce);
+      methods.push(frame.readUInt16BE(at + 9));
+    }
+    assert.deepEqual(methods, [11, 31, 40, 50]);
     assert.ok(frame.includes(`\0${CHECK_USER}\0${PASSWORD}`));
     assert.doesNotMatch(haproxyConfig(member(), brokers), /[0-9a-f]{32}/);
     assert.notEqual(checkPassword(secret('another')).reveal(), PASSWORD);
+  });
+
+  it('connects to another virtual host if the inventory deletes /', () => {
+    const vars = { rabbit_entities_vhosts_absent: ['/'], rabbit_entities_vhosts: [{ name: 'shop' }] };
+    assert.ok(
+      requests(member(), [known('a', '192.0.2.1', [], vars)])
+        .at(-1)
+        ?.includes('\x04shop'),
+    );
   });
 
   it('is the check amqp before HAProxy 2.2', () => {
@@ -160,9 +233,9 @@ describe('haproxy_check: member', () => {
       );
       return () => validateHaproxy(proxies, { group: () => backends });
     };
-    const many = Array.from({ length: 21 }, (_, at) => known(`b${at}`, `192.0.2.${at + 100}`));
+    const many = Array.from({ length: 16 }, (_, at) => known(`b${at}`, `192.0.2.${at + 100}`));
     validate({}, many.slice(1))();
-    assert.throws(validate({}, many), /at most 20 brokers/);
+    assert.throws(validate({}, many), /at most 15 brokers/);
     assert.throws(validate({ haproxy_check_fall: 1 }), /haproxy_check_fall of 2/);
     assert.throws(validate({ haproxy_stats_password: secret('another') }), /same haproxy_stats_password/);
   });

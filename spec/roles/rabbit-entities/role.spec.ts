@@ -48,7 +48,10 @@ describe('the role rabbit-entities', () => {
   it("creates the user of the proxies' check, also without other entities", async () => {
     const proxy = known('p', '192.0.2.1', { haproxy_check: 'member', haproxy_stats_password: 'stats' });
     const group = (name: string) => (name === 'proxies' ? [proxy] : [known('a', '192.0.2.11')]);
-    assert.deepEqual((await titles({}, {}, { group })).titles, [['user ts-play-haproxy'], []]);
+    assert.deepEqual((await titles({}, {}, { group })).titles, [
+      ['user ts-play-haproxy', 'permissions of ts-play-haproxy on /'],
+      [],
+    ]);
   });
 
   it('sets topic permissions after their exchange, which RabbitMQ 4.3 requires', async () => {

@@ -166,7 +166,7 @@ said(Info, Keys) ->
     [text(Value) || Key <- Keys,
                     {_, longstr, Value} <- [lists:keyfind(Key, 1, listed(field(client_properties, Info)))]].
 
-is_ours(#{user := <<"ts-play-mover">>}) -> true;
+is_ours(#{user := User}) when User =:= <<"ts-play-mover">>; User =:= <<"ts-play-haproxy">> -> true;
 is_ours(#{protocol := <<"Direct">>, label := Label}) -> matches(Label, "^(Shovel )?ts-play");
 is_ours(_) -> false.
 

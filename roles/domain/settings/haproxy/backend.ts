@@ -1,7 +1,7 @@
 import type { VarsSchema } from '../../../../lib/index.ts';
 
-/** The most brokers that `haproxy_check: member` supports: one integer holds an octal digit for each. */
-export const MAX_MEMBER_CHECKS = 20;
+/** The most brokers that `haproxy_check: member` supports: one integer holds a hexadecimal digit for each. */
+export const MAX_MEMBER_CHECKS = 15;
 
 /** How HAProxy connects to the brokers and checks them. */
 export const backendVars = {
