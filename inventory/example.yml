@@ -15,12 +15,10 @@ proxies:
     keepalived_vips: [192.0.2.200/24]
     # No other VRRP group in that network may have this number.
     keepalived_virtual_router_id: 51
-    # The proxies download HAProxy and Keepalived from upstream and compile them. Or take the distribution's packages:
-    # haproxy_install: package
-    # keepalived_install: package
-    # Without access to upstream, name a version, and a mirror or a file on the controller:
-    # haproxy_version: 3.2.26
-    # haproxy_source: sources/haproxy-3.2.26.tar.gz
+    # The proxies get the distribution's HAProxy and Keepalived. To compile one instead, name its version:
+    # haproxy_version: 3.0.11
+    # Without access to upstream, also name a mirror or a file on the controller:
+    # haproxy_source: sources/haproxy-3.0.11.tar.gz
 
 # Unused, until `ts-play scale-out.ts -i FILE --node mq4` makes one a broker.
 spares:

@@ -30,6 +30,7 @@ all:
     proxies:
       vars:
         # The lab has no Internet access, so it compiles the source archives of its Debian release.
+        haproxy_install: source
         haproxy_version: 2.6.12
         haproxy_source: /var/cache/ts-play/sources/haproxy-2.6.12.tar.gz
         haproxy_sha256: 58f9edb26bf3288f4b502658399281cc5d6478468bd178eafe579c8f41895854
@@ -48,6 +49,7 @@ all:
         keepalived_configure_flags: [CFLAGS=-O0 -g0 -pipe -ftrack-macro-expansion=0, --disable-hardening]
         haproxy_stats_user: admin
         haproxy_stats_password: lab-stats-password
+        keepalived_install: source
         keepalived_version: 2.2.7
         keepalived_source: /var/cache/ts-play/sources/keepalived-2.2.7.tar.gz
         keepalived_sha256: c61940d874154a560a54627ecf7ef47adebdf832164368d10bf242a4d9b7d49d

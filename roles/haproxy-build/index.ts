@@ -1,5 +1,6 @@
 import { defineRole, step } from '../../lib/index.ts';
 import { packagesAvailable } from '../domain/build/available.ts';
+import { keepingInstallation } from '../domain/build/kept.ts';
 import { ownClusterAddress } from '../domain/cluster-address/gate.ts';
 import { clusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { switchedTo } from '../domain/haproxy/tasks/held.ts';
@@ -7,7 +8,7 @@ import { versionedVars } from '../domain/haproxy/versions.ts';
 import { noSwitch } from '../domain/migration/progress/switch.ts';
 import { proxyPlatforms } from '../domain/platforms/gates.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
-import { haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
+import { type HaproxyVars, haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { together } from '../domain/together.ts';
 import { keepsCertificate } from './certificate.ts';
@@ -26,6 +27,7 @@ import { validateHaproxy } from './validate.ts';
 export type { AdminState } from '../domain/haproxy/facts/servers.ts';
 export { serverState, sessionsFact } from '../domain/haproxy/tasks/server-state.ts';
 
+const kept = keepingInstallation<HaproxyVars>(haproxySettings);
 const available = packagesAvailable(haproxySettings, haproxyOrigin, managesHaproxy);
 
 /** Installs and configures HAProxy in front of the brokers. A new configuration or version needs only a reload. */
@@ -58,7 +60,7 @@ export const haproxyBuild = defineRole({
     step('send clients to the ready brokers', together(rolling.resume, admitClients)),
     step('watch the virtual IPs', rolling.commit),
     step('check the health port', checkAnswers),
-  ],
+  ].map(kept),
 });
 
 /**
@@ -70,7 +72,7 @@ export const haproxySource = defineRole({
   ...CLUSTER_ROLE,
   description: 'Compiles HAProxy for the role haproxy-build.',
   appliesTo: managesHaproxy,
-  steps: [step('download and compile', build.make)],
+  steps: [kept(step('download and compile', build.make))],
 });
 
 /** Like `haproxyBuild`, but only updates existing HAProxy installations. */
@@ -97,7 +99,7 @@ export const haproxySwitch = defineRole({
   description: 'Writes the configuration for another cluster.',
   appliesTo: managesHaproxy,
   steps: [
-    step('write the configuration', async (context) => {
+    step<HaproxyVars>('write the configuration', async (context) => {
       const group = await context.received(switchedTo, () => undefined);
       if (group === undefined) return;
       const versioned = await versionedVars(context);
@@ -109,5 +111,5 @@ export const haproxySwitch = defineRole({
         ];
       };
     }),
-  ],
+  ].map(kept),
 });

@@ -1,4 +1,3 @@
-import { CURRENT } from '../domain/build/current.ts';
 import type { Upstream } from '../domain/build/source.ts';
 import type { Lifetimes } from '../domain/end-of-life.ts';
 
@@ -28,7 +27,7 @@ export const LIFETIMES: Lifetimes = {
     '3.3': '2027-03',
     '3.4': '2031-06',
   },
-  next: `build a long-term series, as with haproxy_version: ${CURRENT.haproxy}, or use the distribution's package: haproxy_install: package`,
+  next: "build a long-term series, as with haproxy_version: 3.2.26, or use the distribution's package: haproxy_install: package",
 };
 
 /** The newest known release of each maintained series, from Debian's source indexes and Docker's official image. */

@@ -1,9 +1,10 @@
 import { defineRole, step } from '../../lib/index.ts';
 import { packagesAvailable } from '../domain/build/available.ts';
+import { keepingInstallation } from '../domain/build/kept.ts';
 import { ownClusterAddress } from '../domain/cluster-address/gate.ts';
 import { proxyPlatforms } from '../domain/platforms/gates.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
-import { keepalivedSettings, managesKeepalived } from '../domain/settings/keepalived.ts';
+import { type KeepalivedVars, keepalivedSettings, managesKeepalived } from '../domain/settings/keepalived.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { together } from '../domain/together.ts';
 import { formerProxiesCanStop, stopFormerProxies } from './former-proxies.ts';
@@ -14,6 +15,8 @@ import { ownConfig, ownFiles } from './own-files.ts';
 import { keepalivedOrigin } from './recipe.ts';
 import { build, checkAddresses, repairAddresses, rolling } from './steps.ts';
 import { validateKeepalived } from './validate.ts';
+
+const kept = keepingInstallation<KeepalivedVars>(keepalivedSettings);
 
 /** Installs and configures Keepalived, which keeps the virtual IPs on a host whose HAProxy works. */
 export const keepalivedBuild = defineRole({
@@ -44,7 +47,7 @@ export const keepalivedBuild = defineRole({
     step('restore missing virtual IPs', repairAddresses),
     step('watch the virtual IPs', rolling.commit),
     step('connect through the virtual IPs', checkAddresses),
-  ],
+  ].map(kept),
 });
 
 /**
@@ -56,5 +59,5 @@ export const keepalivedSource = defineRole({
   ...CLUSTER_ROLE,
   description: 'Compiles Keepalived for the role keepalived-build.',
   appliesTo: managesKeepalived,
-  steps: [step('download and compile', build.make)],
+  steps: [kept(step('download and compile', build.make))],
 });

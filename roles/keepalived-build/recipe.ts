@@ -13,7 +13,7 @@ export function keepalivedOrigin(vars: KeepalivedVars): ProgramOrigin {
   return { kind: 'source', recipe: keepalivedRecipe(vars) };
 }
 
-/** Keepalived's releases. The sums are those of the upstream archives in the signed source indexes of Debian 12, 13 and forky. */
+/** Keepalived's releases. The sums are those of the upstream archives in the signed source indexes of Debian 12, 13 and forky, and in OpenEmbedded's recipe for 2.4.3. */
 export const KEEPALIVED: Upstream = {
   name: 'keepalived',
   url: (version) => `https://www.keepalived.org/software/keepalived-${version}.tar.gz`,
@@ -21,6 +21,7 @@ export const KEEPALIVED: Upstream = {
     '2.2.7': 'c61940d874154a560a54627ecf7ef47adebdf832164368d10bf242a4d9b7d49d',
     '2.3.3': '2288c5c7609fa452782b7acefa19acce742d0204dc17f54d36da46b10f8b590c',
     '2.3.4': '6afd95ddb7d3e0d3b8b8e5b3a489144131b61a01b06d29e883d0c44acc8a36bf',
+    '2.4.3': 'a0faef8e401c143487b131b526df7541c1e33d9b8814642fa9dfe8bb250a9632',
   },
   findSum: () =>
     'Keepalived publishes MD5 sums at https://www.keepalived.org/download.html; download the archive, compare it, and run sha256sum on it',

@@ -1,8 +1,8 @@
 import type { Gate, GateContext, HostView, RoleSettings, VarsSchema } from '../../../lib/index.ts';
 import { unavailable } from '../unavailable.ts';
-import { lazyVarsOf } from '../vars-of.ts';
 import { artifactFact, buildStateFact } from './build-state.ts';
 import { lookUp } from './cache.ts';
+import { keptVars } from './kept.ts';
 import { askPlatform } from './platform.ts';
 import { distributionOf } from './platform-table.ts';
 import type { ProgramOrigin } from './provide.ts';
@@ -24,7 +24,7 @@ export function packagesAvailable<V, S extends VarsSchema>(
     at: ['preflight'],
     async check(context) {
       const reasons = context.next.filter(isManaged).map(async (host) => {
-        const origin = originOf(lazyVarsOf<V>(host, settings));
+        const origin = originOf(await keptVars<V>(context, host, settings));
         if (origin.kind === 'installed') return [];
         const names = origin.kind === 'package' ? origin.names : await needed(context, host, origin.recipe);
         const problem = await unavailable(context, host, names);

@@ -1,5 +1,6 @@
 // Whether the hosts' platforms can run the cluster. The modules with the advice are loaded only for hosts that need it.
 import type { Gate } from '../../../lib/index.ts';
+import { keptVars } from '../build/kept.ts';
 import { brokerNeeds } from '../firewall/broker.ts';
 import { blockedPorts, blockedVrrp } from '../firewall/gate.ts';
 import { haproxyNeeds, keepalivedNeeds } from '../firewall/proxies.ts';
@@ -9,7 +10,6 @@ import { brokerMissing } from '../rabbitmq/install/installed.ts';
 import { type HaproxyVars, haproxySettings, managesHaproxy } from '../settings/haproxy.ts';
 import { keepalivedSettings, managesKeepalived } from '../settings/keepalived.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
-import { lazyVarsOf } from '../vars-of.ts';
 
 export const brokerPlatforms: Gate = {
   name: "the inventory fits the brokers' platforms",
@@ -39,7 +39,7 @@ export const proxyPlatforms: Gate = {
       blockedPorts(context, keepaliveds, keepalivedNeeds),
       blockedVrrp(context, keepaliveds),
       ...haproxies.map(async (host) => {
-        const vars = lazyVarsOf<HaproxyVars>(host, haproxySettings);
+        const vars = await keptVars<HaproxyVars>(context, host, haproxySettings);
         const version = await packagedVersion(context, host, vars);
         const isUnknown = vars.haproxy_install === 'package' && version === undefined;
         return isUnknown || !hasFeature(vars, 'clitcpka-idle', version) ? [{ host, vars, version }] : [];

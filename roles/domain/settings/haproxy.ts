@@ -1,4 +1,5 @@
 import type { HostView, RoleSettings, StepContext, VarsOf } from '../../../lib/index.ts';
+import { givenBuildVariable } from './build.ts';
 import type { Cluster } from './cluster.ts';
 import { derivedDefaults } from './derived.ts';
 import { FAST, hasFastFailover } from './failover.ts';
@@ -20,6 +21,7 @@ export const haproxySettings = {
       hasFastFailover(host) ? FAST.haproxy.haproxy_timeout_connect : undefined,
     haproxy_front_transparent: () => true,
     haproxy_private_ports: hasClusterNetwork,
+    haproxy_install: (host) => givenBuildVariable(host, haproxySchema) && 'source',
     // An archive without a version is that of the first default.
     haproxy_version: (host) =>
       ['haproxy_source', 'haproxy_sha256'].some((name) => isGiven(host, name)) ? '2.6.12' : undefined,

@@ -1,4 +1,5 @@
 import type { RoleSettings, VarsSchema } from '../../../lib/index.ts';
+import { CURRENT } from '../build/current.ts';
 
 /** The variables of keepalived-build. */
 export const keepalivedVars = {
@@ -9,15 +10,16 @@ export const keepalivedVars = {
     keepalived_install: {
       type: 'string',
       enum: ['source', 'package', 'keep'],
-      default: 'source',
+      default: 'package',
       description:
-        "`source` builds keepalived_version; `package` installs the distribution's package; `keep` leaves an unmanaged Keepalived untouched",
+        "`source` builds keepalived_version; `package` installs the distribution's package; `keep` leaves an unmanaged Keepalived untouched. Without this variable, a proxy keeps what it has, and a new proxy gets what the others have. `keepalived_version` and the other variables of a build select `source`",
     },
     keepalived_version: {
       type: 'string',
       pattern: '^[0-9][0-9A-Za-z.-]*$',
-      default: '2.3.4',
-      description: 'The version to build from source',
+      default: CURRENT.keepalived,
+      description:
+        'The version to build from source. Without this variable, the proxies keep the version that they have built',
     },
     keepalived_source: {
       type: 'string',
@@ -29,7 +31,7 @@ export const keepalivedVars = {
       type: 'string',
       pattern: '^[0-9a-f]{64}$',
       description:
-        'The sha256 of the source archive: 64 hexadecimal digits in lower case. Built in for 2.2.7, 2.3.3 and 2.3.4',
+        'The sha256 of the source archive: 64 hexadecimal digits in lower case. Built in for 2.2.7, 2.3.3, 2.3.4 and 2.4.3',
     },
     keepalived_configure_flags: {
       type: 'array',

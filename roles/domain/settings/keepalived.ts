@@ -1,4 +1,5 @@
 import type { HostView, RoleSettings, VarsOf } from '../../../lib/index.ts';
+import { givenBuildVariable } from './build.ts';
 import { derivedDefaults } from './derived.ts';
 import { isGiven } from './given.ts';
 import { keepalivedSchema, keepalivedVars } from './keepalived-schema.ts';
@@ -18,6 +19,7 @@ export const keepalivedSettings = {
           hasClusterNetwork(each) &&
           (!isGiven(each, 'keepalived_unicast') || each.setting(keepalivedSchema, 'keepalived_unicast')),
       ),
+    keepalived_install: (host) => givenBuildVariable(host, keepalivedSchema) && 'source',
     // An archive without a version is that of the first default.
     keepalived_version: (host) =>
       ['keepalived_source', 'keepalived_sha256'].some((name) => isGiven(host, name)) ? '2.2.7' : undefined,

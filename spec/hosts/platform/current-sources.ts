@@ -7,18 +7,15 @@ import { KEEPALIVED } from '../../../roles/keepalived-build/recipe.ts';
 import { command } from '../support/lab.ts';
 import { folder } from '../tasks/world.ts';
 
-/** The HAProxy is Debian 13's, because mirrors soon drop the archive of the patch release that `init` writes. */
-export const TESTED = { ...CURRENT, haproxy: '3.0.11' } as const;
-
 /** Where {@link downloadCurrent} puts the archive of a program. */
 export const currentSource = (name: string) => join(folder, `${name}.tar.gz`);
 
-/** Downloads the archives of these versions from Debian's mirror, and compares them with the built-in sums. */
+/** Downloads the archives of the default versions from Debian's mirror, and compares them with the built-in sums. */
 export async function downloadCurrent(): Promise<void> {
   const pool = `${(await machineMirror()).main.replace(/\/$/, '')}/pool/main`;
   for (const [{ name, url, sums }, version] of [
-    [HAPROXY, TESTED.haproxy],
-    [KEEPALIVED, TESTED.keepalived],
+    [HAPROXY, CURRENT.haproxy],
+    [KEEPALIVED, CURRENT.keepalived],
   ] as const) {
     const from = `${pool}/${name[0]}/${name}/${name}_${version}.orig.tar.gz`;
     const args = ['download-file', from, currentSource(name), `SHA256:${sums[version]}`];

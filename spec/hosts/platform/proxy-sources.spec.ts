@@ -1,9 +1,10 @@
-// Not part of CI: node spec/run.mjs proxy-sources. It builds the versions in TESTED, or the archives in SOURCES=FOLDER.
+// Not part of CI: node spec/run.mjs proxy-sources. It builds the default versions, or the archives in SOURCES=FOLDER.
 
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { CURRENT } from '../../../roles/domain/build/current.ts';
 import { installVars } from '../../../roles/domain/settings/haproxy/install.ts';
 import { HAPROXY } from '../../../roles/haproxy-build/upstream.ts';
 import { KEEPALIVED } from '../../../roles/keepalived-build/recipe.ts';
@@ -13,7 +14,7 @@ import { vipHolders } from '../support/cluster.ts';
 import { command, lab, on, play, SITE } from '../support/lab.ts';
 import { assertUnchanged, succeeded } from '../support/outcomes.ts';
 import { folder } from '../tasks/world.ts';
-import { currentSource, downloadCurrent, TESTED } from './current-sources.ts';
+import { currentSource, downloadCurrent } from './current-sources.ts';
 import { inventoryWithout } from './inventory.ts';
 
 const HOST = 'hadoop001';
@@ -24,9 +25,9 @@ interface Archive {
   readonly vars: Readonly<Record<string, string>>;
 }
 
-function archivesOf(name: keyof typeof TESTED): readonly Archive[] {
+function archivesOf(name: keyof typeof CURRENT): readonly Archive[] {
   if (SOURCES === undefined) {
-    const version = TESTED[name];
+    const version = CURRENT[name];
     return [{ version, vars: { [`${name}_version`]: version, [`${name}_source`]: currentSource(name) } }];
   }
   const found = readdirSync(SOURCES).flatMap((file) => {

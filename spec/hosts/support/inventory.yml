@@ -23,11 +23,13 @@ all:
           ansible_host: 192.0.2.13
     proxies:
       vars:
+        haproxy_install: source
         haproxy_version: 2.6.12
         haproxy_source: /var/cache/ts-play/sources/haproxy-2.6.12.tar.gz
         haproxy_sha256: 58f9edb26bf3288f4b502658399281cc5d6478468bd178eafe579c8f41895854
         haproxy_stats_user: admin
         haproxy_stats_password: lab-stats-password
+        keepalived_install: source
         keepalived_version: 2.2.7
         keepalived_source: /var/cache/ts-play/sources/keepalived-2.2.7.tar.gz
         keepalived_sha256: c61940d874154a560a54627ecf7ef47adebdf832164368d10bf242a4d9b7d49d

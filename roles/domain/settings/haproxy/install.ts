@@ -1,19 +1,21 @@
 import type { VarsSchema } from '../../../../lib/index.ts';
+import { CURRENT } from '../../build/current.ts';
 
 /** How HAProxy is installed, and the user that runs it. */
 export const installVars = {
   haproxy_install: {
     type: 'string',
     enum: ['source', 'package', 'keep'],
-    default: 'source',
+    default: 'package',
     description:
-      "`source` builds haproxy_version; `package` installs the distribution's package; `keep` leaves an unmanaged HAProxy untouched",
+      "`source` builds haproxy_version; `package` installs the distribution's package; `keep` leaves an unmanaged HAProxy untouched. Without this variable, a proxy keeps what it has, and a new proxy gets what the others have. `haproxy_version` and the other variables of a build select `source`",
   },
   haproxy_version: {
     type: 'string',
     pattern: '^[0-9][0-9A-Za-z.-]*$',
-    default: '3.2.26',
-    description: 'The version to build from source',
+    default: CURRENT.haproxy,
+    description:
+      'The version to build from source. Without this variable, the proxies keep the version that they have built',
   },
   haproxy_source: {
     type: 'string',
