@@ -1,5 +1,5 @@
 import type { Layout, Task } from '../../lib/index.ts';
-import { checkUsersOf } from '../domain/haproxy/check-user.ts';
+import { checkPermissionOf, checkUsersOf } from '../domain/haproxy/check-user.ts';
 import { entriesIn, forgottenInCluster } from '../domain/ownership/in-cluster.ts';
 import { listedBy } from '../domain/ownership/listed.ts';
 import { entryOf, ownerOf } from '../domain/ownership/recording.ts';
@@ -8,6 +8,7 @@ import { combinedIfMany } from '../domain/rabbitmq/entities/combined.ts';
 import { askEntities, type Entity, entityTask } from '../domain/rabbitmq/entities/entity.ts';
 import { policyChangesOf, warnOfLostMirrors } from '../domain/rabbitmq/entities/lost-mirrors.ts';
 import { MADE_PARAMETER, type ManagedItem } from '../domain/rabbitmq/entities/managed-item.ts';
+import { permission } from '../domain/rabbitmq/entities/permission.ts';
 import { removalOf } from '../domain/rabbitmq/entities/removal.ts';
 import { user } from '../domain/rabbitmq/entities/user.ts';
 import { vhost } from '../domain/rabbitmq/entities/vhost.ts';
@@ -47,7 +48,9 @@ export async function inCluster(context: Context): Promise<Layout<Vars> | undefi
   // Brokers usually share their variables, so the first one leaves nothing.
   for (const host of brokers.playHosts) {
     if (entries.length === 0) break;
-    const ofProxies = checkUsersOf(host, context).flatMap((each) => user(each).things?.() ?? []);
+    const ofProxies = checkUsersOf(host, context)
+      .flatMap((each) => [user(each), permission(checkPermissionOf(host))])
+      .flatMap(({ things }) => things?.() ?? []);
     const listed = new Set([...listedBy(host, live), ...ofProxies.map(entryOf)]);
     entries = entries.filter((entry) => !listed.has(entry));
   }
