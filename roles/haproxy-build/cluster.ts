@@ -7,7 +7,7 @@ import { PEM } from '../domain/haproxy/paths.ts';
 import type { ServiceLink } from '../domain/haproxy/services.ts';
 import { hasFeature } from '../domain/haproxy/versions.ts';
 import type { HaproxyVars } from '../domain/settings/haproxy.ts';
-import { checkLines } from './check.ts';
+import { checkRules } from './check.ts';
 
 /** The lines for the client side: addresses, ports, connection limit, balancing and TCP keepalive. */
 export function frontLines(vars: HaproxyVars, protocol: Front['protocol'] = 'amqp'): readonly string[] {
@@ -15,15 +15,15 @@ export function frontLines(vars: HaproxyVars, protocol: Front['protocol'] = 'amq
     bracketed(haproxyWord(address, 'haproxy_front_bind')),
   );
   const ssl = ` ssl crt ${PEM} ssl-min-ver ${vars.haproxy_tls_min_version}`;
-  const transparent = vars.haproxy_front_transparent ? ' transparent' : '';
   const usual = [`idle ${vars.haproxy_keepalive_idle}`, 'intvl 10s', 'cnt 6'];
   // Brokers drop the connections of a paused proxy. Afterwards, only a probe tells the proxy to close its idle clients.
-  const toBrokers = vars.haproxy_pause_failover ? ['idle 3s', 'intvl 3s', 'cnt 40'] : usual;
+  const toBrokers = ['idle 3s', 'intvl 3s', 'cnt 40'];
   return [
+    // With `transparent`, a reset still reaches the clients after the host has released the virtual IP.
     ...frontsIn(vars)
       .filter((front) => front.protocol === protocol)
       .flatMap(({ port, tls }) =>
-        addresses.map((address) => `bind ${address}:${port}${tls ? ssl : ''}${transparent}`),
+        addresses.map((address) => `bind ${address}:${port}${tls ? ssl : ''} transparent`),
       ),
     `maxconn ${vars.haproxy_maxconn}`,
     `balance ${vars.haproxy_balance}`,
@@ -46,7 +46,7 @@ export function frontAddresses(vars: HaproxyVars): readonly string[] {
 /** The lines for the brokers and their health checks. */
 export function backendLines(vars: HaproxyVars, backends: readonly HostView[]): readonly string[] {
   const link = { port: vars.haproxy_backend_port, proxyProtocol: vars.haproxy_proxy_protocol };
-  return [...checkLines(vars), ...serverLines(vars, backends, link)];
+  return ['option tcp-check', ...checkRules(vars), ...serverLines(vars, backends, link)];
 }
 
 export function serverLines(

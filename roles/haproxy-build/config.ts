@@ -2,7 +2,6 @@ import { type HostView, type Secret, secret } from '../../lib/index.ts';
 import { haproxyWord } from '../domain/formats.ts';
 import { BACKEND } from '../domain/haproxy/names.ts';
 import { CHROOT, SOCKET } from '../domain/haproxy/paths.ts';
-import { hasFeature } from '../domain/haproxy/versions.ts';
 import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 import { backendLines, frontLines } from './cluster.ts';
 import { hardStopAfter } from './hard-stop.ts';
@@ -18,7 +17,6 @@ const RESERVED_CONNECTIONS = 100;
  */
 export function haproxyConfig(vars: HaproxyVars, backends: readonly HostView[], position = 0): string {
   const group = haproxyWord(vars.haproxy_group, 'haproxy_group');
-  const hasWeakTls = vars.haproxy_tls_port !== undefined && !hasFeature(vars, 'strong DH parameters');
   const services = serviceSections(vars, backends);
   return `# Written by ts-play (role haproxy-build): changes made here are lost.
 global
@@ -28,7 +26,7 @@ global
     group ${group}
     chroot ${CHROOT}
     stats socket ${SOCKET} user root group ${group} mode 660 level admin expose-fd listeners
-    stats timeout 30s${hasWeakTls ? '\n    tune.ssl.default-dh-param 2048' : ''}
+    stats timeout 30s
     # After a reload, the old worker runs until its connections end, but no longer than this.
 ${hardStop(vars, position)}
 

@@ -13,7 +13,7 @@ import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { together } from '../domain/together.ts';
 import { keepsCertificate } from './certificate.ts';
 import { positionOf } from './hard-stop.ts';
-import { keepsBrokers, passableCheck } from './keeps-brokers.ts';
+import { keepsBrokers } from './keeps-brokers.ts';
 import { lintHaproxy } from './lint.ts';
 import { withPrivatePorts } from './monitor.ts';
 import { ownConfig, ownFiles } from './own-files.ts';
@@ -44,7 +44,6 @@ export const haproxyBuild = defineRole({
     ownConfig,
     ownClusterAddress,
     keepsBrokers,
-    passableCheck,
     freeAmqpPort,
     proxyPlatforms,
     noSwitch((proxy) => proxy.setting(haproxySettings, 'haproxy_backend_group')),

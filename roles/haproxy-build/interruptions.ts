@@ -62,10 +62,7 @@ export function costOf(
   { how, why }: Interruption,
   position = 0,
 ): string {
-  const unchecked = vars.haproxy_reload_failover
-    ? ''
-    : ', and until then only their heartbeats detect a lost broker';
   return how === 'restart'
     ? `HAProxy of ${name} was restarted, which ended all its connections: ${why}`
-    : `HAProxy of ${name} was reloaded: existing connections end after ${hardStopAfter(vars, position)} at the latest (haproxy_hard_stop_after)${unchecked}: ${why}`;
+    : `HAProxy of ${name} was reloaded: existing connections end after ${hardStopAfter(vars, position)} at the latest (haproxy_hard_stop_after): ${why}`;
 }

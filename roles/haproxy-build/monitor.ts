@@ -2,7 +2,6 @@ import type { StepContext } from '../../lib/index.ts';
 import { haproxyWord } from '../domain/formats.ts';
 import { askDeployedHaproxy } from '../domain/haproxy/facts/deployed.ts';
 import { BACKEND } from '../domain/haproxy/names.ts';
-import { hasFeature } from '../domain/haproxy/versions.ts';
 import { isAllAddresses, openingWarning } from '../domain/opened-ports.ts';
 import { HEALTH_URI, WITHOUT_BROKER } from '../domain/settings/haproxy/monitor.ts';
 import type { HaproxyVars } from '../domain/settings/haproxy.ts';
@@ -62,22 +61,6 @@ function stats(vars: HaproxyVars): string {
 `;
 }
 
-/** Without `return`, only a redirect can contain a computed value. Keepalived's check reads the header of any status but 200. */
-function answers(vars: HaproxyVars) {
-  const seconds = '%[var(txn.without)]';
-  return hasFeature(vars, 'http-request return')
-    ? {
-        healthy: 'return status 200',
-        withoutBroker: `return status 503 hdr ${WITHOUT_BROKER} ${seconds}`,
-        unknown: 'return status 404',
-      }
-    : {
-        healthy: 'deny deny_status 200',
-        withoutBroker: `redirect location "/\\r\\n${WITHOUT_BROKER}: ${seconds}"`,
-        unknown: 'deny',
-      };
-}
-
 function health(vars: HaproxyVars): string {
   return `frontend health
     bind 127.0.0.1:${vars.haproxy_health_port}
@@ -88,9 +71,9 @@ function health(vars: HaproxyVars): string {
     # The variables proc.* belong to the whole process: the time at which a broker was last seen up.
     http-request set-var(proc.broker_seen) date if { nbsrv(${BACKEND}) gt 0 } || !{ var(proc.broker_seen) -m found }
     http-request set-var(txn.without) date,sub(proc.broker_seen)
-    http-request ${answers(vars).withoutBroker} if { var(txn.without) -m int ge ${vars.haproxy_health_grace} }
-    http-request ${answers(vars).healthy} if { path ${HEALTH_URI} }
-    http-request ${answers(vars).unknown}
+    http-request return status 503 hdr ${WITHOUT_BROKER} %[var(txn.without)] if { var(txn.without) -m int ge ${vars.haproxy_health_grace} }
+    http-request return status 200 if { path ${HEALTH_URI} }
+    http-request return status 404
 `;
 }
 
@@ -106,7 +89,7 @@ function metrics(vars: HaproxyVars): readonly string[] {
     timeout client 30s
     timeout http-request 10s
     http-request use-service prometheus-exporter if { path /metrics }
-    http-request ${answers(vars).unknown}
+    http-request return status 404
 `,
   ];
 }

@@ -9,8 +9,7 @@ import { askFunction } from '../domain/haproxy/socket.ts';
 import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 import { reloadLines } from './unit.ts';
 
-const HEADER =
-  '# Written by ts-play (role haproxy-build) for haproxy_reload_failover: changes made here are lost.';
+const HEADER = '# Written by ts-play (role haproxy-build): changes made here are lost.';
 
 // Each runs a command with the socket as its standard input.
 const PERL = '$s = IO::Socket::UNIX->new(Peer => shift) or die "$!\\n"; open STDIN, "<&", $s; exec @ARGV';
@@ -79,7 +78,6 @@ done &`;
 
 /** A drop-in file adds the script to the reload, because a change of the unit would restart HAProxy. */
 export function oldWorkerTasks(vars: HaproxyVars): readonly Task[] {
-  if (!vars.haproxy_reload_failover) return [];
   const commands = reloadLines(program(vars), [`-/bin/bash ${OLD_WORKER_SCRIPT}`]);
   const attributes = { owner: 'root', group: 'root', mode: '0644' };
   const tags = ['config'];

@@ -3,7 +3,7 @@ import { frontsIn, servicesOf } from '../domain/haproxy/fronts.ts';
 import { backendOf, type Service } from '../domain/haproxy/names.ts';
 import { type ServiceLink, serviceLink } from '../domain/haproxy/services.ts';
 import type { HaproxyVars } from '../domain/settings/haproxy.ts';
-import { checkLines } from './check.ts';
+import { checkRules } from './check.ts';
 import { frontLines, serverLines } from './cluster.ts';
 
 /** The sections for MQTT, STOMP, streams and the management UI. Their servers have the names of those for AMQP. */
@@ -18,19 +18,15 @@ export function serviceSections(vars: HaproxyVars, backends: readonly HostView[]
         { ...vars, haproxy_balance: balance, haproxy_maxconn: vars.haproxy_service_maxconn },
         service,
       ),
-      ...withPort(checkLines(vars, service), link.port),
+      // The plugin's port must accept connections, and the broker pass the check for AMQP: the kernel also accepts them for one that
+      // hangs. `track` would save that check, but can't follow a server that was added without a reload.
+      'option tcp-check',
+      `tcp-check connect port ${link.port}`,
+      ...checkRules(vars, service),
       ...serverLines(vars, backends, link),
     ];
     return `listen ${backendOf(service)}\n${lines.map((line) => `    ${line}\n`).join('')}`;
   });
-}
-
-/**
- * The plugin's port must accept connections, and the broker pass the check for AMQP: the kernel also accepts them for one that hangs.
- * `track` would save that check, but can't follow a server that was added without a reload.
- */
-function withPort([option, ...rules]: readonly string[], port: number): readonly string[] {
-  return option === undefined ? [] : [option, `tcp-check connect port ${port}`, ...rules];
 }
 
 /** Undefined without brokers. @throws PlayError `input` unless the proxies can connect to all brokers in one way */

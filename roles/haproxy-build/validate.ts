@@ -25,7 +25,6 @@ export function validateHaproxy(hosts: readonly RoleHost<HaproxyVars>[], context
       () => validateBackends(host, context),
       () => validateProxyProtocol(host.vars, context),
       () => refuseMixedFailover([host, ...context.group(host.vars.haproxy_backend_group)]),
-      () => validateCheck(host.vars),
       () => validateMemberCheck(host.vars, hosts, context),
       () => validateTimeouts(host.vars),
       () => validateCertificate(host, context),
@@ -107,17 +106,6 @@ function validateProxyProtocol(vars: HaproxyVars, context: Context): void {
         : 'the broker would wait for a PROXY header that HAProxy never sends, and close every connection',
       next: `set both to the same value for the whole group ${vars.haproxy_backend_group}`,
     });
-  }
-}
-
-function validateCheck(vars: HaproxyVars): void {
-  const { haproxy_check_user: user, haproxy_check_password: password, haproxy_check_uri: uri } = vars;
-  if ((user === undefined) !== (password === undefined)) {
-    throw inputError('haproxy_check_user and haproxy_check_password must be set together');
-  }
-  if (vars.haproxy_check !== 'management' || user !== undefined) return;
-  if (uri === undefined || uri.startsWith('/api/')) {
-    throw inputError('haproxy_check: management needs haproxy_check_user and haproxy_check_password');
   }
 }
 

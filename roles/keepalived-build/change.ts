@@ -132,12 +132,7 @@ function cycleOf(
   );
   return {
     paths: [CONFIG, AUTH, CHECK, RESET, UNIT, ADMIN_UNIT, homeFolder(host.vars.keepalived_root)],
-    change: [
-      ...earlyReset(host, released),
-      ...tasks,
-      flushHandlers(ALWAYS),
-      ...(needsRestart ? [restarted] : []),
-    ],
+    change: [...earlyReset(released), ...tasks, flushHandlers(ALWAYS), ...(needsRestart ? [restarted] : [])],
     verify: [checkPasses(host.name)],
     resume: isDrained ? [] : [putBack(waiting, ALWAYS)],
     activate: lines(
@@ -165,10 +160,10 @@ export function checkPasses(host: string): Task {
 
 /**
  * Keepalived resets the connections after it has released an address. That reset does not reach the clients of an HAProxy
- * process from before `haproxy_front_transparent`, so they get theirs while the host still has the address.
+ * process that has bound its ports without `transparent`, so they get theirs while the host still has the address.
  */
-function earlyReset({ vars }: Before['host'], released: readonly string[]): readonly Task[] {
-  if (released.length === 0 || !vars.keepalived_reset_connections) return [];
+function earlyReset(released: readonly string[]): readonly Task[] {
+  if (released.length === 0) return [];
   const run = lines(connectionFunctions(socketFilter(released)), sh`end_connections`);
   return [action({ title: 'reset the connections before the election', run }, ALWAYS)];
 }

@@ -95,7 +95,7 @@ ${vars.keepalived_preempt ? '        brokers\n' : ''}    }
     virtual_ipaddress {
 ${instance.vips.map((vip) => `        ${keepalivedWord(vip, 'keepalived_vips')} dev ${word(devices?.get(vip))}`).join('\n')}
     }
-${vars.keepalived_reset_connections ? resetLines(instance) : ''}}
+${resetLines(instance)}}
 `;
 }
 

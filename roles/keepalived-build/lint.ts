@@ -7,7 +7,6 @@ import { instancesOf, instancesOn, MAIN } from '../domain/keepalived/instances.t
 import { readSite, type Site } from '../domain/keepalived/model.ts';
 import { parseKeepalived, type Statement } from '../domain/keepalived/parse.ts';
 import { priorities, rankOf } from '../domain/keepalived/priority.ts';
-import { followsVip } from '../domain/keepalived/vrrp-network.ts';
 import { HAPROXY, statusOf } from '../domain/role-parts.ts';
 import { haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
 import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
@@ -126,8 +125,8 @@ function vipOutsideSubnet(use: Use, host: RoleHost<KeepalivedVars>): readonly Fi
   const { name, vars } = host;
   const network = networkOf(host);
   const address = network ?? givenAddress(host) ?? host.address;
-  const device = vars.keepalived_interface ?? (followsVip(host) && 'another interface');
-  const known = followsVip(host) ? [address, host.address] : [address];
+  const device = vars.keepalived_interface ?? 'another interface';
+  const known = [address, host.address];
   return instancesOf(vars).flatMap(({ name: instance, vips }) => {
     const stray = vips.find(
       (vip) =>
@@ -138,13 +137,11 @@ function vipOutsideSubnet(use: Use, host: RoleHost<KeepalivedVars>): readonly Fi
     if (stray === undefined || !(network || isIPv4(address)) || stray.endsWith('/32')) return [];
     return {
       ...use.at(name, instance === MAIN ? 'keepalived_vips' : 'keepalived_instances'),
-      severity: device ? 'hint' : 'warning',
+      severity: 'hint',
       rule: 'vip-outside-subnet',
-      what: `the virtual IP ${stray} is in no ${followsVip(host) ? 'network that the inventory gives' : 'network of'} the proxies`,
-      why: `${name} has the ${network ? 'cluster network' : 'address'} ${address}: other machines and the router look for ${stray.replace(/\/.*/, '')} in another network${device ? `, unless ${device} has an address in it` : ''}`,
-      next: followsVip(host)
-        ? 'if the proxies have an interface in its subnet, do nothing: site.ts checks that; otherwise correct the address'
-        : 'use an address in a network of the proxies, or set keepalived_network: vip if they have an interface in its subnet',
+      what: `the virtual IP ${stray} is in no network that the inventory gives the proxies`,
+      why: `${name} has the ${network ? 'cluster network' : 'address'} ${address}: other machines and the router look for ${stray.replace(/\/.*/, '')} in another network, unless ${device} has an address in it`,
+      next: 'if the proxies have an interface in its subnet, do nothing: site.ts checks that; otherwise correct the address',
     };
   });
 }

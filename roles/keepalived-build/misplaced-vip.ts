@@ -8,7 +8,6 @@ import {
   addressForVip,
   askProxyNetworks,
   firstVip,
-  followsVip,
   vrrpAddresses,
 } from '../domain/keepalived/vrrp-network.ts';
 import { type KeepalivedVars, keepalivedSettings, managesKeepalived } from '../domain/settings/keepalived.ts';
@@ -48,7 +47,7 @@ export const sameVrrpNetwork: Gate = {
   name: 'each proxy is in the subnet of the virtual IP',
   at: ['preflight'],
   async check(context) {
-    const hosts = context.next.filter((host) => managesKeepalived(host) && followsVip(host));
+    const hosts = context.next.filter(managesKeepalived);
     // A task of the user may still set up the network.
     if (hosts.length === 0 || context.followsOwnTasks?.()) return [];
     const [proxies, networks] = await Promise.all([

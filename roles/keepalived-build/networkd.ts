@@ -6,16 +6,14 @@ import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 import { askSites } from './site.ts';
 
 /** `static` would override a setting that keeps a DHCP address, on which a root file system may depend. `yes` includes all others. */
-const CONTENT = `# Written by ts-play (format 1). To remove this file, set keepalived_networkd_keep_addresses: false.
+const CONTENT = `# Written by ts-play (format 1): changes made here are lost.
 [Network]
 KeepConfiguration=yes
 `;
 
 /** systemd-networkd reads the drop-in when it starts. It is not reloaded, because that would reconfigure the interface. */
 export const keepAddresses: Step<KeepalivedVars> = async (context) => {
-  const wanting = context.hosts.filter(({ vars }) => vars.keepalived_networkd_keep_addresses);
-  if (wanting.length === 0) return () => [];
-  const [siteOf, links] = await Promise.all([askSites(context), context.query(wanting, askLinks)]);
+  const [siteOf, links] = await Promise.all([askSites(context), context.query(context.hosts, askLinks)]);
   return (host) => {
     const { interface: main, devices } = siteOf(host);
     const used = [main, ...(devices?.values() ?? [])];

@@ -7,7 +7,6 @@ import {
   addressForVip,
   askProxyNetworks,
   firstVip,
-  followsVip,
   type ProxyNetwork,
   vrrpAddresses,
 } from '../domain/keepalived/vrrp-network.ts';
@@ -31,12 +30,11 @@ export async function askSites(context: Context): Promise<(host: RoleHost<Keepal
 export async function askKnownSites(
   context: Context,
 ): Promise<(host: RoleHost<KeepalivedVars>) => Site | undefined> {
-  const following = context.hosts.filter(followsVip);
-  const hasPeers = following.some(({ vars }) => vars.keepalived_unicast);
+  const hasPeers = context.hosts.some(({ vars }) => vars.keepalived_unicast);
   const [networks, addressed, proxyNetworks] = await Promise.all([
     context.query(context.hosts, networkFact),
     clusterAddresses(context, context.playHosts),
-    askProxyNetworks(context, hasPeers ? context.playHosts : following),
+    askProxyNetworks(context, hasPeers ? context.playHosts : context.hosts),
   ]);
   const order = priorities(context.playHosts);
   return (host) => {
@@ -57,7 +55,7 @@ function unicastOf(
   return { own: host.address, peers: others.map(({ address }) => address) };
 }
 
-/** The site of one host, from its variables and network facts. @param proxyNetworks for `keepalived_network: vip` */
+/** The site of one host, from its variables and network facts. */
 export function siteOf(
   host: RoleHost<KeepalivedVars>,
   network: Network,
@@ -66,7 +64,7 @@ export function siteOf(
   proxyNetworks: ReadonlyMap<string, ProxyNetwork> = new Map(),
 ): Site {
   const { vars } = host;
-  const own = followsVip(host) ? proxyNetworks.get(host.name) : undefined;
+  const own = proxyNetworks.get(host.name);
   const interfaceFor = (vip: string) => own && addressForVip(vip, host, own)?.interface;
   const unicast = vars.keepalived_unicast
     ? unicastOf(host, playHosts, vrrpAddresses(playHosts, proxyNetworks))

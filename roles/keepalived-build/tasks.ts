@@ -137,9 +137,8 @@ for vip; do filter="\${filter:+$filter or }src $vip"; done
 ${connectionFunctions(sh`"$filter"`)}
 end_connections`;
 
-/** Writes the script of `keepalived_reset_connections`. */
+/** Writes the script that resets the connections to a released virtual IP. */
 export function resetTasks(host: RoleHost<KeepalivedVars>): readonly Task[] {
-  if (!host.vars.keepalived_reset_connections) return [];
   const content = `#!/bin/sh
 # Written by ts-play (role keepalived-build): changes made here are lost.
 # Ends the TCP connections to the virtual IPs that are its arguments.

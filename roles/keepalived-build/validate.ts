@@ -110,7 +110,6 @@ function validateAgreement(hosts: Hosts): void {
     keepalived_auth_pass: (vars) => vars.keepalived_auth_pass.reveal(),
     keepalived_advert_int: (vars) => String(vars.keepalived_advert_int),
     keepalived_unicast: (vars) => String(vars.keepalived_unicast),
-    keepalived_network: (vars) => vars.keepalived_network,
     keepalived_preempt: (vars) => String(vars.keepalived_preempt),
   };
   for (const [name, value] of Object.entries(common)) {

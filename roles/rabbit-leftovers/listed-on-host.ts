@@ -1,18 +1,14 @@
-import { defineFact, type HostView, sh } from '../../lib/index.ts';
+import type { HostView } from '../../lib/index.ts';
 import { addressedContext } from '../domain/cluster-address/resolve.ts';
 import { brokerNeeds } from '../domain/firewall/broker.ts';
 import type { NeedsOf } from '../domain/firewall/needs.ts';
 import { haproxyNeeds, keepalivedNeeds } from '../domain/firewall/proxies.ts';
 import { rulesOf } from '../domain/firewall/rules.ts';
 import { firewallWants, managesFirewall } from '../domain/firewall/step.ts';
-import { OLD_WORKER_FILES } from '../domain/haproxy/paths.ts';
-import { RESET } from '../domain/keepalived/connections.ts';
 import { isDropIn, keepalivedLinks } from '../domain/keepalived/networkd.ts';
-import { backupDirectory } from '../domain/markers/proxy-backup.ts';
 import { excludesUpdates, isExclusionFile } from '../domain/ownership/automatic-updates.ts';
 import type { HostItem } from '../domain/ownership/on-host.ts';
 import { entryOf } from '../domain/ownership/recording.ts';
-import { hasResource } from '../domain/resources.ts';
 import { pluginsFor } from '../domain/routes/wanted-plugins.ts';
 import { haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
 import { keepalivedSettings, managesKeepalived } from '../domain/settings/keepalived.ts';
@@ -37,36 +33,17 @@ export async function unlistedOn(
   const stays = await Promise.all(
     items.map((item) => {
       if (item.what === 'firewall rule') return rules?.has(entryOf(item)) !== false;
-      return item.what === 'file' && isKeepalivedFile(item.name)
-        ? isKeepalivedFileNeeded(item.name, host, context)
+      return item.what === 'file' && isDropIn(item.name)
+        ? isDropInNeeded(item.name, host, context)
         : isListed(item, host, context);
     }),
   );
   return items.filter((_, at) => !stays[at]);
 }
 
-/** The rollback of an unfinished change restores the configuration in the backup. */
-const needsReset = defineFact<boolean>({
-  name: 'whether Keepalived runs the reset script',
-  script: sh`grep -rlsF ${`"${RESET} `} /etc/keepalived/keepalived.conf ${backupDirectory('keepalived')}`,
-  parse: ({ stdout }) => stdout !== '',
-});
-
-function isKeepalivedFile(path: string): boolean {
-  return path === RESET || isDropIn(path);
-}
-
-/** Whether a file of keepalived-build stays. Keepalived does not start without a script that its configuration names. */
-async function isKeepalivedFileNeeded(path: string, host: HostView, context: Context): Promise<boolean> {
+/** Whether a drop-in for systemd-networkd belongs to the interface that Keepalived uses. */
+async function isDropInNeeded(path: string, host: HostView, context: Context): Promise<boolean> {
   if (!isIn(narrowed(context, 'proxy').playHosts, host) || !managesKeepalived(host)) return true;
-  if (path === RESET) {
-    if (host.setting(keepalivedSettings, 'keepalived_reset_connections')) return true;
-    // Check mode has predicted the new configuration.
-    if (context.pending(host.name).some((each) => hasResource(each, 'file /etc/keepalived/keepalived.conf')))
-      return false;
-    return (await context.query([host], needsReset)).get(host.name) !== false;
-  }
-  if (!host.setting(keepalivedSettings, 'keepalived_networkd_keep_addresses')) return false;
   const link = (await keepalivedLinks(context, [host])).get(host.name);
   return link === undefined || link.dropIn === path;
 }
@@ -88,8 +65,6 @@ function isListed(item: HostItem, host: HostView, context: Context): boolean {
     case 'file':
       if (isExclusionFile(item.name)) return excludesUpdates(host);
       if (item.name.startsWith('/etc/sysctl.d/')) return !hasHaproxy || bindsNonlocal(host, item.name);
-      if (OLD_WORKER_FILES.includes(item.name))
-        return !hasHaproxy || setting(haproxySettings, 'haproxy_reload_failover') === true;
       if (!isBroker) return true;
       return isTlsFile(item.name)
         ? needsFile(host, item.name)

@@ -13,7 +13,7 @@ export async function networkdNotes(
   const hosts = [...links].flatMap(([host, { keepsAddresses }]) => (keepsAddresses ? [] : host));
   if (hosts.length === 0) return [];
   return [
-    `${hosts.join(', ')}: a restart of systemd-networkd, as after an update, can remove the virtual IP and disconnect its clients; set keepalived_networkd_keep_addresses: true and run ts-play site.ts, which closes no connection`,
+    `${hosts.join(', ')}: a restart of systemd-networkd, as after an update, can remove the virtual IP and disconnect its clients; run ts-play site.ts`,
   ];
 }
 

@@ -2,7 +2,7 @@ import type { HostView, StepContext } from '../../lib/index.ts';
 import { CHECK_USER, checkUsersOf, hasMemberCheck } from '../domain/haproxy/check-user.ts';
 import { hasLogin } from '../domain/rabbitmq/entities/user.ts';
 import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
-import { haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
+import { managesHaproxy } from '../domain/settings/haproxy.ts';
 
 /** Notes about failed brokers that the proxies would not notice. */
 export function proxyCheckNotes(
@@ -21,7 +21,5 @@ export function proxyCheckNotes(
       'HAProxy may send clients to a broker that was reset: set haproxy_check: member, and run site.ts',
     isRefused &&
       `HAProxy can't recognize a broker that was reset, because its user ${CHECK_USER} is missing or has another password: run site.ts`,
-    !managed.every(({ setting }) => setting(haproxySettings, 'haproxy_reload_failover')) &&
-      'after a reload of HAProxy, existing connections stay on a broker that hangs: set haproxy_reload_failover: true, and run site.ts',
   ].filter((note) => note !== false);
 }

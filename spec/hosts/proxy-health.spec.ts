@@ -24,7 +24,6 @@ const BROKER = 'hadoop003';
 /** A second address of this broker. */
 const ADDRESS = '192.0.2.113';
 const FAST = ['haproxy_check_inter=1000', 'haproxy_check_timeout=3s', 'haproxy_health_grace=3'];
-const KEEP = { keepalived_networkd_keep_addresses: true };
 const NETWORK = '/etc/systemd/network/eth0.network';
 
 /** Adds or deletes a rule with which a proxy reaches no broker, not even its own. All other traffic continues. */
@@ -107,7 +106,7 @@ describe('the health of proxies and their brokers on real hosts @full', function
     await becomes('UP');
   });
 
-  it('keeps the virtual IP when systemd-networkd restarts, but only with the variable', async () => {
+  it('keeps the virtual IP when systemd-networkd restarts, because of its drop-in', async () => {
     /** @returns whether the kernel reported the removal of the virtual IP */
     async function isRemovedByRestart(): Promise<boolean> {
       // In a container, systemd 252 removes the address only when it reloads a changed file. That reload also renews the
@@ -129,9 +128,9 @@ own=$(ip -o -4 addr show dev eth0 primary | awk '{ print $4 }')
 printf '[Match]\\nName=eth0\\n[Address]\\nAddress=%s\\nBroadcast=no\\n' "$own" >${NETWORK}
 systemctl unmask systemd-networkd; systemctl start systemd-networkd`,
       );
-    await converge(KEEP);
-    assert.equal(await isRemovedByRestart(), false);
     await converge({});
+    assert.equal(await isRemovedByRestart(), false);
+    for (const proxy of PROXIES) await on(proxy, `rm ${NETWORK}.d/ts-play-keepalived.conf`);
     assert.equal(await isRemovedByRestart(), true);
   });
 
@@ -151,13 +150,8 @@ systemctl unmask systemd-networkd; systemctl start systemd-networkd`,
     await on(holder, 'rm /usr/local/sbin/ss; systemctl start keepalived');
   });
 
-  it('removes the reset script with its variable', async () => {
-    await converge({});
-    for (const proxy of PROXIES) assert.equal(await on(proxy, 'ls /usr/libexec/keepalived'), '');
-  });
-
-  describe('with the member check and haproxy_reload_failover', () => {
-    const vars = { haproxy_check: 'member', haproxy_reload_failover: true };
+  describe('with the member check', () => {
+    const vars = { haproxy_check: 'member' };
     const site = () => converge(vars);
     const onProxies = (script: string) => Promise.all(PROXIES.map((proxy) => on(proxy, script)));
     const plugin = (verb: string) => async () => {
@@ -165,7 +159,8 @@ systemctl unmask systemd-networkd; systemctl start systemd-networkd`,
       await sleep(6000);
     };
 
-    it('keeps the connections when both are enabled, as predicted', async () => {
+    it('keeps the connections when it is enabled, as predicted', async () => {
+      await converge({ haproxy_check: 'amqp' });
       await untilBackendsUp();
       const args = [...FAST, JSON.stringify(vars)].flatMap((text) => ['-e', text]);
       const closed = await closedDuring(async () => {

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { secret } from '../../lib/index.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import type { HaproxyVars } from '../../roles/domain/settings/haproxy.ts';
 import { haproxyConfig } from '../../roles/haproxy-build/config.ts';
@@ -32,14 +31,7 @@ const COMBINATIONS: Readonly<Record<string, Partial<HaproxyVars>>> = {
   'AMQP check': { haproxy_check: 'amqp' },
   'AMQP check with PROXY protocol': { haproxy_check: 'amqp', haproxy_proxy_protocol: true },
   'PROXY protocol': { haproxy_proxy_protocol: true },
-  'management check': {
-    haproxy_check: 'management',
-    haproxy_check_user: 'm',
-    haproxy_check_password: secret('x'),
-    haproxy_proxy_protocol: true,
-  },
   'member check': { haproxy_check: 'member', haproxy_proxy_protocol: true, haproxy_mqtt_port: 1884 },
-  'page without login': { haproxy_check: 'management', haproxy_check_uri: '/a%20b' },
   TLS: { haproxy_tls_port: 5674, haproxy_tls_min_version: 'TLSv1.3' },
   'TLS alone': { haproxy_tls_port: 5674, haproxy_tls_only: true },
   'addresses of its own': {
@@ -55,8 +47,7 @@ describe('options of the proxies on real hosts @full', function () {
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-options-'));
   const pemFile = join(folder, 'front.pem');
   const drain = join(folder, 'drain.ts');
-  // The member check has its own check-login.map, so only the content shows that the administrator's login is gone.
-  const filesOfProxy = () => on(PROXY, 'ls /etc/haproxy; sha256sum /etc/haproxy/check-login.map');
+  const filesOfProxy = () => on(PROXY, 'ls /etc/haproxy');
   let files: string;
 
   before(async () => {
@@ -74,9 +65,6 @@ describe('options of the proxies on real hosts @full', function () {
     `haproxy_tls_port=5674`,
     `haproxy_tls_pem_file=${pemFile}`,
     'haproxy_metrics_port=8405',
-    'haproxy_check=management',
-    'haproxy_check_user=admin',
-    'haproxy_check_password=lab-admin-password',
     'keepalived_unicast=false',
   ].flatMap((text) => ['-e', text]);
   const further = JSON.stringify({
@@ -89,8 +77,7 @@ describe('options of the proxies on real hosts @full', function () {
       const script = `umask 077; d=$(mktemp -d); cat >$d/haproxy.cfg
 cat >$d/front.pem <<'END'
 ${pem().reveal()}END
-echo 'login Basic eDp4' >$d/check-login.map
-sed -i "s|/etc/haproxy/front.pem|$d/front.pem|; s|/etc/haproxy/check-login.map|$d/check-login.map|" $d/haproxy.cfg
+sed -i "s|/etc/haproxy/front.pem|$d/front.pem|" $d/haproxy.cfg
 /usr/sbin/haproxy -c -f $d/haproxy.cfg -f /etc/haproxy/users.cfg; code=$?; rm -rf $d; exit $code`;
       const ended = await tsPlay(['lab', 'exec', '--name', LAB, PROXY, '--', 'sh', '-c', script], {
         stdin: text,
@@ -100,35 +87,23 @@ sed -i "s|/etc/haproxy/front.pem|$d/front.pem|; s|/etc/haproxy/check-login.map|$
     });
   }
 
-  it('takes TLS, metrics, the management check and a second group, as predicted', async () => {
+  it('takes TLS, metrics and a second group, as predicted', async () => {
     const check = await site(['--check', '--diff', ...options, '-e', further]);
     assert.equal(check.code, 0, troubles(check));
     const run = await site(['--diff', ...options, '-e', further]);
     assertAsPredicted(run, check);
     for (const { stdout, stderr } of [check, run]) {
       assert.doesNotMatch(stdout + stderr, /PRIVATE KEY|lab-admin-password/);
-      assert.ok(!(stdout + stderr).includes(Buffer.from('admin:lab-admin-password').toString('base64')));
     }
     const again = await site([...options, '-e', further]);
     assertUnchanged(again);
   });
 
-  it('checks brokers by their management API, and marks them as down with a wrong password', async () => {
-    const all = (word: string) => (status: Readonly<Record<string, string>>) =>
-      Object.values(status).length === 3 && Object.values(status).every((each) => each === word);
-    await until(() => backends(PROXY), all('UP'), 60);
+  it('keeps the login of the check and the key private', async () => {
     assert.equal(
       await on(PROXY, 'stat -c %a /etc/haproxy/check-login.map /etc/haproxy/front.pem | uniq'),
       '600',
     );
-    await on(
-      PROXY,
-      `cp -p /etc/haproxy/check-login.map /root/login
-sed -i 's/Basic .*/Basic eDp4/' /etc/haproxy/check-login.map; systemctl reload haproxy`,
-    );
-    await until(() => backends(PROXY), all('DOWN'), 60);
-    await on(PROXY, 'mv /root/login /etc/haproxy/check-login.map; systemctl reload haproxy');
-    await until(() => backends(PROXY), all('UP'), 60);
   });
 
   it('serves TLS, but no version below the minimum', async () => {
@@ -290,9 +265,8 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
     assertUnchanged(await site());
   });
 
-  it('rolls back and completes a change of the PROXY protocol that the health check cannot see', async () => {
+  it('rolls back and completes a change of the PROXY protocol', async () => {
     const changed = {
-      haproxy_check: 'connect',
       haproxy_proxy_protocol: true,
       rabbit_config_proxy_protocol: true,
     };

@@ -48,9 +48,7 @@ export const brokerNeeds: NeedsOf = async (host, { playHosts, group, query }) =>
   const proxies = group('proxies').filter((proxy) =>
     group(proxy.setting(haproxySettings, 'haproxy_backend_group')).some(({ name }) => name === host.name),
   );
-  const checking = proxies.filter((proxy) =>
-    ['management', 'member'].includes(proxy.setting(haproxySettings, 'haproxy_check')),
-  );
+  const checking = proxies.filter((proxy) => proxy.setting(haproxySettings, 'haproxy_check') === 'member');
   // The member check also works through the AMQP port, so a default does not fail a run.
   const isCheckOptional = checking.length > 0 && checking.every((proxy) => !isGiven(proxy, 'haproxy_check'));
   const backend = unique(proxies.map((proxy) => proxy.setting(haproxySettings, 'haproxy_backend_port')));

@@ -1,5 +1,5 @@
 import { frontsIn } from '../haproxy/fronts.ts';
-import { askProxyNetworks, followsVip, vrrpAddresses } from '../keepalived/vrrp-network.ts';
+import { askProxyNetworks, vrrpAddresses } from '../keepalived/vrrp-network.ts';
 import { type HaproxyVars, haproxySettings } from '../settings/haproxy.ts';
 import { isLocal } from '../settings/rabbitmq/listeners.ts';
 import { varsOf } from '../vars-of.ts';
@@ -31,7 +31,7 @@ export const haproxyNeeds: NeedsOf = (host, { playHosts, group }) => {
 
 export const keepalivedNeeds: NeedsOf = async (host, context) => {
   const { playHosts } = context;
-  const inVipSubnet = vrrpAddresses(playHosts, await askProxyNetworks(context, playHosts.filter(followsVip)));
+  const inVipSubnet = vrrpAddresses(playHosts, await askProxyNetworks(context, playHosts));
   const peers = playHosts.filter(({ name }) => name !== host.name);
   const senders = inVipSubnet
     ? peers.map((peer) => ({ host: peer.name, names: inVipSubnet(peer) }))

@@ -12,7 +12,7 @@ export const CHECK_LOGIN = `${CONFIG_DIR}/check-login.map`;
 /** Not /etc/systemd/system: that is for the administrator, and a unit in it can't be masked. */
 export const UNIT_DIR = '/usr/local/lib/systemd/system';
 export const UNIT = `${UNIT_DIR}/haproxy.service`;
-/** The files of `haproxy_reload_failover`. */
+/** The files that close an old worker's connections to a failed broker. */
 export const OLD_WORKER_SCRIPT = `${CONFIG_DIR}/follow-old-worker`;
 export const OLD_WORKER_DROP_IN = `${UNIT}.d/follow-old-worker.conf`;
 export const OLD_WORKER_FILES: readonly string[] = [OLD_WORKER_SCRIPT, OLD_WORKER_DROP_IN];

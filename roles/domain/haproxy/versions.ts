@@ -13,11 +13,6 @@ import { program } from './paths.ts';
 
 /** The first version with each, according to its manual and its Makefile. */
 const SINCE = {
-  'TARGET=linux-glibc': '2.0',
-  'http-request return': '2.2',
-  'tcp-check expect rbinary': '2.2',
-  'tcp-check send-lf': '2.2',
-  'strong DH parameters': '2.2',
   'clitcpka-idle': '2.3',
   'error-status L7OKC': '2.4',
   USE_PROMEX: '2.4',
@@ -34,24 +29,20 @@ export function versionOf(vars: HaproxyVars, packaged?: string): string {
   return plainVersion(vars.haproxy_use_installed ?? packaged ?? vars.haproxy_version);
 }
 
+/** The oldest series with the check rules and the HTTP actions that the role writes. */
+const OLDEST = '2.2';
+
 /** Why the role can't use this version. */
 export function obstacle(vars: HaproxyVars, packaged?: string): { what: string; next: string } | undefined {
-  const program = `HAProxy ${versionOf(vars, packaged)}`;
-  if (!hasFeature(vars, 'TARGET=linux-glibc', packaged))
-    return {
-      what: `${program} is too old`,
-      next: 'set haproxy_version to 2.0 or later, with haproxy_install: source',
-    };
-  const hasLogin = vars.haproxy_check === 'management' && vars.haproxy_check_user !== undefined;
-  return hasLogin && !hasFeature(vars, 'tcp-check send-lf', packaged)
-    ? {
-        what: `${program} can't read the login of a check from a file`,
-        next: 'use HAProxy 2.2 or later, or set haproxy_check: amqp',
-      }
-    : undefined;
+  const version = versionOf(vars, packaged);
+  if (compareVersions(version, OLDEST) >= 0) return undefined;
+  return {
+    what: `HAProxy ${version} is too old`,
+    next: `set haproxy_version to ${OLDEST} or later, with haproxy_install: source`,
+  };
 }
 
-/** @throws PlayError `input` for what this version can't do */
+/** @throws PlayError `input` for a version that is too old */
 export function refuseOld(vars: HaproxyVars): void {
   const problem = obstacle(vars);
   if (problem) throw new PlayError({ kind: 'input', ...problem });

@@ -1,4 +1,4 @@
-// The network of VRRP with `keepalived_network: vip`. A host answers ARP for its addresses on every interface, but Keepalived
+// The network of VRRP. A host answers ARP for its addresses on every interface, but Keepalived
 // announces a move only on the interface of the virtual IP. On another one, clients wait until their ARP entry expires.
 import type { HostView, StepContext } from '../../../lib/index.ts';
 import { failedError } from '../errors.ts';
@@ -14,10 +14,6 @@ export interface ProxyNetwork {
   /** Without loopback, and without the current and former virtual IPs. */
   readonly permanent: readonly Address[];
   readonly lines: readonly string[];
-}
-
-export function followsVip({ setting }: HostView): boolean {
-  return setting(keepalivedSettings, 'keepalived_network') === 'vip';
 }
 
 export function firstVip({ setting }: HostView): string {
@@ -73,7 +69,7 @@ export function vrrpAddresses(
   networks: ReadonlyMap<string, ProxyNetwork>,
 ): ((proxy: HostView) => readonly string[]) | undefined {
   const found = new Map<string, Address>();
-  for (const proxy of proxies.filter(followsVip)) {
+  for (const proxy of proxies) {
     const network = networks.get(proxy.name);
     const own = network && addressForVip(firstVip(proxy), proxy, network);
     if (own) found.set(proxy.name, own);
@@ -97,7 +93,7 @@ export function vrrpAddresses(
     const ssh = String(proxy.inventoryVars['ansible_host']);
     if (isInSubnet(ssh)) return [ssh];
     throw failedError(`the address of ${proxy.name} in the subnet of the virtual IP is unknown`, {
-      next: `bring ${proxy.name} back with an address in that subnet, or set keepalived_network: cluster until then`,
+      next: `bring ${proxy.name} back with an address in that subnet, or move it to the group spares until then`,
     });
   };
 }

@@ -40,7 +40,5 @@ export async function proxyReasons(
 function limitations(vars: HaproxyVars, packaged: string | undefined): readonly string[] {
   const program = `HAProxy ${versionOf(vars, packaged)}`;
   const idle = `${program} has no setting for haproxy_keepalive_idle: the kernel's net.ipv4.tcp_keepalive_time applies`;
-  const check = `${program} uses the check amqp, because haproxy_check: member needs 2.2 or later`;
-  const lacksCheck = vars.haproxy_check === 'member' && !hasFeature(vars, 'tcp-check send-lf', packaged);
-  return hasFeature(vars, 'clitcpka-idle', packaged) ? [] : [idle, ...(lacksCheck ? [check] : [])];
+  return hasFeature(vars, 'clitcpka-idle', packaged) ? [] : [idle];
 }

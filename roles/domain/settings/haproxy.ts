@@ -19,7 +19,6 @@ export const haproxySettings = {
     haproxy_check_timeout: (host) => (hasFastFailover(host) ? FAST.haproxy.haproxy_check_timeout : undefined),
     haproxy_timeout_connect: (host) =>
       hasFastFailover(host) ? FAST.haproxy.haproxy_timeout_connect : undefined,
-    haproxy_front_transparent: () => true,
     haproxy_private_ports: hasClusterNetwork,
     haproxy_install: (host) => givenBuildVariable(host, haproxySchema) && 'source',
     // An archive without a version is that of the first default.

@@ -80,14 +80,7 @@ export const keepalivedVars = {
       type: 'string',
       pattern: '^[A-Za-z0-9._@-]{1,15}$',
       description:
-        'The network interface. Default: the one that `keepalived_network` selects, or else the interface of the default route',
-    },
-    keepalived_network: {
-      type: 'string',
-      enum: ['cluster', 'vip'],
-      default: 'vip',
-      description:
-        "Where VRRP gets its interface, source address and peers. `cluster` uses the cluster address. `vip` uses the host's address in the subnet of the virtual IP, and the cluster address only if the host has none",
+        'The network interface. Default: the one with the subnet of the virtual IP, or else that of the cluster address',
     },
     keepalived_priority: {
       type: 'integer',
@@ -173,16 +166,6 @@ export const keepalivedVars = {
       minimum: 1,
       default: 2,
       description: 'Successful checks after which the host can take the virtual IPs again',
-    },
-    keepalived_reset_connections: {
-      type: 'boolean',
-      description: 'Reset the TCP connections to a virtual IP when the host releases it. Default: true',
-    },
-    keepalived_networkd_keep_addresses: {
-      type: 'boolean',
-      default: true,
-      description:
-        'If systemd-networkd manages the interface, give it `KeepConfiguration=yes`, so that a restart of systemd-networkd does not remove the virtual IPs',
     },
     keepalived_script_user: {
       type: 'string',

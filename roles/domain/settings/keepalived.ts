@@ -12,7 +12,6 @@ export type KeepalivedVars = VarsOf<typeof keepalivedVars>;
 export const keepalivedSettings = {
   ...keepalivedSchema,
   defaults: derivedDefaults({
-    keepalived_reset_connections: () => true,
     keepalived_unicast: (host, { proxies }) =>
       [host, ...proxies].every(
         (each) =>

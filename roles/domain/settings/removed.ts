@@ -1,5 +1,7 @@
 import type { RoleSettings, VarsSchema } from '../../../lib/index.ts';
 
+const OWN_LOGIN = 'remove it, and haproxy_check too: the default check has its own user and request';
+
 /** The variables of earlier releases that no longer exist, with what to do. Setting one is an error in every role and operation of the cluster. */
 export const REMOVED_VARIABLES: Readonly<Record<string, string>> = {
   rabbit_defaults:
@@ -14,6 +16,17 @@ export const REMOVED_VARIABLES: Readonly<Record<string, string>> = {
   erlang_cookie_access:
     'remove it: only the broker can read its cookie. erlang_cookie_root: true gives root a copy',
   rabbit_proxy_protocol: 'rename it to rabbit_config_proxy_protocol',
+  haproxy_check_user: OWN_LOGIN,
+  haproxy_check_password: OWN_LOGIN,
+  haproxy_check_uri: OWN_LOGIN,
+  haproxy_front_transparent: 'remove it: the ports for clients are always bound with `transparent`',
+  haproxy_pause_failover: 'remove it: HAProxy always probes idle connections to the brokers',
+  haproxy_reload_failover: 'remove it: connections from before a reload always leave a broker that fails',
+  keepalived_network:
+    'remove it: VRRP uses the subnet of the virtual IP. keepalived_interface selects another interface',
+  keepalived_networkd_keep_addresses: 'remove it: systemd-networkd always keeps the virtual IPs',
+  keepalived_reset_connections:
+    'remove it: a proxy always resets the connections to a virtual IP that it releases',
 };
 
 /** The same, and the names that a role's variables once had. Their prefix is common, so it is an error only in a playbook with that role. */

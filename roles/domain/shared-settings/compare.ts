@@ -11,8 +11,8 @@ export type Selection = (host: HostView, part: Part) => Status;
 export interface Conflict {
   readonly setting: SharedSetting;
   readonly pair: Pair;
-  /** `partial`: a larger run would work. `staged`: the change takes several runs. `inventory`: the variables disagree too. */
-  readonly cause: 'partial' | 'staged' | 'inventory' | 'unreachable';
+  /** `partial`: a larger run would work. `inventory`: the variables disagree too. */
+  readonly cause: 'partial' | 'inventory' | 'unreachable';
   /** The excluded parts that would change one of the sides. */
   readonly missing: readonly { readonly host: HostView; readonly part: Part }[];
 }
@@ -58,11 +58,9 @@ export class Comparison {
   async #compare(setting: SharedSetting, pair: Pair, selection: Selection): Promise<Conflict | undefined> {
     const first = this.#end(setting.sides[0], pair[0], pair[1], selection);
     const second = this.#end(setting.sides[1], pair[1], pair[0], selection);
-    const isFull = first.omitted.length + second.omitted.length === 0;
-    if (isFull && !setting.staged?.appliesTo(pair)) return undefined;
+    if (first.omitted.length + second.omitted.length === 0) return undefined;
     // Hosts outside the run are contacted only if the run changes the setting.
-    if (!(await Promise.all((isFull ? [second] : [first, second]).map(isChanging))).includes(true))
-      return undefined;
+    if (!(await Promise.all([first, second].map(isChanging))).includes(true)) return undefined;
     const [a, b] = await Promise.all([withValues(first), withValues(second)]);
     const cause = a && b ? causeOf(setting, pair, a, b) : unreachableCause(setting, a ?? b);
     if (cause === undefined || (await setting.between.holds?.(pair, this.#context)) === false)
@@ -151,15 +149,6 @@ function causeOf(setting: SharedSetting, pair: Pair, a: ReadEnd, b: ReadEnd): Co
   };
   // A run is not blamed for an existing disagreement: it may be one step of the repair.
   if (!agreeAfter([], [])) return undefined;
-  // Leftovers are removed after both sides have changed.
-  if (
-    setting.staged &&
-    !agreeAfter(
-      [],
-      b.possible.filter((part) => part !== LEFTOVERS),
-    )
-  )
-    return 'staged';
   const isSafe = [a.selected, a.possible].every(
     (parts) => agreeAfter(parts, b.selected) && agreeAfter(parts, b.possible),
   );

@@ -49,7 +49,6 @@ function reasonsFor({ setting, cause }: Conflict, all: readonly Conflict[]): rea
   );
   const advice = {
     partial: [],
-    staged: setting.staged?.advice ?? [],
     inventory: ['their variables disagree too: correct the inventory'],
     unreachable: [
       'one of these hosts does not answer: run ts-play site.ts without --limit, preferably when that host is back',

@@ -59,13 +59,6 @@ export interface SharedSetting<A = unknown, B = unknown> {
   readonly otherwise: string;
   /** Other checks reject variables that contradict each other, because that depends on unmanaged files. */
   readonly isValidatedElsewhere?: boolean;
-  /** For a setting that not even a full run can change at once, because the second side changes long before the first. */
-  readonly staged?: {
-    /** Whether a full run checks this pair. It must not cost a converged run a round trip. */
-    appliesTo(pair: Pair): boolean;
-    /** How to make the change in stages, one clause each. */
-    readonly advice: readonly string[];
-  };
 }
 
 /** A side that one part sets from the host's variables. */

@@ -17,10 +17,7 @@ import {
   bindAddresses,
   clientPorts,
   destinations,
-  hasManagementCheck,
   healthPorts,
-  managementCheckLogin,
-  managementCheckPort,
   nonlocalBind,
   usedPluginPorts,
 } from './sides/haproxy.ts';
@@ -39,7 +36,6 @@ import {
 } from './sides/keepalived.ts';
 import { servedLinks, usedLink } from './sides/links.ts';
 import { mqttPlugin, pluginPorts } from './sides/plugins.ts';
-import { accounts, canUseApi } from './sides/users.ts';
 
 /** Checks that the sides of a row fit its comparison. */
 const row = <A, B>(setting: SharedSetting<A, B>): SharedSetting => setting;
@@ -96,33 +92,6 @@ export const SHARED_SETTINGS: readonly SharedSetting[] = [
     agree: (used, open) => used.every((port) => open.some((each) => isDeepStrictEqual(each, port))),
     otherwise: 'clients of these plugins could not connect',
     isValidatedElsewhere: true,
-  }),
-  row({
-    name: 'the port of the management check (haproxy_check_port)',
-    between: proxyAndBroker,
-    sides: [managementCheckPort, pluginPorts],
-    agree: (checked, open) => open.some(({ port }) => port === checked),
-    otherwise: BROKERS_DOWN,
-    isValidatedElsewhere: true,
-    staged: {
-      appliesTo: ([proxy]) => hasManagementCheck(proxy),
-      advice: ['first run ts-play site.ts --role haproxy-build -e haproxy_check=amqp, then ts-play site.ts'],
-    },
-  }),
-  row({
-    name: 'the login of the management check (haproxy_check_user, haproxy_check_password)',
-    between: proxyAndBroker,
-    sides: [managementCheckLogin, accounts],
-    agree: canUseApi,
-    otherwise: BROKERS_DOWN,
-    isValidatedElsewhere: true,
-    staged: {
-      appliesTo: () => true,
-      advice: [
-        'leave the current user unchanged, and add a second user with the tag monitoring to rabbit_entities_users',
-        'set haproxy_check_user and haproxy_check_password to the second user, and run ts-play site.ts; then you can change or remove the first user',
-      ],
-    },
   }),
   row({
     name: 'the open ports (rabbit_firewall)',
@@ -195,7 +164,7 @@ export const SHARED_SETTINGS: readonly SharedSetting[] = [
     hasUnfinishedChange,
     'several hosts might take the same virtual IP',
   ),
-  equal('the interface of VRRP (keepalived_network)', partnerProxies, usesVipInterface, SPLIT_BRAIN),
+  equal('the interface of VRRP', partnerProxies, usesVipInterface, SPLIT_BRAIN),
   equal('unicast (keepalived_unicast)', partnerProxies, usesUnicast, SPLIT_BRAIN),
   row({
     name: 'the unicast peers (keepalived_unicast)',

@@ -1,5 +1,5 @@
 import { defineFact, type Reply, type Script, sh } from '../../../lib/index.ts';
-import { OLD_WORKER_DROP_IN, USERS } from '../../domain/haproxy/paths.ts';
+import { USERS } from '../../domain/haproxy/paths.ts';
 import { showHaproxy, showKeepalived } from './shown.ts';
 
 /** A running HAProxy or Keepalived. */
@@ -23,8 +23,6 @@ export interface Fronts {
   readonly keepalived?: Front | undefined;
   /** The user of ts-play's stats page. */
   readonly statsUser?: string | undefined;
-  /** Whether the host has the files of `haproxy_reload_failover`. */
-  readonly followsOldWorker?: boolean;
   /** The addresses of names in haproxy.cfg, as the host resolves them. */
   readonly resolved: ReadonlyMap<string, readonly string[]>;
 }
@@ -68,7 +66,6 @@ ss -Hltnp 2>/dev/null | while read -r _ _ _ address _ users; do
   case $users in *'"haproxy"'*) echo "address $address" ;; esac
 done
 sed -n 's/^ *user \([^ ]*\) .*/stats \1/p' ${USERS} 2>/dev/null
-if [ -e ${OLD_WORKER_DROP_IN} ]; then echo follows; fi
 front keepalived /etc/keepalived/keepalived.conf
 :`,
   parse,
@@ -104,7 +101,6 @@ function parse({ stdout }: Reply): Fronts {
     haproxy: front('haproxy'),
     keepalived: front('keepalived'),
     statsUser: valuesOf('stats')[0],
-    ...(valuesOf('follows').length > 0 && { followsOldWorker: true }),
     resolved: new Map(names),
   };
 }

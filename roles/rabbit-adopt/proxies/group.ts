@@ -1,4 +1,3 @@
-import { OLD_WORKER_DROP_IN } from '../../domain/haproxy/paths.ts';
 import { withHosts } from '../../domain/per-host.ts';
 import { FAST } from '../../domain/settings/failover.ts';
 import { haproxyVars } from '../../domain/settings/haproxy.ts';
@@ -31,11 +30,7 @@ export function proxiesOf(
   failover: readonly Line[],
 ): Proxies {
   const isFast = failover.some(({ name, value }) => name === 'rabbit_failover' && value === 'fast');
-  const defaults = {
-    ...(isFast && FAST.haproxy),
-    haproxy_front_transparent: true,
-    keepalived_reset_connections: true,
-  };
+  const defaults = isFast ? FAST.haproxy : {};
   const found = [...seen.fronts].filter(([, fronts]) => isProxy(fronts));
   const rest: (readonly [host: string, text: string])[] = [];
   const note = (host: string, config: string, lines: readonly string[]) =>
@@ -44,15 +39,11 @@ export function proxiesOf(
     found.flatMap(([host, { keepalived }]) => (keepalived ? [[host, keepalived.text]] : [])),
   );
   const haproxyOf = (host: string): readonly Line[] => {
-    const { haproxy, statsUser, followsOldWorker } = seen.fronts.get(host) ?? {};
+    const { haproxy, statsUser } = seen.fronts.get(host) ?? {};
     if (haproxy === undefined) return [absent('haproxy')];
     const { config, isOwn, program, text } = haproxy;
     if (isOwn)
-      return [
-        ...installedAs('haproxy', program),
-        ...haproxyLines(text, config, statsUser, defaults),
-        ...linesOf({ haproxy_reload_failover: followsOldWorker }, haproxyVars, OLD_WORKER_DROP_IN, defaults),
-      ];
+      return [...installedAs('haproxy', program), ...haproxyLines(text, config, statsUser, defaults)];
     const { vars, rest: lines } = expressHaproxy(
       text,
       (address) => brokerAt(address, host, seen) !== undefined,

@@ -27,12 +27,7 @@ const WRITTEN: readonly Written[] = [
   ['haproxy_check_rise', LISTEN, / rise (\d+) /],
   ['haproxy_check_fall', LISTEN, / fall (\d+) /],
   ['haproxy_weight', LISTEN, / weight (\d+) /],
-  [
-    'haproxy_check_port',
-    LISTEN,
-    /(?:tcp-check connect port \d+\ntcp-check connect port|# haproxy_check_port:) (\d+)$/m,
-  ],
-  ['haproxy_check_uri', LISTEN, /"GET (\S+) HTTP/],
+  ['haproxy_check_port', LISTEN, /# haproxy_check_port: (\d+)$/m],
   ...SERVICES.flatMap((service): readonly Written[] => [
     [`haproxy_${service}_port`, `listen ${backendOf(service)}`, /^bind \S+:(\d+)$/m],
     [`haproxy_${service}_tls_port`, `listen ${backendOf(service)}`, /^bind \S+:(\d+) ssl/m],
@@ -46,13 +41,6 @@ const WRITTEN: readonly Written[] = [
   ['haproxy_metrics_port', 'frontend metrics', /^bind \S+:(\d+)$/m],
 ];
 
-/** The first entry whose rule the configuration has names its check. */
-const CHECKS = [
-  ['member', 'send-binary-lf '],
-  ['amqp', 'send-binary '],
-  ['management', 'send'],
-] as const;
-
 /** A broker's address in HAProxy, by the name of its server. */
 export function serverAddresses(config: string): ReadonlyMap<string, string> {
   return new Map(serversIn(sectionLines(config, LISTEN)).map(({ name, address }) => [name, address]));
@@ -63,7 +51,7 @@ export function haproxyLines(
   config: string,
   path: string,
   statsUser?: string,
-  defaults: Readonly<Record<string, unknown>> = { haproxy_front_transparent: false },
+  defaults: Readonly<Record<string, unknown>> = {},
 ): readonly Line[] {
   const [main = '', extra] = config.split('\n# From haproxy_extra_config.\n');
   const textOf = (title: string) =>
@@ -74,20 +62,17 @@ export function haproxyLines(
   const lines = sectionLines(main, LISTEN);
   const addresses = [...new Set(bindsIn(lines).map(({ address }) => address))];
   const hasTls = / ssl crt /.test(listen);
-  const [check = 'connect'] = CHECKS.find(([, rule]) => listen.includes(`tcp-check ${rule}`)) ?? [];
   const values = {
     ...Object.fromEntries(WRITTEN.map(([name, title, pattern]) => [name, pattern.exec(textOf(title))?.[1]])),
     haproxy_backend_port: serversIn(lines)[0]?.port,
     ...(addresses.length === 1
       ? { haproxy_front_bind: addresses[0] }
       : { haproxy_front_addresses: addresses }),
-    haproxy_front_transparent: lines.some((line) => line.endsWith(' transparent')),
-    haproxy_pause_failover: lines.includes('srvtcpka-intvl 3s') || undefined,
     haproxy_private_ports: / transparent\n +bind 127\.0\.0\.1:\d+$/m.test(main),
     haproxy_tls_only: hasTls && !/^bind \S+$/m.test(listen),
     haproxy_proxy_protocol: / send-proxy-v2/.test(listen),
     haproxy_service_maxconn: new RegExp(`^listen ${BACKEND}-[^]*?maxconn (\\d+)`, 'm').exec(main)?.[1],
-    haproxy_check: check,
+    haproxy_check: listen.includes('tcp-check send-binary ') ? 'amqp' : undefined,
     haproxy_stats_user: statsUser,
     haproxy_extra_config: extra?.trimEnd(),
   };
@@ -96,8 +81,5 @@ export function haproxyLines(
     ...linesOf(values, haproxyVars, path, defaults),
     fill('haproxy_stats_password', `the password of ${statsUser ?? 'the user'} for the stats page`),
     ...(hasTls ? [fill('haproxy_tls_pem_file', 'the file with certificate and key')] : []),
-    ...(check === 'management' && /Authorization/.test(listen)
-      ? [fill('haproxy_check_user', 'the user of the check'), fill('haproxy_check_password', 'its password')]
-      : []),
   ];
 }

@@ -1,5 +1,4 @@
 import { isVip } from '../../domain/keepalived/addresses.ts';
-import { RESET } from '../../domain/keepalived/connections.ts';
 import { type Instance, readSite } from '../../domain/keepalived/model.ts';
 import { parseKeepalived, type Statement } from '../../domain/keepalived/parse.ts';
 import { TRACKED_ADDRESS, vipDevices, vrrpLines } from '../../domain/keepalived/vrrp-lines.ts';
@@ -14,15 +13,12 @@ const KNOWN: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** The commands that reset connections. Releases before 0.3.0 wrote the second. */
-const RESETS = [RESET, 'ss -Kt'];
-
-/** What ts-play writes before the text of keepalived_extra_config. */
-/** Only `keepalived_network: vip` tracks the cluster address, or writes virtual IPs on several interfaces. */
+/** Without `keepalived_interface`, ts-play tracks the cluster address, or writes virtual IPs on several interfaces. */
 const followsVip = (text: string) =>
   text.startsWith('# Written by ts-play') &&
   (TRACKED_ADDRESS.test(text) || new Set(vipDevices(vrrpLines(text)).values()).size > 1);
 
+/** What ts-play writes before the text of keepalived_extra_config. */
 const EXTRA = '\n# From keepalived_extra_config.\n';
 
 /**
@@ -44,7 +40,7 @@ export function expressKeepalived(host: string, all: ReadonlyMap<string, string>
   return {
     vars: {
       keepalived_router_id: router === host ? undefined : router,
-      ...(followsVip(text) ? { keepalived_network: 'vip' } : { keepalived_interface: main.interface }),
+      keepalived_interface: followsVip(text) ? undefined : main.interface,
       keepalived_state: main.state,
       keepalived_preempt: !main.nopreempt,
       keepalived_priority: main.priority,
@@ -54,9 +50,6 @@ export function expressKeepalived(host: string, all: ReadonlyMap<string, string>
       keepalived_check_fall: check?.fall,
       keepalived_check_rise: check?.rise,
       keepalived_script_user: global('script_user'),
-      ...(RESETS.some((command) => text.includes(` notify_stop "${command} `)) && {
-        keepalived_reset_connections: true,
-      }),
       ...addressVars(host, instances),
       keepalived_extra_config: extra?.trimEnd(),
     },

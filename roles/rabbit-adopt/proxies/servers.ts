@@ -29,10 +29,6 @@ export function serverVars({ title, lines }: Section, servers: readonly ServerLi
       ...Object.fromEntries(values),
       haproxy_backend_port: ports.size === 1 ? [...ports][0] : undefined,
       haproxy_proxy_protocol: /\bsend-proxy-v2\b/.test(options),
-      haproxy_check:
-        isChecked && !lines.some((line) => /^(option .*chk|option .*-check|tcp-check|http-check)/.test(line))
-          ? 'connect'
-          : undefined,
     },
     rest: [
       ...(all.length > 1 ? [`${title}: different options for each server`] : []),

@@ -13,7 +13,7 @@ describe('a cluster whose clients and virtual IP are in another network than the
   this.timeout('15m');
   this.bail(true);
 
-  const MISPLACED = /virtual IP 192.0.2.200 on eth1, but that subnet is on eth0.*set keepalived_network: vip/;
+  const MISPLACED = /virtual IP 192.0.2.200 on eth1, but that subnet is on eth0.*run ts-play site.ts/;
   let network: string;
   const device = async () => (await on(await vipHolder(), `ip -o address show to ${VIP}`)).split(/\s+/)[1];
   const untilHealthy = () =>
@@ -29,25 +29,25 @@ describe('a cluster whose clients and virtual IP are in another network than the
   });
   after(remove);
 
-  it('has the virtual IP on the wrong interface with the defaults of 0.4, which both playbooks report', async () => {
-    await setInventory(`${network}rabbit_defaults: '0.4'`);
+  it('has the virtual IP on the wrong interface with keepalived_interface, which both playbooks report', async () => {
+    await setInventory(`${network}keepalived_interface: eth1`);
     assert.match(warningsOf(await succeeds('site.ts')).join(), MISPLACED);
     assert.equal(await device(), 'eth1');
     await untilBackendsUp();
     assert.match((await succeeds('status.ts')).stdout, MISPLACED);
   });
 
-  it('rejects the defaults of 0.5 for only one proxy', async () => {
+  it('rejects the right interface for only one proxy', async () => {
     await setInventory(network);
     const partial = await play('site.ts', ['--role', 'keepalived-build', '--limit', await vipHolder()]);
     assert.match(endedWith(2, partial).stdout, /would disagree .* about the interface of VRRP/);
     assert.equal(await device(), 'eth1');
   });
 
-  it('moves it with the defaults of 0.5, and restarts no broker', async () => {
+  it('moves it without that variable, and restarts no broker', async () => {
     await underLoad(() => succeeds('site.ts'), { maxWait: 10 });
     assert.deepEqual([await device(), await starts()], ['eth0', [1, 1, 1]]);
-    assert.doesNotMatch((await succeeds('status.ts')).stdout, /keepalived_network|rabbit_defaults/);
+    assert.doesNotMatch((await succeeds('status.ts')).stdout, MISPLACED);
     const again = await succeeds('site.ts');
     assertUnchanged(again);
     assert.doesNotMatch(warningsOf(again).join(), /virtual IP/);

@@ -37,13 +37,12 @@ const DEFAULTS = {
   rabbit_plugins: ['rabbitmq_management', 'rabbitmq_prometheus'],
   rabbit_config_disk_reserve: 0.6,
   keepalived_unicast: true,
-  keepalived_networkd_keep_addresses: true,
   haproxy_private_ports: true,
   haproxy_check: 'member',
-  haproxy_reload_failover: true,
-  haproxy_pause_failover: true,
   haproxy_check_inter: 750,
-  haproxy_version: '3.2.26',
+  haproxy_version: '3.0.11',
+  haproxy_install: 'package',
+  keepalived_install: 'package',
   keepalived_version: '2.3.4',
   keepalived_check_interval: 1,
   rabbit_watchdog_silent_seconds: 8,
@@ -51,7 +50,6 @@ const DEFAULTS = {
   rabbit_config_replicate_new_queues: true,
   ha_policy_unlimited_workaround: true,
   ha_policy_inherit: true,
-  keepalived_network: 'vip',
   rabbit_tls_new_root: 'reject',
   rabbit_hosts_template: true,
 };
@@ -97,7 +95,6 @@ describe('the defaults of a cluster @quick', () => {
     const values = effective(NETWORK);
     assert.deepEqual(Object.fromEntries(Object.keys(DEFAULTS).map((name) => [name, values[name]])), DEFAULTS);
     assert.equal(values['haproxy_check_timeout'], '1s');
-    assert.equal(values['keepalived_reset_connections'], true);
   });
 
   it('yield to the inventory, the playbook and -e', async () => {

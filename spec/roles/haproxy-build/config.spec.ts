@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { secret } from '../../../lib/index.ts';
 import { serverName } from '../../../roles/domain/haproxy/names.ts';
 import type { HaproxyVars } from '../../../roles/domain/settings/haproxy.ts';
-import { checkLogin } from '../../../roles/haproxy-build/check.ts';
 import { haproxyConfig, haproxyUsers } from '../../../roles/haproxy-build/config.ts';
 import { haproxyProfile } from '../../../roles/haproxy-build/tasks.ts';
 import { haproxyUnit } from '../../../roles/haproxy-build/unit.ts';
@@ -35,7 +34,7 @@ defaults
     default-server init-addr last,libc,none
 
 listen rabbitmq_cluster
-    bind *:5673
+    bind *:5673 transparent
     maxconn 4096
     balance leastconn
     option clitcpka
@@ -43,15 +42,15 @@ listen rabbitmq_cluster
     clitcpka-intvl 10s
     clitcpka-cnt 6
     option srvtcpka
-    srvtcpka-idle 60s
-    srvtcpka-intvl 10s
-    srvtcpka-cnt 6
+    srvtcpka-idle 3s
+    srvtcpka-intvl 3s
+    srvtcpka-cnt 40
     option tcp-check
     tcp-check connect port 5672
     tcp-check send-binary 414d515000000901
     tcp-check expect rbinary ^(010000[0-9A-F]{8}000A000A|1503)
-    server hadoop001 192.0.2.11:5672 check inter 5000 fastinter 1000 rise 2 fall 2 weight 1 on-marked-down shutdown-sessions
-    server hadoop002 192.0.2.12:5672 check inter 5000 fastinter 1000 rise 2 fall 2 weight 1 on-marked-down shutdown-sessions
+    server hadoop001 192.0.2.11:5672 check inter 750 fastinter 750 rise 2 fall 2 weight 1 on-marked-down shutdown-sessions
+    server hadoop002 192.0.2.12:5672 check inter 750 fastinter 750 rise 2 fall 2 weight 1 on-marked-down shutdown-sessions
 
 listen monitor
     bind *:8100
@@ -81,24 +80,12 @@ frontend health
 `;
 
 describe("HAProxy's configuration", () => {
-  it('has these defaults', () => assert.equal(haproxyConfig(haproxyWith(), brokers), GOLDEN));
+  it('has these defaults with the check amqp', () =>
+    assert.equal(haproxyConfig(haproxyWith({ haproxy_check: 'amqp' }), brokers), GOLDEN));
 
-  it('keeps haproxy_keepalive_idle on both sides', () => {
-    const vars = haproxyWith({ haproxy_front_transparent: true, haproxy_keepalive_idle: '9s' });
-    assert.deepEqual(haproxyConfig(vars, brokers).match(/\w+-idle .*/g), [
-      'clitcpka-idle 9s',
-      'srvtcpka-idle 9s',
-    ]);
-  });
-
-  it('probes only the broker side every few seconds with haproxy_pause_failover', () => {
-    const text = haproxyConfig(haproxyWith({ haproxy_pause_failover: true }), brokers);
-    assert.deepEqual(text.match(/\w+-(?:idle|intvl) .*/g), [
-      'clitcpka-idle 60s',
-      'clitcpka-intvl 10s',
-      'srvtcpka-idle 3s',
-      'srvtcpka-intvl 3s',
-    ]);
+  it('applies haproxy_keepalive_idle only to the clients', () => {
+    const text = haproxyConfig(haproxyWith({ haproxy_keepalive_idle: '9s' }), brokers);
+    assert.deepEqual(text.match(/\w+-idle .*/g), ['clitcpka-idle 9s', 'srvtcpka-idle 3s']);
   });
 
   it('closes old connections later on the second proxy', () => {
@@ -181,7 +168,9 @@ describe('the options of HAProxy', () => {
       haproxy_front_addresses: ['192.0.2.200', 'fd00::1'],
       haproxy_front_port: 5672,
     });
-    assert.ok(text.includes('bind 192.0.2.200:5672') && text.includes('bind [fd00::1]:5672'));
+    assert.ok(
+      text.includes('bind 192.0.2.200:5672 transparent') && text.includes('bind [fd00::1]:5672 transparent'),
+    );
     assert.ok(!text.some((line) => line.startsWith('bind *:567')));
   });
 
@@ -202,40 +191,6 @@ describe('the options of HAProxy', () => {
       'tcp-check send-binary 414d515000000901',
       'tcp-check expect rbinary ^(010000[0-9A-F]{8}000A000A|1503)',
     ]);
-  });
-
-  it('check a broker by its management API, with a login that is not in the configuration', () => {
-    const changed = {
-      haproxy_check: 'management',
-      haproxy_check_user: 'monitor',
-      haproxy_check_password: secret('gu3ss-me'),
-    } as const;
-    const text = lines(changed);
-    const at = text.indexOf('option tcp-check');
-    assert.deepEqual(text.slice(at, at + 5), [
-      'option tcp-check',
-      'tcp-check connect port 5672',
-      'tcp-check connect port 15672',
-      String.raw`tcp-check send-lf "GET /api/health/checks/port-listener/5672 HTTP/1.0\r\nAuthorization: %[str(login),map(/etc/haproxy/check-login.map)]\r\n\r\n"`,
-      String.raw`tcp-check expect rstring ^HTTP/1\.[01]\ 200`,
-    ]);
-    const login = checkLogin(haproxyWith(changed));
-    assert.equal(String(login), '***');
-    assert.match(
-      login?.reveal() ?? '',
-      new RegExp(`^login Basic ${Buffer.from('monitor:gu3ss-me').toString('base64')}$`, 'm'),
-    );
-    assert.ok(
-      lines({ haproxy_check: 'management', haproxy_check_uri: '/a%20b' }).some((line) =>
-        line.includes('"GET /a%%20b HTTP/1.0'),
-      ),
-    );
-    assert.equal(checkLogin(haproxyWith({ ...changed, haproxy_check: 'amqp' })), undefined);
-  });
-
-  it('accept the redirect of a start page that has a path prefix', () => {
-    const text = lines({ haproxy_check: 'management', haproxy_check_uri: '/' });
-    assert.ok(text.includes(String.raw`tcp-check expect rstring ^HTTP/1\.[01]\ (200|301)`));
   });
 
   it('serve metrics for Prometheus on a separate port', () => {

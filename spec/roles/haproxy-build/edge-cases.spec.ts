@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
-import { haproxyConfig } from '../../../roles/haproxy-build/config.ts';
 import { hardStopAfter } from '../../../roles/haproxy-build/hard-stop.ts';
 import { requireSafeRollback } from '../../../roles/haproxy-build/keepalived-rollback.ts';
 import { lintHaproxy } from '../../../roles/haproxy-build/lint.ts';
 import { validateHaproxy } from '../../../roles/haproxy-build/validate.ts';
 import { haproxyHosts, SECOND_VIP, VIP } from '../proxy-scene.ts';
-import { assertMatches, first, lintInput, scene, summarize, UNREACHABLE } from '../scene.ts';
+import { assertMatches, lintInput, scene, summarize, UNREACHABLE } from '../scene.ts';
 import { pem } from './pem.ts';
 
 describe('the limits of the linter of haproxy-build', () => {
@@ -92,11 +91,6 @@ describe('the limits of the variables of haproxy-build', () => {
       [{}, { haproxy_backend_address: '192.0.2.11' }],
       [{}, { haproxy_backend_address: '192.0.2.99' }],
     ],
-    [
-      /needs haproxy_check_user/,
-      [{ haproxy_check: 'management', haproxy_check_uri: '/api/x' }],
-      [{ haproxy_check: 'management', haproxy_check_uri: '/x/api/' }],
-    ],
     [/uses the certificate/, [{ haproxy_mqtt_tls_port: 8883 }], [{ ...TLS, haproxy_mqtt_tls_port: 8883 }]],
     [/but not for b/, [MQTT, { haproxy_mqtt_port: 1885 }], [MQTT, MQTT]],
     [/but not for b/, [MQTT, { haproxy_stomp_port: 1884 }], [MQTT, { keepalived_vips: [SECOND_VIP] }]],
@@ -115,24 +109,6 @@ describe('the limits of the variables of haproxy-build', () => {
     assert.deepEqual(
       times.map(({ vars }) => hardStopAfter(vars, 1)),
       ['596h', '299h', '1000ms'],
-    );
-  });
-
-  it('write the health port and the checks in the syntax of HAProxy 2.0', () => {
-    const config = (vars: object) =>
-      haproxyConfig(first(haproxyHosts({ haproxy_version: '2.0.33', ...vars })).vars, []);
-    assert.match(
-      config({}),
-      /redirect location "\/\\r\\nseconds-without-broker: .*\n.*deny deny_status 200 if .*\n +http-request deny\n/,
-    );
-    assert.match(config({}), /clitcpka\n +option srvtcpka\n.*expect rstring \^\[\\x01\\x15\]\n/s);
-    assert.match(
-      config({ haproxy_check: 'management', haproxy_check_uri: '/a%20b' }),
-      /send "GET \/a%20b HTTP\/1.0\\r\\n\\r\\n"/,
-    );
-    assert.deepEqual(
-      [TLS, {}, { ...TLS, haproxy_version: '2.2.0' }].map((vars) => config(vars).includes('dh-param 2048')),
-      [true, false, false],
     );
   });
 

@@ -16,6 +16,7 @@ export function defaultsOf(properties: Readonly<Record<string, object>>): Record
 export function haproxyWith(changed: Partial<HaproxyVars> = {}): HaproxyVars {
   return {
     ...(defaultsOf(haproxyVars.properties) as unknown as HaproxyVars),
+    haproxy_install: 'source',
     haproxy_source: 'https://192.0.2.1/haproxy.tar.gz',
     haproxy_sha256: 'a'.repeat(64),
     haproxy_stats_password: secret('long enough'),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type HostView, secret } from '../../../lib/index.ts';
 import { CHECK_USER, checkPassword } from '../../../roles/domain/haproxy/check-user.ts';
 import type { HaproxyVars } from '../../../roles/domain/settings/haproxy.ts';
-import { checkLines, checkLogin } from '../../../roles/haproxy-build/check.ts';
+import { checkRules, checkLogin } from '../../../roles/haproxy-build/check.ts';
 import { haproxyConfig } from '../../../roles/haproxy-build/config.ts';
 import { validateHaproxy } from '../../../roles/haproxy-build/validate.ts';
 import { CheckedBackend } from './checked-backend.ts';
@@ -21,7 +21,7 @@ function requests(vars: HaproxyVars, backends: readonly HostView[] = brokers): r
 describe('haproxy_check: member', () => {
   let backend: CheckedBackend;
   beforeEach(() => {
-    backend = new CheckedBackend(checkLines(member()), checkLogin(member())?.reveal() ?? '');
+    backend = new CheckedBackend(checkRules(member()), checkLogin(member())?.reveal() ?? '');
     backend.run(3);
   });
 
@@ -67,7 +67,7 @@ describe('haproxy_check: member', () => {
 
     it(`takes a broker that refuses the ${refuses} down before HAProxy 2.4`, () => {
       const old = member({ haproxy_version: '2.2.9' });
-      backend = new CheckedBackend(checkLines(old), checkLogin(old)?.reveal() ?? '');
+      backend = new CheckedBackend(checkRules(old), checkLogin(old)?.reveal() ?? '');
       backend.run(3).change([3], { refuses }).run(13);
       assert.deepEqual(seen(), ['UP UP DOWN']);
     });
@@ -84,7 +84,7 @@ describe('haproxy_check: member', () => {
   });
 
   it('does not apply the limit of AMQP connections to other protocols', () => {
-    const mqtt = new CheckedBackend(checkLines(member(), 'mqtt'), checkLogin(member())?.reveal() ?? '');
+    const mqtt = new CheckedBackend(checkRules(member(), 'mqtt'), checkLogin(member())?.reveal() ?? '');
     assert.equal(mqtt.change([3], { refuses: 'open' }).run(30).states(), 'UP UP UP');
   });
 
@@ -181,7 +181,7 @@ describe('haproxy_check: member', () => {
   });
 
   it('accepts all brokers if HAProxy starts before the user exists', () => {
-    const early = new CheckedBackend(checkLines(member()), checkLogin(member())?.reveal() ?? '');
+    const early = new CheckedBackend(checkRules(member()), checkLogin(member())?.reveal() ?? '');
     assert.deepEqual(early.change([1, 2, 3], { hasUser: false }).run(30).closed, []);
   });
 
@@ -223,7 +223,7 @@ describe('haproxy_check: member', () => {
 
   it('is the check amqp before HAProxy 2.2', () => {
     const old = { haproxy_version: '2.0.3' };
-    assert.deepEqual(checkLines(member(old)), checkLines(haproxyWith(old)));
+    assert.deepEqual(checkRules(member(old)), checkRules(haproxyWith(old)));
   });
 
   it('refuses variables with which it would not work', () => {

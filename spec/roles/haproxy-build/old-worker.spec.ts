@@ -4,10 +4,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { createInterface } from 'node:readline';
 import { sh } from '../../../lib/index.ts';
-import { costOf } from '../../../roles/haproxy-build/interruptions.ts';
-import { oldWorkerScript, oldWorkerTasks } from '../../../roles/haproxy-build/old-worker.ts';
+import { oldWorkerScript } from '../../../roles/haproxy-build/old-worker.ts';
 import { Sandbox } from '../../support/sandbox.ts';
-import { haproxyWith } from './hosts.ts';
 
 const SESSIONS = `0x1: proto=tcpv4 src=192.0.2.1:1 fe=rabbitmq_cluster be=rabbitmq_cluster srv=a ts=00
 0x2: proto=unix_stream src=unix:1 fe=GLOBAL be=<NONE> srv=<none> ts=00
@@ -24,7 +22,7 @@ function row(server: string, status: string, check: string): string {
   return Array.from<string>(cells).join(',');
 }
 
-describe('haproxy_reload_failover', function () {
+describe("the script for HAProxy's old worker", function () {
   this.timeout(20_000);
   let box: Sandbox;
   let socket: Server;
@@ -87,16 +85,5 @@ describe('haproxy_reload_failover', function () {
   it('keeps them until a broker has passed the check of the new configuration', async () => {
     const rows = [row('rabbitmq_cluster/a', 'DOWN', 'L4CON'), row('rabbitmq_cluster/b', 'UP 1/2', 'INI')];
     assert.deepEqual(await endedWith(...rows), []);
-  });
-
-  it('adds tasks and shortens the warning only if it is set', () => {
-    const effects = [{}, { haproxy_reload_failover: true }].map(haproxyWith).map((vars) => ({
-      handlers: oldWorkerTasks(vars).flatMap(({ options }) => options.notify ?? []).length,
-      warns: costOf({ name: 'p', vars }, { id: '1', how: 'reload', why: '' }).includes('heartbeats'),
-    }));
-    assert.deepEqual(effects, [
-      { handlers: 0, warns: true },
-      { handlers: 1, warns: false },
-    ]);
   });
 });

@@ -11,7 +11,7 @@ import {
   haproxyUpdate,
 } from '../../../roles/haproxy-build/index.ts';
 import { rememberInterruptions } from '../../../roles/haproxy-build/interruptions.ts';
-import { keepsBrokers, passableCheck } from '../../../roles/haproxy-build/keeps-brokers.ts';
+import { keepsBrokers } from '../../../roles/haproxy-build/keeps-brokers.ts';
 import { ownConfig, ownFiles } from '../../../roles/haproxy-build/own-files.ts';
 import { freeAmqpPort } from '../../../roles/haproxy-build/ports.ts';
 import { admitClients, checkAnswers, rolling } from '../../../roles/haproxy-build/steps.ts';
@@ -30,7 +30,7 @@ import {
 } from '../scene.ts';
 
 const PACKAGE = { haproxy_install: 'package', haproxy_backend_hosts: 'all' };
-const VERSION = { "version of HAProxy's package": 'HAProxy version 2.0.33' };
+const VERSION = { "version of HAProxy's package": 'HAProxy version 2.2.9' };
 
 describe('the role haproxy-build', () => {
   it('runs its gates before the first change, and tests the brokers again before its turn', () => {
@@ -39,13 +39,12 @@ describe('the role haproxy-build', () => {
         ownFiles,
         ownConfig,
         keepsBrokers,
-        passableCheck,
         freeAmqpPort,
         keepsNamesInSwitch,
         keepsCertificate,
       ])
         assert.ok(definition.gates?.includes(gate) && gate.at?.includes('preflight'), gate.name);
-    for (const gate of [keepsBrokers, passableCheck]) assert.ok(gate.at?.includes('before'));
+    assert.ok(keepsBrokers.at?.includes('before'));
   });
 
   it('has variants that only update, or only compile', () => {
@@ -217,28 +216,5 @@ describe('the gates of haproxy-build', () => {
       gateOf({ haproxy_front_port: 5672 }, { 'listeners of the broker': UNREACHABLE }),
     ])
       assertMatches(await freeAmqpPort.check(valid));
-  });
-
-  it('try a management check only if it is new, and accept it if one broker answers', async () => {
-    const reasons = (answers: string | symbol, vars: object = {}, checkPort = 0) => {
-      const own = { haproxy_check: 'management', haproxy_check_uri: '/', ...vars };
-      const { gate } = scene(haproxyHosts(own, {}), {
-        'deployed configuration of HAProxy': { checkPort },
-        'how HAProxy connects to the brokers':
-          '    server a 192.0.2.11:5672 check\n    server b 192.0.2.12:5672 check',
-        'whether the brokers answer the proxy': 'failed 1 refused',
-        "answers to HAProxy's check": answers,
-      });
-      return passableCheck.check({ ...gate, moment: 'before' });
-    };
-    assertMatches(await reasons('said\nsaid HTTP/1.1 404\r'), /\(no answer, HTTP\/1.1 404\): correct/);
-    assertMatches(await reasons('said', { haproxy_check_uri: '/x' }, 15672), /set haproxy_check_port/);
-    for (const valid of [
-      reasons('said\nsaid HTTP/1.1 503'),
-      reasons(UNREACHABLE),
-      reasons('said', {}, 15672),
-      reasons('said', { haproxy_check: 'amqp' }),
-    ])
-      assertMatches(await valid);
   });
 });

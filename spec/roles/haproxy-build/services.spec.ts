@@ -47,7 +47,6 @@ describe('the ports of HAProxy for other protocols', () => {
     assert.match(text, /bind \*:1884\n +bind \*:8883 ssl crt \S+front.pem ssl-min-ver TLSv1.2\n/);
     assert.match(text, /connect port 1883\n +tcp-check connect port 5672\n +tcp-check send-binary/);
     assert.match(text, /server hadoop001 192.0.2.11:1883 check .*\n +server hadoop002 192.0.2.12:1883 check/);
-    assert.doesNotMatch(section('mqtt', { ...changed, haproxy_check: 'connect' }), /tcp-check/);
   });
 
   it('keep connections in reserve for the health check', () =>

@@ -17,11 +17,8 @@ const ADMIN_UNIT = '/etc/systemd/system/haproxy.service';
 const SECRETS = {
   haproxy_tls_port: 5674,
   haproxy_tls_pem: pem().reveal(),
-  haproxy_check: 'management',
-  haproxy_check_user: 'monitor',
-  haproxy_check_password: 'pw',
 };
-const varsWith = (vars: object = {}) => first(haproxyHosts({ haproxy_root: '/usr/app', ...vars })).vars;
+const varsWith = (vars: object = {}) => first(haproxyHosts({ haproxy_install: 'source', ...vars })).vars;
 
 function tasksWith(inventory: object = {}) {
   const vars = varsWith(inventory);
@@ -44,7 +41,7 @@ describe('the tasks of haproxy-build', () => {
   });
 
   it('remove the files of options that are no longer set', () => {
-    const access = accessByPath(tasksWith({ haproxy_install: 'package' }));
+    const access = accessByPath(tasksWith({ haproxy_install: 'package', haproxy_check: 'amqp' }));
     assert.deepEqual(
       Object.keys(access).filter((path) => access[path] === 'absent'),
       ['/etc/profile.d/haproxy.sh', '/etc/haproxy/front.pem', '/etc/haproxy/check-login.map'],

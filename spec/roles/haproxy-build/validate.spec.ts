@@ -88,8 +88,8 @@ describe('the variables of haproxy-build', () => {
 
   it('are refused with all their contradictions', () => {
     assert.throws(
-      () => validate({ haproxy_flags: [], haproxy_check_user: 'monitor' }),
-      (error: PlayError) => /USE_SYSTEMD.*set together.*\n2 errors$/s.test(formatError(error)),
+      () => validate({ haproxy_flags: [], haproxy_version: '2.6.12', haproxy_check_fall: 1 }),
+      (error: PlayError) => /USE_SYSTEMD.*haproxy_check_fall.*\n2 errors$/s.test(formatError(error)),
     );
   });
 
@@ -133,20 +133,6 @@ describe('the variables of haproxy-build', () => {
       () => check(false, expecting(true)),
       /is false, but rabbit_config_proxy_protocol of hadoop001 is true/,
     );
-  });
-
-  it('must include a login for the management API', () => {
-    assert.throws(
-      () => validate({ haproxy_check: 'management' }),
-      /haproxy_check: management needs haproxy_check_user/,
-    );
-    assert.throws(() => validate({ haproxy_check_user: 'monitor' }), /must be set together/);
-    validate({
-      haproxy_check: 'management',
-      haproxy_check_user: 'monitor',
-      haproxy_check_password: secret('x'),
-    });
-    validate({ haproxy_check: 'management', haproxy_check_uri: '/' });
   });
 
   it("must not use the broker's port on the broker's own address", () => {

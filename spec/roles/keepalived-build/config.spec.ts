@@ -69,7 +69,6 @@ function config(changed: Partial<KeepalivedVars> = {}, host = proxies[0]): strin
 describe("Keepalived's configuration", () => {
   it('resets the connections to its virtual IPs in each state without them', () => {
     const text = config({
-      keepalived_reset_connections: true,
       keepalived_vips: ['192.0.2.200/24', '192.0.2.201'],
     });
     assert.deepEqual(

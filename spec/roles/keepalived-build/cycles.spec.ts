@@ -101,13 +101,13 @@ describe('a change of a running Keepalived', () => {
     assertMatches((await cycleFor(SLOWER, { held: [VIP] })).warnings);
   });
 
-  it('resets the connections before an election if Keepalived would reset them after it', async () => {
-    const [election, resets] = [{ keepalived_virtual_router_id: 60 }, { keepalived_reset_connections: true }];
+  it('resets the connections before an election', async () => {
+    const election = { keepalived_virtual_router_id: 60 };
     const firstTitle = async (vars: object, held = [VIP]) =>
       titlesOf((await cycleFor(vars, { held })).change)[0];
-    assert.equal(await firstTitle({ ...election, ...resets }), 'reset the connections before the election');
-    assert.equal(await firstTitle({ ...election, ...resets }, []), 'write');
-    for (const vars of [election, resets]) assert.equal(await firstTitle(vars), 'write');
+    assert.equal(await firstTitle(election), 'reset the connections before the election');
+    assert.equal(await firstTitle(election, []), 'write');
+    assert.equal(await firstTitle({}), 'write');
   });
 
   it('restarts only if a held virtual IP moves to another running virtual router', async () => {

@@ -24,7 +24,7 @@ inEveryShell('the script that resets connections', (box) => {
   afterEach(() => socket.close());
 
   async function reset(...vips: readonly string[]) {
-    const tasks = resetTasks(first(keepalivedHosts({ keepalived_reset_connections: true })));
+    const tasks = resetTasks(first(keepalivedHosts({})));
     const content = String(argumentsOf(first(tasks.slice(-1))).content);
     const { code } = await box().run(sh`set -- ${vips}; eval ${content}`);
     const calls = box().calls();

@@ -36,28 +36,28 @@ describe('the tasks of keepalived-build', () => {
   });
 
   it('write the reset script before the configuration that names it, and only for root to change', async () => {
-    const all = Object.entries(accessByPath(await tasksWith({ keepalived_reset_connections: true })));
+    const all = Object.entries(accessByPath(await tasksWith({})));
     assert.deepEqual(all.slice(-4, -2), [
       ['/usr/libexec/keepalived', 'root:root 0755'],
       ['/usr/libexec/keepalived/ts-play-reset-connections', 'root:root 0755'],
     ]);
   });
 
-  it('give only the interface of the virtual IPs a drop-in for systemd-networkd, and only on request', async () => {
-    const written = async (isWanted: boolean, links: string) => {
-      const vars = { keepalived_install: 'package', keepalived_networkd_keep_addresses: isWanted };
+  it('give only the interface of the virtual IPs a drop-in for systemd-networkd', async () => {
+    const written = async (links: string) => {
+      const vars = { keepalived_install: 'package' };
       const all = await keepalivedScene(vars, { 'interfaces of systemd-networkd': links }).tasksOf(
         rolling.changeStandby,
       );
       return all.filter(({ type, title }) => type === 'file' && title.includes('/systemd/network/'));
     };
     const both = 'link eth1 a.network\nlink eth0 10-netplan-eth0.network';
-    const dropIns = await written(true, both);
+    const dropIns = await written(both);
     assert.deepEqual(accessByPath(dropIns), {
       '/etc/systemd/network/10-netplan-eth0.network.d/ts-play-keepalived.conf': 'root:root 0644',
     });
     assert.match(String(argumentsOf(first(dropIns)).content), /^\[Network\]\nKeepConfiguration=yes$/m);
-    assert.deepEqual([await written(false, both), await written(true, 'link eth1 a.network')], [[], []]);
+    assert.deepEqual(await written('link eth1 a.network'), []);
   });
 
   it("keep a copy of the administrator's unit when they adopt it", async () => {

@@ -13,7 +13,8 @@ import { keepalivedHosts } from '../proxy-scene.ts';
 import { assertMatches, first, scene, UNREACHABLE } from '../scene.ts';
 
 const VIP = '203.0.113.200';
-const OLD = { keepalived_network: 'cluster' };
+/** VRRP in the cluster network. */
+const OLD = { keepalived_interface: 'eth1' };
 /** SSH on eth0, the cluster on eth1, and the clients on eth2. */
 const addressesOf = (n: number) => [`eth0 192.0.2.1${n}/24`, `eth1 10.0.0.${n}/24`, `eth2 203.0.113.${n}/24`];
 
@@ -30,7 +31,6 @@ function cluster(vars: object = {}, { a = addressesOf(1), b = addressesOf(2), de
     rabbit_cluster_network: '10.0.0.0/24',
     keepalived_vips: [`${VIP}/24`],
     keepalived_unicast: true,
-    keepalived_network: 'vip',
     ...vars,
   };
   const output = (host: string) =>
@@ -61,7 +61,7 @@ async function warningsOf(...given: Parameters<typeof cluster>): Promise<readonl
   return warnings.filter((text) => text.startsWith('a '));
 }
 
-describe('keepalived_network: vip', () => {
+describe('the network of VRRP', () => {
   const ON_ETH2 = ['interface eth2', 'unicast_src_ip 203.0.113.1', '203.0.113.2'];
 
   it('takes the interface, the source and the peers from the subnet of the virtual IP', async () => {
@@ -79,7 +79,7 @@ describe('keepalived_network: vip', () => {
     assert.match(await configOf(), /track_interface \{\s+eth1 # cluster address 10.0.0.1\s+\}/);
   });
 
-  it('changes nothing if the virtual IP is in the cluster network, or in no subnet', async () => {
+  it('uses the cluster addresses if the virtual IP is in the cluster network, or in no subnet', async () => {
     for (const keepalived_vips of [['10.0.0.200/24'], ['198.51.100.200/32']])
       for (const hosts of [{}, { b: null }])
         assert.equal(
@@ -193,31 +193,31 @@ describe('keepalived_network: vip', () => {
 
   it('is recognized by adopt.ts', async () => {
     const { vars } = expressKeepalived('a', new Map([['a', await configOf()]]));
-    assert.deepEqual([vars['keepalived_network'], vars['keepalived_interface']], ['vip', undefined]);
+    assert.deepEqual(vars['keepalived_interface'], undefined);
   });
 });
 
 describe('VRRP on an interface that does not fit', () => {
-  const REMEDY = 'set keepalived_network: vip, and run ts-play site.ts$';
+  const statusOf = async (vars: object, deployed: string) => {
+    const { context } = cluster(vars, { deployed });
+    return (await vrrpOf(context, context.hosts)).faults.filter((text) => text.startsWith('a '));
+  };
 
-  for (const [fault, vars, pattern] of [
-    ['the virtual IP', OLD, `on eth1, but that subnet is on eth2.*: ${REMEDY}`],
-    [
-      'the source',
-      { ...OLD, keepalived_interface: 'eth2' },
-      `on eth2 from 10.0.0.1, which is on eth1.*: ${REMEDY}`,
-    ],
-    [
-      'a given interface',
-      { keepalived_interface: 'eth1' },
-      ': remove keepalived_interface, and run ts-play site.ts$',
-    ],
-  ] as const)
-    it(`is reported by site.ts and status.ts for ${fault}`, async () => {
-      assertMatches(await warningsOf(vars), new RegExp(pattern));
-      const { context } = cluster(vars, { deployed: await configOf(vars) });
-      assert.match(first((await vrrpOf(context, context.hosts)).faults), new RegExp(pattern));
-    });
+  it('is reported by site.ts and status.ts for a given interface', async () => {
+    const pattern =
+      /on eth1, but that subnet is on eth2.*: remove keepalived_interface, and run ts-play site.ts$/;
+    assertMatches(await warningsOf(OLD), pattern);
+    assertMatches(await statusOf(OLD, await configOf(OLD)), pattern);
+  });
+
+  it('is reported by status.ts for the virtual IP or the source of a deployed configuration', async () => {
+    const old = await configOf(OLD);
+    assertMatches(await statusOf({}, old), /on eth1, but that subnet is on eth2.*: run ts-play site.ts$/);
+    assertMatches(
+      await statusOf({}, old.replaceAll('eth1', 'eth2')),
+      /on eth2 from 10.0.0.1, which is on eth1.*: run ts-play site.ts$/,
+    );
+  });
 
   it('is no fault if the given interface has no address to send from', async () => {
     const vars = { keepalived_interface: 'eth9', keepalived_vips: ['198.51.100.200/32'] };

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { secret } from '../../../lib/index.ts';
 import type { HaproxyVars } from '../../../roles/domain/settings/haproxy.ts';
 import { type KeepalivedVars, keepalivedVars } from '../../../roles/domain/settings/keepalived.ts';
 import { haproxyConfig } from '../../../roles/haproxy-build/config.ts';
@@ -23,7 +22,6 @@ describe('the variables of a HAProxy that ts-play built', () => {
     { haproxy_check: 'amqp' },
     {
       haproxy_front_port: 5680,
-      haproxy_front_transparent: true,
       haproxy_front_bind: '192.0.2.11',
       haproxy_maxconn: 100,
       haproxy_balance: 'first',
@@ -40,7 +38,7 @@ describe('the variables of a HAProxy that ts-play built', () => {
     },
     {
       haproxy_front_addresses: ['192.0.2.200', '2001:db8::1'],
-      haproxy_check: 'connect',
+      haproxy_check: 'amqp',
       haproxy_stats_bind: '127.0.0.1',
       haproxy_stats_port: 9000,
       haproxy_stats_uri: '/',
@@ -69,21 +67,14 @@ describe('the variables of a HAProxy that ts-play built', () => {
       haproxy_tls_port: 5671,
       haproxy_tls_only: true,
       haproxy_tls_min_version: 'TLSv1.3',
-      haproxy_check: 'management',
-      haproxy_check_user: 'probe',
-      haproxy_check_password: secret('do-not-show'),
     });
     assert.deepEqual(valuesOf(haproxyLines(haproxyConfig(vars, brokers), 'haproxy.cfg', 'ops')), {
       haproxy_tls_port: 5671,
       haproxy_tls_only: true,
       haproxy_tls_min_version: 'TLSv1.3',
-      haproxy_check: 'management',
-      haproxy_check_uri: '/api/health/checks/port-listener/5672',
       haproxy_stats_user: 'ops',
       haproxy_stats_password: null,
       haproxy_tls_pem_file: null,
-      haproxy_check_user: null,
-      haproxy_check_password: null,
     });
   });
 
@@ -132,7 +123,6 @@ name hadoop002
     {
       keepalived_preempt: true,
       keepalived_unicast: false,
-      keepalived_reset_connections: true,
       keepalived_virtual_router_id: 7,
       keepalived_advert_int: 2,
       keepalived_check_interval: 3,
@@ -167,11 +157,6 @@ name hadoop002
       });
     });
   }
-
-  it('include the reset of connections that releases before 0.3.0 wrote', () => {
-    const text = 'vrrp_instance proxies {\n    notify_stop "ss -Kt src 192.0.2.200" root\n}';
-    assert.equal(expressKeepalived('a', new Map([['a', text]])).vars['keepalived_reset_connections'], true);
-  });
 
   it('leave out no global setting', () => {
     const [host] = proxies;

@@ -18,7 +18,6 @@ export interface Circumstance {
 }
 
 const SUM = '1'.repeat(64);
-const LOGIN = { haproxy_check_user: 'admin', haproxy_check_password: 'admin-password' };
 
 /** Whether a value tells ts-play to leave something as it is. The path to it then matters on purpose. */
 export function isHandsOff(name: string, value: unknown): boolean {
@@ -101,16 +100,6 @@ export function circumstances(folder: string): readonly Circumstance[] {
       of: /^haproxy_backend_port$/,
       values: [7001, 7002],
       along: (port) => ({ rabbit_config_listeners: [String(port)] }),
-    },
-    { of: /^haproxy_check(_port|_uri)?$/, beside: LOGIN },
-    { of: /^haproxy_check_(port|uri)$/, beside: { haproxy_check: 'management' } },
-    {
-      of: /^haproxy_check_(user|password)$/,
-      along: (text) => ({
-        haproxy_check: 'management',
-        haproxy_check_user: text,
-        haproxy_check_password: text,
-      }),
     },
     { of: /^haproxy_front_addresses$/, values: [['192.0.2.200'], ['fd00::1'], ['192.0.2.200', 'fd00::1']] },
     {

@@ -16,7 +16,7 @@ describe('the note about systemd-networkd', () => {
     const notes = await notesWith(
       (host) => `link eth0 a.network${host === 'a' ? '\nKeepConfiguration=yes' : ''}`,
     );
-    assertMatches(notes, /^b: a restart of systemd-networkd.* set keepalived_networkd_keep_addresses: true/);
+    assertMatches(notes, /^b: a restart of systemd-networkd.* run ts-play site.ts/);
   });
 
   it('is absent for another interface, and for an unmanaged Keepalived', async () => {

@@ -5,7 +5,7 @@ import { CHECK_USER, checkPassword } from '../../../roles/domain/haproxy/check-u
 import { proxyCheckNotes } from '../../../roles/rabbit-status/proxy-checks.ts';
 import { brokers, known } from '../haproxy-build/hosts.ts';
 
-const CURRENT = { haproxy_check: 'member', haproxy_reload_failover: true };
+const CURRENT = { haproxy_check: 'member' };
 
 /** @param stats the password from which that of the brokers' user was derived */
 function notes(vars: Vars, stats?: string, playHosts = brokers): string {
@@ -20,11 +20,8 @@ function notes(vars: Vars, stats?: string, playHosts = brokers): string {
 }
 
 describe("the notes of status.ts about the proxies' checks", () => {
-  it('name the variables that an existing cluster lacks', () => {
-    assert.match(
-      notes({ haproxy_check: 'amqp', haproxy_reload_failover: false }),
-      /^.*haproxy_check: member.*\n.*haproxy_reload_failover: true.*$/,
-    );
+  it('advise the member check', () => {
+    assert.match(notes({ haproxy_check: 'amqp' }), /^.*haproxy_check: member.*$/);
   });
 
   it('say that the user of the check is missing or has another password', () => {

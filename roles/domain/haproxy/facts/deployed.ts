@@ -4,7 +4,7 @@ import { memoize } from '../../memoize.ts';
 import { type Front, POSSIBLE_FRONTS } from '../fronts.ts';
 import { BACKEND, backendOf } from '../names.ts';
 import { bindsIn, boundPorts, sectionLines, serversIn } from '../parse.ts';
-import { CHECK_LOGIN, CONFIG, LOADED, PID_FILE } from '../paths.ts';
+import { CONFIG, LOADED, PID_FILE } from '../paths.ts';
 import { type Section, sectionsIn } from './sections.ts';
 
 /** A port of a broker that HAProxy connects to. */
@@ -25,16 +25,12 @@ export interface DeployedHaproxy {
   readonly healthPorts: readonly number[];
   readonly destinations: readonly Destination[];
   readonly sections: readonly Section[];
-  /** The port of the management check, if HAProxy uses that check. */
-  readonly checkPort: number | undefined;
-  /** The login of that check. `digest` is the SHA-256 of `user:password`. */
-  readonly checkLogin: { readonly user: string; readonly digest: string } | undefined;
 }
 
 /** Several gates and steps read the same reply. */
 const parsed = memoize(({ stdout }: Reply) => parse(stdout));
 
-/** Undefined unless ts-play has configured HAProxy on the host. No password leaves the host. */
+/** Undefined unless ts-play has configured HAProxy on the host. */
 export const askDeployedHaproxy = defineFact<DeployedHaproxy | undefined>({
   name: 'deployed configuration of HAProxy',
   script: sh`f=${CONFIG}
@@ -42,14 +38,7 @@ if [ -e ${PID_FILE} ]; then
   echo running=yes
   if [ "$f" -nt ${PID_FILE} ] && [ ${LOADED} -nt ${PID_FILE} ]; then f=${LOADED}; fi
 fi
-if [ -r ${CHECK_LOGIN} ]; then
-  # The dot keeps a final newline.
-  login=$(sed -n 's/^login Basic //p' ${CHECK_LOGIN} | base64 -d; echo .)
-  login=\${login%.}
-  sum=$(printf %s "$login" | sha256sum)
-  printf 'user=%s\nlogin=%s\n' "\${login%%:*}" "\${sum%% *}"
-fi
-grep -sE '^(# (Written by ts-play|From haproxy_extra_config)|listen |frontend |[[:space:]]*(bind|server|tcp-check connect)[[:space:]])' "$f" || :`,
+grep -sE '^(# (Written by ts-play|From haproxy_extra_config)|listen |frontend |[[:space:]]*(bind|server)[[:space:]])' "$f" || :`,
   parse: (reply) => (/^# Written by ts-play/m.test(reply.stdout) ? parsed(reply) : undefined),
 });
 
@@ -57,13 +46,8 @@ function parse(output: string): DeployedHaproxy {
   const [own = '', extra = ''] = output.split('\n# From haproxy_extra_config.');
   const section = (name: string) => sectionLines(own, `listen ${name}`);
   const addressesOf = (title: string) => bindsIn(sectionLines(own, title)).map(({ address }) => address);
-  const fields = fieldsOf(own);
-  const [user, digest] = [fields.get('user'), fields.get('login')];
-  const [, checkPort] = section(BACKEND).flatMap(
-    (line) => line.match(/(?<=^tcp-check connect port )\d+/)?.map(Number) ?? [],
-  );
   return {
-    isRunning: fields.has('running'),
+    isRunning: fieldsOf(own).has('running'),
     fronts: POSSIBLE_FRONTS.flatMap((front) => {
       const binds = bindsIn(section(front.protocol === 'amqp' ? BACKEND : backendOf(front.protocol)));
       const port = binds.find(({ isTls }) => isTls === front.tls)?.port;
@@ -72,11 +56,9 @@ function parse(output: string): DeployedHaproxy {
     addresses: [...new Set(addressesOf(`listen ${BACKEND}`))],
     monitor: { stats: addressesOf('listen monitor'), metrics: addressesOf('frontend metrics') },
     healthPorts: boundPorts([...sectionLines(own, 'frontend health'), ...extra.split('\n')]),
-    destinations: serversIn(own.split('\n')).flatMap(({ name, port: used }) =>
-      [used, checkPort].flatMap((port) => (port ? { server: name, port } : [])),
+    destinations: serversIn(own.split('\n')).flatMap(({ name, port }) =>
+      port ? { server: name, port } : [],
     ),
     sections: sectionsIn(own),
-    checkPort,
-    checkLogin: checkPort && user && digest ? { user, digest } : undefined,
   };
 }

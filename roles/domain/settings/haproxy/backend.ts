@@ -64,10 +64,10 @@ export const backendVars = {
   },
   haproxy_check: {
     type: 'string',
-    enum: ['connect', 'amqp', 'management', 'member'],
+    enum: ['member', 'amqp'],
     default: 'member',
     description:
-      'How HAProxy checks a broker. `connect` opens a TCP connection, `amqp` also starts an AMQP handshake, `management` also queries the management API, and `member` logs in as a user that only the members of the cluster know',
+      'How HAProxy checks a broker. `member` logs in as a user that only the members of the cluster know; `amqp` only starts an AMQP handshake',
   },
   haproxy_check_inter: {
     type: 'integer',
@@ -99,24 +99,6 @@ export const backendVars = {
     minimum: 1,
     maximum: 65535,
     default: 15672,
-    description: "The management API's port, for haproxy_check `management` and `member`",
-  },
-  haproxy_check_uri: {
-    type: 'string',
-    pattern: '^/[A-Za-z0-9._/%-]*$',
-    description:
-      'The URL path that the `management` health check requests; status 200 means healthy. Default: `/api/health/checks/port-listener/PORT` with the AMQP port',
-  },
-  haproxy_check_user: {
-    type: 'string',
-    pattern: '^[^:\\u0000-\\u001f\\u007f]+$',
-    description: 'The user for management health checks: a RabbitMQ user with the tag monitoring',
-  },
-  haproxy_check_password: {
-    type: 'string',
-    format: 'secret',
-    minLength: 1,
-    pattern: '^[^\\u0000-\\u001f\\u007f]+$',
-    description: 'The password of `haproxy_check_user`',
+    description: "The management API's port, for `haproxy_check: member`",
   },
 } as const satisfies VarsSchema['properties'];

@@ -15,11 +15,6 @@ export const frontVars = {
     description:
       'Listen only on these addresses, such as the virtual IP. The role sets `ip_nonlocal_bind`, so that a standby proxy can bind them too',
   },
-  haproxy_front_transparent: {
-    type: 'boolean',
-    description:
-      "Bind the clients' ports with `transparent`, so that a reset still reaches clients after the host has released the virtual IP. Default: true",
-  },
   haproxy_front_port: {
     type: 'integer',
     minimum: 1,
@@ -71,7 +66,7 @@ export const frontVars = {
     pattern: '^[0-9]+(s|m|h|d)$',
     default: '60s',
     description:
-      'How long a connection may be idle before HAProxy sends TCP keepalive probes (six within a minute)',
+      'How long a client connection may be idle before HAProxy sends TCP keepalive probes (six within a minute)',
   },
   haproxy_maxconn: {
     type: 'integer',
@@ -79,18 +74,6 @@ export const frontVars = {
     default: 4096,
     description:
       'Maximum number of AMQP client connections; the stats page and the health check have a separate limit',
-  },
-  haproxy_pause_failover: {
-    type: 'boolean',
-    default: true,
-    description:
-      'Probe idle broker connections every 3 s instead of after `haproxy_keepalive_idle`, so that idle consumers reconnect at once after a pause of their proxy',
-  },
-  haproxy_reload_failover: {
-    type: 'boolean',
-    default: true,
-    description:
-      'When a broker fails, also close the connections to it that stay in the old process after a reload',
   },
   haproxy_hard_stop_after: {
     type: 'string',

@@ -45,7 +45,7 @@ export function managementPorts(
   given: Vars['rabbit_config_settings'],
 ): Readonly<Record<string, string>> {
   if (httpsPort === undefined) return {};
-  // HAProxy's management check and its port for the UI need HTTP.
+  // HAProxy's check and its port for the UI need HTTP.
   const http: Readonly<Record<string, string>> =
     'management.tcp.port' in given ? {} : { 'management.tcp.port': String(PLUGIN_PORTS.management) };
   return { ...http, 'management.ssl.port': String(httpsPort) };

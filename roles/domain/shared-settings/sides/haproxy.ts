@@ -10,7 +10,6 @@ import { HAPROXY, LEFTOVERS } from '../../role-parts.ts';
 import { bindAddressesOf, haproxySettings, managesHaproxy } from '../../settings/haproxy.ts';
 import { type Context, factOf, type Side, writtenSide } from '../model.ts';
 import type { PluginPort } from './plugins.ts';
-import { type Credentials, credentialsOf } from './users.ts';
 
 export function deployedHaproxy(host: HostView, context: Context): Promise<DeployedHaproxy | undefined> {
   return factOf(host, context, askDeployedHaproxy);
@@ -57,15 +56,6 @@ export const usedPluginPorts = side<readonly PluginPort[]>(
   },
 );
 
-export function hasManagementCheck({ setting }: HostView): boolean {
-  return setting(haproxySettings, 'haproxy_check') === 'management';
-}
-
-export const managementCheckPort = side(
-  ({ checkPort }) => checkPort,
-  (host) => (hasManagementCheck(host) ? host.setting(haproxySettings, 'haproxy_check_port') : undefined),
-);
-
 /** Each server and port that HAProxy connects to. */
 export const destinations = side<readonly Destination[]>(
   (found) => found.destinations,
@@ -74,22 +64,9 @@ export const destinations = side<readonly Destination[]>(
       [
         host.setting(haproxySettings, 'haproxy_backend_port'),
         ...servicesOf(frontsOf(host)).flatMap((service) => serviceLink(service, broker)?.port ?? []),
-        ...(hasManagementCheck(host) ? [host.setting(haproxySettings, 'haproxy_check_port')] : []),
       ].map((port) => ({ server: serverName(broker.name), port })),
     ),
 );
-
-export const managementCheckLogin = side<Credentials>(({ checkLogin }, host) => {
-  const wanted = checkLogin && wantedCheckLogin(host);
-  return wanted?.digest === checkLogin?.digest ? wanted : checkLogin;
-}, wantedCheckLogin);
-
-function wantedCheckLogin(host: HostView): Credentials | undefined {
-  if (!hasManagementCheck(host)) return undefined;
-  const user = host.setting(haproxySettings, 'haproxy_check_user');
-  const password = host.setting(haproxySettings, 'haproxy_check_password');
-  return user === undefined || password === undefined ? undefined : credentialsOf(user, password);
-}
 
 /** Whether `ip_nonlocal_bind` stays on, if ts-play has enabled it. */
 export const nonlocalBind = writtenSide({

@@ -4,7 +4,7 @@ import { clusterAddresses } from '../../cluster-address/resolve.ts';
 import { askDeployedKeepalived, type DeployedKeepalived, withoutPrefix } from '../../keepalived/deployed.ts';
 import { virtualAddresses } from '../../keepalived/instances.ts';
 import { vrrpValue } from '../../keepalived/vrrp-lines.ts';
-import { addressForVip, askProxyNetworks, firstVip, followsVip } from '../../keepalived/vrrp-network.ts';
+import { addressForVip, askProxyNetworks, firstVip } from '../../keepalived/vrrp-network.ts';
 import { KEEPALIVED } from '../../role-parts.ts';
 import { haproxySettings } from '../../settings/haproxy.ts';
 import { keepalivedSettings, managesKeepalived } from '../../settings/keepalived.ts';
@@ -90,12 +90,11 @@ export const unicastSource: Side<string> = {
   },
 };
 
-/** Whether VRRP uses the interface with the subnet of the virtual IP. Only for `keepalived_network: vip`. */
+/** Whether VRRP uses the interface with the subnet of the virtual IP. */
 export const usesVipInterface: Side<boolean> = {
   program: 'Keepalived',
   parts: [KEEPALIVED],
   async read(host, context) {
-    if (!followsVip(host)) return NOTHING;
     const { source, network } = await sourceOf(host, context);
     const device = network && vrrpValue(network.lines, 'interface');
     if (source === undefined) return NOTHING;
@@ -107,7 +106,7 @@ export const usesVipInterface: Side<boolean> = {
 async function sourceOf(host: HostView, context: Context) {
   const [addressed, networks] = await Promise.all([
     clusterAddresses(context, [host], 'ssh'),
-    askProxyNetworks(context, [host].filter(managesKeepalived).filter(followsVip)),
+    askProxyNetworks(context, [host].filter(managesKeepalived)),
   ]);
   const [proxy, network] = [addressed(host), networks.get(host.name)];
   return { proxy, network, source: network && addressForVip(firstVip(host), proxy, network) };

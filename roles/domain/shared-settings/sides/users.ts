@@ -11,11 +11,10 @@ import { entitiesSettings } from '../../settings/rabbitmq/entities.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { type Context, digestOf, factOf, type Side } from '../model.ts';
 
-/** A login. Its password is known only if the inventory has it. */
-export interface Credentials {
+interface Credentials {
   readonly user: string;
   readonly digest: string;
-  readonly password?: Secret;
+  readonly password: Secret;
 }
 
 interface Account extends BrokerUser {
@@ -25,10 +24,7 @@ interface Account extends BrokerUser {
 
 type Accounts = ReadonlyMap<string, Account>;
 
-/** RabbitMQ's management API requires one of these user tags. */
-const API_TAGS: readonly string[] = ['management', 'policymaker', 'monitoring', 'administrator'];
-
-export function credentialsOf(user: string, password: Secret): Credentials {
+function credentialsOf(user: string, password: Secret): Credentials {
   return { user, password, digest: digestOf(`${user}:${password.reveal()}`) };
 }
 
@@ -54,16 +50,11 @@ export const accounts: Side<Accounts> = {
   },
 };
 
-export function canUseApi(login: Credentials, all: Accounts): boolean {
-  return canLogIn(login, all) && API_TAGS.some((tag) => all.get(login.user)?.tags.includes(tag));
-}
-
-/** An unknown password is assumed to work for as long as the user keeps its password. */
 function canLogIn({ user, digest, password }: Credentials, all: Accounts | undefined): boolean {
   const account = all?.get(user);
   if (account === undefined) return false;
   if (account.newDigest) return account.newDigest === digest;
-  return password === undefined ? account.newDigest === undefined : hasPassword(account, password);
+  return hasPassword(account, password);
 }
 
 /** The role that has yet to make a login work, among the accepted parts. */

@@ -40,13 +40,6 @@ const LIVE: Topics = {
   cookie: each('erlang_cookie', 'A1'.repeat(32), 'B2'.repeat(32)),
 };
 
-const MANAGEMENT_CHECK = {
-  haproxy_check: 'management',
-  haproxy_check_user: 'admin',
-  haproxy_check_password: 'lab-admin-password',
-  haproxy_check_port: 15672,
-};
-
 /** A value for each of the two proxies. */
 const perProxy = (first: unknown, second: unknown): string =>
   `{{ ${JSON.stringify(first)} if inventory_hostname == "hadoop001" else ${JSON.stringify(second)} }}`;
@@ -62,13 +55,10 @@ const haproxy = (files: string): Topics => ({
     { haproxy_keepalive_idle: '30s', haproxy_hard_stop_after: '10m' },
   ],
   'check of brokers': [
-    { haproxy_check: 'connect' },
-    { haproxy_check: 'amqp', haproxy_reload_failover: false, haproxy_pause_failover: false },
+    { haproxy_check: 'amqp' },
+    { haproxy_check_port: 15672 },
     { haproxy_check_inter: 3000, haproxy_check_rise: 1, haproxy_check_fall: 3, haproxy_check_timeout: '8s' },
-    MANAGEMENT_CHECK,
-    { ...MANAGEMENT_CHECK, haproxy_check_uri: '/api/health/checks/virtual-hosts' },
   ],
-  'transparent ports': each('haproxy_front_transparent', false),
   'addresses of HAProxy': [{ haproxy_front_addresses: [VIP] }, { haproxy_front_bind: '0.0.0.0' }],
   'private ports': each('haproxy_private_ports', false),
   'port for clients': each('haproxy_front_port', 5683),
@@ -107,9 +97,6 @@ const haproxy = (files: string): Topics => ({
 
 const KEEPALIVED: Topics = {
   unicast: each('keepalived_unicast', false),
-  network: each('keepalived_network', 'cluster'),
-  'connection resets': each('keepalived_reset_connections', false),
-  'addresses under systemd-networkd': each('keepalived_networkd_keep_addresses', false),
   'VRRP group': [
     { keepalived_virtual_router_id: 77 },
     { keepalived_auth_pass: 'walking' },
@@ -150,7 +137,6 @@ export const BAD_VALUES: Readonly<Record<string, Variables>> = {
   'a loopback bind': { haproxy_front_bind: '127.0.0.1', haproxy_front_addresses: [] },
   'a closed backend port': { haproxy_backend_port: 5699 },
   'a port in use': { haproxy_metrics_port: 22 },
-  'a wrong check password': { ...MANAGEMENT_CHECK, haproxy_check_password: 'not-the-password' },
   'no weight': { haproxy_weight: 0 },
   'a missing interface': { keepalived_interface: 'eth9' },
   'a disk limit above the free space': { rabbit_config_settings: { 'disk_free_limit.absolute': '900000GB' } },

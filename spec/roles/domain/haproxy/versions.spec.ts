@@ -17,8 +17,6 @@ describe('versions of HAProxy', () => {
       'USE_PROMEX',
     ];
     for (const [version, from, to] of [
-      ['2.0.3', 0, 2],
-      ['2.1.12', 0, 2],
       ['2.2.9', 0, 4],
       ['2.3.0', 0, 5],
       ['3.1.0', 2, 6],
@@ -33,14 +31,10 @@ describe('versions of HAProxy', () => {
     }
   });
 
-  it("are refused for what they can't do", () => {
-    assert.throws(() => refuseOld(haproxyWith({ haproxy_version: '1.8.31' })), /1\.8\.31 is too old/);
-    const vars = haproxyWith({
-      haproxy_use_installed: '2.0.3-abc',
-      haproxy_check: 'management',
-      haproxy_check_user: 'a',
-    });
-    assert.throws(() => refuseOld(vars), /2\.0\.3 can't read the login/);
+  it('are refused before 2.2', () => {
+    assert.throws(() => refuseOld(haproxyWith({ haproxy_version: '2.1.12' })), /2\.1\.12 is too old/);
+    assert.throws(() => refuseOld(haproxyWith({ haproxy_use_installed: '2.0.3-abc' })), /2\.0\.3 is too old/);
+    refuseOld(haproxyWith({ haproxy_version: '2.2.0' }));
   });
 
   it('are read from the installed or the offered package', async () => {

@@ -126,13 +126,6 @@ describe('the comparison of a shared setting', () => {
     assert.equal(await conflicts({ a: 'selected' }, { sides: [side(1, 2), deployed] }), '');
   });
 
-  it('rejects a full run if the second side of a staged setting changes before the cleanup', async () => {
-    const staged = { appliesTo: () => true, advice: [] };
-    assert.equal(await conflicts(FULL, { staged }), 'staged');
-    assert.equal(await conflicts(FULL, { staged, sides: [side(1, 2), side(1, 2, [LEFTOVERS])] }), '');
-    assert.equal(await conflicts(FULL, { staged, sides: [neverRead, side(1, 1)] }), '');
-  });
-
   it('notices that any broker changes a cluster-wide value', async () => {
     const sides = [side(1, 2), { ...side(1, 2), isClusterWide: true }] as const;
     assert.equal(await conflicts({ c: 'selected' }, { sides }), 'partial, a haproxy-build');

@@ -5,7 +5,7 @@ import { loginOf, waysOf } from '../../../../roles/domain/client-test/tours.ts';
 import { reachesPrivatePorts } from '../../../../roles/domain/host-names/private-ports.ts';
 import { sharedSettings } from '../../../../roles/domain/shared-settings/gate.ts';
 import { inventoryOf, loadSite, type Values } from '../../rabbit-leftovers/site.ts';
-import { BASE, checkedBy } from './inventories.ts';
+import { BASE } from './inventories.ts';
 import { Preflight } from './preflight.ts';
 import { BROKERS, type Options, transitionsOf } from './world.ts';
 
@@ -61,38 +61,6 @@ describe('shared settings @ci', () => {
         ),
         /: ts-play site\.ts --role haproxy-build --role keepalived-build --limit one,two$/,
       );
-    });
-
-    const ADMIN = {
-      haproxy_check: 'management',
-      haproxy_check_user: 'admin',
-      haproxy_check_password: 'admin-password',
-    };
-    for (const [what, from, to] of [
-      ['rotates the password of the check user', checkedBy('m'), checkedBy('m', 'rotated')],
-      ['deletes the check user', checkedBy('m'), { rabbit_entities_users_absent: ['m'] }],
-      [
-        'rotates the password of the administrator, who is the check user',
-        ADMIN,
-        {
-          ...ADMIN,
-          haproxy_check_password: 'rotated',
-          rabbit_admin_password: 'rotated',
-          rabbit_admin_password_update: true,
-        },
-      ],
-    ] as const)
-      it(`advises a second user for a full run that ${what}`, async () => {
-        assert.match(await rejection(from, to), /login of the management check.*add a second user/s);
-      });
-
-    it('advises two runs for a new port of the management check', async () => {
-      const moved = {
-        ...ADMIN,
-        haproxy_check_port: 15680,
-        rabbit_config_settings: { 'management.tcp.port': '15680' },
-      };
-      assert.match(await rejection(ADMIN, moved), /first run .* -e haproxy_check=amqp/);
     });
 
     it('is checked once in a play, although several roles have it', () => {

@@ -1,5 +1,5 @@
 // Decides from the hosts' files alone whether a cluster works. It shares no code with the roles, and knows no variable.
-import { createHash, X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
 import { BROKERS, entriesOf, PROXIES, type World } from './world.ts';
 
 export interface Listener {
@@ -119,22 +119,9 @@ function backendFaults(world: World, proxy: string): readonly string[] {
           at(port)?.proxyProtocol === options.includes('send-proxy') &&
           [port, ...all(section, /tcp-check connect port (\d+)/g)].every(
             (each) => at(each) && (broker === proxy || isOpen(world, broker, each)),
-          ) &&
-          (!section.includes('Authorization') || canCheck(world, proxy));
+          );
         return works ? [] : `${broker}:${port} is down`;
       },
     ),
-  );
-}
-
-function canCheck(world: World, proxy: string): boolean {
-  const [name, password = ''] = atob(
-    all(etc(world, proxy, 'haproxy/check-login.map'), /Basic (.*)/g).join(),
-  ).split(':');
-  const { hash = '', tags = [] } = JSON.parse(world.get(`cluster user ${name}`) ?? '{}');
-  const stored = Buffer.from(hash, 'base64');
-  return (
-    tags.length > 0 &&
-    createHash('sha256').update(stored.subarray(0, 4)).update(password).digest().equals(stored.subarray(4))
   );
 }

@@ -9,7 +9,7 @@ import { type Circumstance, circumstances, isHandsOff } from '../../rabbit-lefto
 import { loadSite, type Values } from '../../rabbit-leftovers/site.ts';
 import { candidates } from '../../rabbit-leftovers/values.ts';
 import { issue } from '../certificates/issue.ts';
-import { BASE, checkedBy } from './inventories.ts';
+import { BASE } from './inventories.ts';
 import { faultsOf } from './judge.ts';
 import { Preflight } from './preflight.ts';
 import { BROKERS, effectsOf, type Options, type Transition, transitionsOf, worldAfter } from './world.ts';
@@ -28,7 +28,6 @@ const mqtt = (settings: object) => ({ haproxy_mqtt_port: 1884, rabbit_config_set
 /** Changes of several variables, or of keys inside one. */
 const COMBINED: Readonly<Record<string, readonly Values[]>> = {
   'a virtual IP that HAProxy binds': [bound('192.0.2.200'), bound('192.0.2.201')],
-  'a new check user': [{}, checkedBy('first'), checkedBy('second'), {}],
   'an explicit tick time': [{}, { rabbit_config_settings: { net_ticktime: '20' } }, {}],
   'the port of a plugin': [
     mqtt({}),
