@@ -5,6 +5,8 @@ import type { NeedsOf } from '../domain/firewall/needs.ts';
 import { haproxyNeeds, keepalivedNeeds } from '../domain/firewall/proxies.ts';
 import { rulesOf } from '../domain/firewall/rules.ts';
 import { firewallWants, managesFirewall } from '../domain/firewall/step.ts';
+import { OLD_WORKER_FILES } from '../domain/haproxy/paths.ts';
+import { RESET } from '../domain/keepalived/connections.ts';
 import { isDropIn, keepalivedLinks } from '../domain/keepalived/networkd.ts';
 import { excludesUpdates, isExclusionFile } from '../domain/ownership/automatic-updates.ts';
 import type { HostItem } from '../domain/ownership/on-host.ts';
@@ -65,7 +67,7 @@ function isListed(item: HostItem, host: HostView, context: Context): boolean {
     case 'file':
       if (isExclusionFile(item.name)) return excludesUpdates(host);
       if (item.name.startsWith('/etc/sysctl.d/')) return !hasHaproxy || bindsNonlocal(host, item.name);
-      if (!isBroker) return true;
+      if (!isBroker || item.name === RESET || OLD_WORKER_FILES.includes(item.name)) return true;
       return isTlsFile(item.name)
         ? needsFile(host, item.name)
         : setting(cookieSettings, 'erlang_cookie_root');

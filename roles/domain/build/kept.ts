@@ -30,7 +30,7 @@ type Values = Readonly<Record<string, string>>;
 const askInstalled = memoize(({ prefix }: Settings): Fact<Installed | undefined> => {
   const name = prefix.slice(0, -1);
   return defineFact({
-    name: `installation of ${name}`,
+    name: `how ${name} is installed`,
     script: sh`unit=${`/usr/local/lib/systemd/system/${name}.service`}
 if [ -r "$unit" ]; then
   while IFS=' ' read -r word _; do
@@ -55,7 +55,7 @@ fi`,
  */
 async function keptValues(context: Context, host: HostView, settings: Settings): Promise<Values> {
   const { prefix } = settings;
-  const has = (end: string) => isGiven(host, settings, prefix + end);
+  const has = (end: string) => isGiven(host, prefix + end);
   const wanted = lazyVarsOf<Values>(host, settings)[`${prefix}install`];
   const hasVersion = ['version', 'source', 'sha256', 'use_installed'].some(has);
   if (has('install') && (wanted !== 'source' || hasVersion)) return {};

@@ -15,5 +15,5 @@ const OF_BUILDS = [
 
 /** The first variable of a host that describes a build of a proxy's program. */
 export function givenBuildVariable(host: HostView, settings: RoleSettings<VarsSchema>): string | undefined {
-  return OF_BUILDS.map((end) => settings.prefix + end).find((name) => isGiven(host, settings, name));
+  return OF_BUILDS.map((end) => settings.prefix + end).find((name) => isGiven(host, name));
 }

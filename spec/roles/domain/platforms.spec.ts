@@ -158,7 +158,7 @@ describe('the inventory lines of a platform', () => {
     ],
     [BOOKWORM, {}, {}, /^$/],
     [apt('debian,13,,trixie', '4.0.5', '3.0.11'), {}, {}, /^$/],
-    [apt('ubuntu,20.04,debian,focal', '3.8.3', '2.0.33'), {}, {}, DEAD_END],
+    [apt('ubuntu,20.04,debian,focal', '3.8.3', '2.0.33'), {}, SOURCE, DEAD_END],
     [JAMMY, {}, {}, DEAD_END],
     [NOBLE, {}, {}, /^$/],
     [RESOLUTE, {}, {}, /^$/],
@@ -180,7 +180,7 @@ describe('the inventory lines of a platform', () => {
         'group_vars/proxies.yml': { ...proxy, ...FIREWALL },
       });
       const { reasons, warnings } = await preflight([machine]);
-      assert.equal(reasons !== '', 'rabbit_source' in broker);
+      assert.equal(reasons !== '', 'rabbit_source' in broker || proxy === SOURCE);
       assert.match(warnings, warning);
     });
 

@@ -48,6 +48,7 @@ async function check(
   const next = [knownHost('h', { vars: { ...vars } })];
   const context = {
     next,
+    playHosts: next,
     query,
     roles: ['erlang-cookie', 'rabbit-join'],
     cacheDir: join(tmpdir(), 'ts-play-no-cache'),
@@ -91,16 +92,20 @@ describe('the gate for a broker of the distribution', () => {
 
 describe('the gate for the packages of a proxy', () => {
   const gate = packagesAvailable(keepalivedSettings, keepalivedOrigin, managesKeepalived);
+  const SOURCE = { keepalived_install: 'source' };
 
   it('asks for the missing tools of a build, but only for the libraries if a host has made it', async () => {
-    const { reasons, planned } = await check(gate, {});
+    const { reasons, planned } = await check(gate, SOURCE);
     assert.match(reasons, /^h: .*keepalived_install: package$/);
     assert.match(planned, /^gcc, .*libnl3-devel, tar, openssl-libs, libnl3$/);
-    assert.equal((await check(gate, {}, { archive: 'a'.repeat(64) })).planned, 'openssl-libs, libnl3, tar');
+    assert.equal(
+      (await check(gate, SOURCE, { archive: 'a'.repeat(64) })).planned,
+      'openssl-libs, libnl3, tar',
+    );
   });
 
   it("asks for the distribution's package unless the host has it", async () => {
-    const vars = { keepalived_install: 'package' };
+    const vars = {};
     assert.match((await check(gate, vars)).reasons, /keepalived_install: source$/);
     assert.deepEqual(await check(gate, vars, { package: 'manager|dnf\nrpm|keepalived|x86_64|2-1' }), PASSED);
     assert.deepEqual(await check(gate, { keepalived_use_installed: '2.2.7' }), PASSED);

@@ -53,7 +53,8 @@ listen rabbitmq_cluster
     server hadoop002 192.0.2.12:5672 check inter 750 fastinter 750 rise 2 fall 2 weight 1 on-marked-down shutdown-sessions
 
 listen monitor
-    bind *:8100
+    bind *:8100 transparent
+    bind 127.0.0.1:8100
     mode http
     option httplog
     timeout client 30s
@@ -114,7 +115,7 @@ describe("HAProxy's configuration", () => {
       [known('b', 'fd00::1')],
     );
     for (const line of [
-      'bind 192.0.2.200:5670',
+      'bind 192.0.2.200:5670 transparent',
       'balance source',
       'server b [fd00::1]:5671 check inter 3000 fastinter 1000 rise 1 fall 4 weight 10 on-marked-down shutdown-sessions',
       'maxconn 110',
@@ -152,15 +153,15 @@ describe('the options of HAProxy', () => {
       .map((line) => line.trim());
 
   it('serve TLS on a separate port, in addition to the plain port or instead of it', () => {
-    const tls = 'bind *:5674 ssl crt /etc/haproxy/front.pem ssl-min-ver TLSv1.3';
+    const tls = 'bind *:5674 ssl crt /etc/haproxy/front.pem ssl-min-ver TLSv1.3 transparent';
     const both = lines({ haproxy_tls_port: 5674, haproxy_tls_min_version: 'TLSv1.3' });
-    assert.ok(both.includes(tls) && both.includes('bind *:5673'));
+    assert.ok(both.includes(tls) && both.includes('bind *:5673 transparent'));
     const only = lines({
       haproxy_tls_port: 5674,
       haproxy_tls_min_version: 'TLSv1.3',
       haproxy_tls_only: true,
     });
-    assert.ok(only.includes(tls) && !only.includes('bind *:5673'));
+    assert.ok(only.includes(tls) && !only.includes('bind *:5673 transparent'));
   });
 
   it('listen only on the given addresses', () => {

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { CURRENT } from '../../../roles/domain/build/current.ts';
 import { compareVersions, seriesOf } from '../../../roles/domain/versions.ts';
 import { haproxyBuild } from '../../../roles/haproxy-build/index.ts';
 import { HAPROXY, NEWEST_PATCHES } from '../../../roles/haproxy-build/upstream.ts';
@@ -11,7 +10,7 @@ describe('the lint rule patch-release-old', () => {
     ['haproxy_version: 3.0.11', /3\.0\.25 with its haproxy_sha256, or 3\.2\.26/],
     ['haproxy_version: 3.2.9', /build haproxy_version: 3\.2\.26$/],
     ['haproxy_use_installed: 3.2.25-0123456789ab', /haproxy_use_installed: HAProxy 3\.2\.25 is/],
-    [`haproxy_version: ${CURRENT.haproxy}`, /^$/],
+    ['haproxy_version: 3.2.26', /^$/],
     ['haproxy_version: 3.2.100', /^$/],
     ['haproxy_version: 99.0.0', /^$/],
     ['haproxy_install: package', /^$/],

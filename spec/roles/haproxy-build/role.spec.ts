@@ -68,7 +68,10 @@ describe('the role haproxy-build', () => {
   it('installs the package, and writes a configuration for its version', async () => {
     const tasks = await configure('ActiveState=inactive');
     assert.match(titlesOf(tasks).join(), /user haproxy.*package haproxy.*haproxy.cfg.*service haproxy/);
-    assert.match(String(argumentsOf(taskNamed(tasks, 'haproxy.cfg')).content), /deny deny_status 200/);
+    assert.match(
+      String(argumentsOf(taskNamed(tasks, 'haproxy.cfg')).content),
+      /option clitcpka\n +option srvtcpka\n/,
+    );
   });
 
   it('reloads a stopped HAProxy only if its package may start it with old files', async () => {
@@ -114,7 +117,10 @@ describe('the role haproxy-build', () => {
       tasks.map(({ options }) => options.notify),
       [undefined],
     );
-    assert.match(String(argumentsOf(first(tasks)).content), /server a .*deny_status/s);
+    assert.match(
+      String(argumentsOf(first(tasks)).content),
+      /option clitcpka\n +option srvtcpka\n.*server a /s,
+    );
   });
 
   it('warns about a broker outside the cluster', async () => {

@@ -44,15 +44,22 @@ describe('the ports of HAProxy for other protocols', () => {
   it('have a section each, which checks the port of the plugin and the broker', () => {
     const changed = { haproxy_mqtt_port: 1884, haproxy_mqtt_tls_port: 8883, haproxy_tls_port: 5671 };
     const text = section('mqtt', changed);
-    assert.match(text, /bind \*:1884\n +bind \*:8883 ssl crt \S+front.pem ssl-min-ver TLSv1.2\n/);
-    assert.match(text, /connect port 1883\n +tcp-check connect port 5672\n +tcp-check send-binary/);
+    assert.match(
+      text,
+      /bind \*:1884 transparent\n +bind \*:8883 ssl crt \S+front.pem ssl-min-ver TLSv1.2 transparent\n/,
+    );
+    assert.match(text, /connect port 1883\n +tcp-check set-var/);
+    assert.match(
+      section('mqtt', { ...changed, haproxy_check: 'amqp' }),
+      /connect port 1883\n +tcp-check connect port 5672\n +tcp-check send-binary/,
+    );
     assert.match(text, /server hadoop001 192.0.2.11:1883 check .*\n +server hadoop002 192.0.2.12:1883 check/);
   });
 
   it('keep connections in reserve for the health check', () =>
     assert.match(
       haproxyConfig(haproxyWith({ haproxy_mqtt_port: 1, haproxy_stomp_port: 2 }), brokers),
-      /maxconn 6244\n[\s\S]*:1\n +maxconn 1024\n/,
+      /maxconn 6244\n[\s\S]*:1 transparent\n +maxconn 1024\n/,
     ));
 
   it('have no section without brokers', () =>

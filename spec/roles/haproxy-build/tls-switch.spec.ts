@@ -52,7 +52,7 @@ describe('a switch between TLS on the proxies and passthrough', () => {
     const deployed = { proxy: wide, port: 5672 };
     assert.match(await rejection(deployed, passthrough(narrow)), /broker\.pem is not valid for old\.lab,/);
     assert.equal(await rejection(deployed, passthrough(wide)), '');
-    const override = { rabbit_clients_tls_allow_dropped_names: true };
+    const override = { rabbit_clients_tls_allow_dropped_names: true, rabbit_tls_new_root: 'allow' };
     assert.equal(await rejection(deployed, { ...passthrough(narrow), ...override }), '');
   });
 

@@ -14,7 +14,7 @@ const PEM = '/etc/haproxy/front.pem';
 const USERS = '/etc/haproxy/users.cfg';
 const [one, two] = brokers;
 const three = known('hadoop003', '192.0.2.13');
-const OPTIONS = 'check inter 5000 fastinter 1000 rise 2 fall 2 weight 1 on-marked-down shutdown-sessions';
+const OPTIONS = 'check inter 750 fastinter 750 rise 2 fall 2 weight 1 on-marked-down shutdown-sessions';
 
 inEveryShell('an update of the running HAProxy', (box) => {
   let server: Server | undefined;

@@ -76,7 +76,7 @@ describe('the variables of haproxy-build', () => {
 
   it('must build HAProxy with support for systemd', () => {
     const flags = ['TARGET=linux-glibc'];
-    assert.throws(() => validate({ haproxy_flags: flags }), /lacks USE_SYSTEMD=1/);
+    assert.throws(() => validate({ haproxy_flags: flags, haproxy_version: '2.6.12' }), /lacks USE_SYSTEMD=1/);
     validate({ haproxy_flags: flags, haproxy_version: '3.0.5' });
   });
 

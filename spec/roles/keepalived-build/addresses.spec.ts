@@ -88,7 +88,10 @@ describe('the repair of a missing virtual IP', () => {
   };
   for (const [situation, facts] of Object.entries(harmless))
     it(`restarts nothing if ${situation}`, async () =>
-      assert.deepEqual(await keepalivedScene({}, facts).tasksOf(repairAddresses), []));
+      assert.deepEqual(
+        await keepalivedScene({ keepalived_check_interval: 2 }, facts).tasksOf(repairAddresses),
+        [],
+      ));
 
   it('is predicted only if the run would not start Keepalived anyway', async () => {
     for (const [state, check, count] of [

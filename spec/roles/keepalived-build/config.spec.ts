@@ -13,14 +13,7 @@ const NETWORK = parseNetwork(String.raw`1: lo    inet 127.0.0.1/8 scope host lo\
 2: eth0    inet 192.0.2.11/24 scope global eth0\  x
 3: eth1    inet 198.51.100.11/24 scope global eth1\  x
 route
-default via 198.51.100.1 dev eth1
-name hadoop001
-127.0.1.1       STREAM hadoop001
-127.0.1.1       DGRAM
-192.0.2.11      STREAM
-192.0.2.11      DGRAM
-name hadoop002
-192.0.2.12      STREAM hadoop002`);
+default via 198.51.100.1 dev eth1`);
 
 const ORDER = new Map([
   ['hadoop001', 254],
@@ -39,7 +32,7 @@ global_defs {
 # Without a weight, a failed check is a FAULT: the host releases the addresses, and can take them again when HAProxy works.
 vrrp_script haproxy {
     script "/etc/keepalived/check_haproxy"
-    interval 2
+    interval 1
     timeout 1
     fall 2
     rise 2
@@ -52,6 +45,10 @@ vrrp_instance proxies {
     virtual_router_id 51
     priority 254
     advert_int 1
+    unicast_src_ip 192.0.2.11
+    unicast_peer {
+        192.0.2.12
+    }
     include /etc/keepalived/auth.conf
     track_script {
         haproxy
@@ -59,6 +56,9 @@ vrrp_instance proxies {
     virtual_ipaddress {
         192.0.2.200/24 dev eth0
     }
+    notify_backup "/usr/libexec/keepalived/ts-play-reset-connections 192.0.2.200" root
+    notify_fault "/usr/libexec/keepalived/ts-play-reset-connections 192.0.2.200" root
+    notify_stop "/usr/libexec/keepalived/ts-play-reset-connections 192.0.2.200" root
 }
 `;
 
@@ -86,8 +86,8 @@ describe("Keepalived's configuration", () => {
     assert.match(config({ keepalived_vips: ['192.0.2.201'] }), /^ {8}192\.0\.2\.201\/24 dev eth0$/m);
   });
 
-  it("uses the interface with the host's address, also for a host name, otherwise that of the default route", () => {
-    assert.match(config({}, known('hadoop001', 'hadoop001')), /interface eth0$/m);
+  it("uses the interface with the host's address, otherwise that of the default route", () => {
+    assert.match(config({}, known('hadoop001', '192.0.2.11')), /interface eth0$/m);
     assert.match(config({}, known('hadoop001', '203.0.113.1')), /interface eth1$/m);
     assert.match(config({ keepalived_interface: 'bond0' }), /interface bond0$/m);
   });
@@ -115,6 +115,7 @@ describe("Keepalived's configuration", () => {
 ${GOLDEN.slice(GOLDEN.indexOf('vrrp_instance'))
   .replace('proxies', 'second')
   .replace('id 51', 'id 52')
+  .replaceAll('192.0.2.200"', '192.0.2.201 192.0.2.202"')
   .replace('priority 254', 'priority 253')
   .replace('192.0.2.200/24 dev eth0', '192.0.2.201/24 dev eth0\n        192.0.2.202/32 dev eth0')}`,
     );

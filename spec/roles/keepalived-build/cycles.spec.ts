@@ -139,7 +139,10 @@ describe('a change of a running Keepalived', () => {
       return observe(context, context.hosts, [VIP]);
     }
     await observeWith({});
-    await assert.rejects(observeWith({ 'IPv4 addresses': ipOutput(VIP) }), /at the same time/);
+    await assert.rejects(
+      observeWith({ 'IPv4 addresses': (host) => ipOutput(host === 'a' ? '192.0.2.11' : '192.0.2.12', VIP) }),
+      /at the same time/,
+    );
     await assert.rejects(observeWith({ 'readiness of Keepalived': '' }), {
       kind: 'failed',
       what: /of a does not run; .* of b/,

@@ -7,6 +7,7 @@ import { defaultsOf, known } from '../haproxy-build/hosts.ts';
 export function keepalivedWith(changed: Partial<KeepalivedVars> = {}): KeepalivedVars {
   return {
     ...(defaultsOf(keepalivedVars.properties) as unknown as KeepalivedVars),
+    keepalived_install: 'source',
     keepalived_source: 'https://192.0.2.1/keepalived.tar.gz',
     keepalived_sha256: 'a'.repeat(64),
     keepalived_vips: ['192.0.2.200/24'],

@@ -46,7 +46,7 @@ describe('the linter of keepalived-build', () => {
     const [finding, ...rest] = await lintPlays([proxies], moved);
     assert.deepEqual(
       [finding?.severity, finding?.rule, finding?.where.line, finding?.hosts, rest],
-      ['warning', 'vip-outside-subnet', 12, ['one', 'two'], []],
+      ['hint', 'vip-outside-subnet', 12, ['one', 'two'], []],
     );
     const own = moved.replace('x: 1', 'keepalived_interface: eth7');
     assert.deepEqual(brief(await lintPlays([proxies], own)), ['hint vip-outside-subnet 12']);

@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import type { FileOrigin, GateContext } from '../../../lib/index.ts';
 import { ownFiles } from '../../../roles/keepalived-build/own-files.ts';
 import { AUTH, CONFIG } from '../../../roles/keepalived-build/paths.ts';
-import { holder, proxies } from './hosts.ts';
+import { keepalivedHosts } from '../proxy-scene.ts';
+import { first } from '../scene.ts';
 
 /** The reasons for a host with this auth.conf, which ts-play does not remember. */
 async function reasons(text: string, config: FileOrigin['origin'] = 'ours') {
-  const host = holder(proxies[0]);
-  const next = [{ ...host, setting: (_: unknown, name: keyof typeof host.vars) => host.vars[name] }];
+  const host = first(keepalivedHosts({}));
+  const next = [host];
   const origin: FileOrigin = { origin: 'foreign', text };
   const origins = new Map<string, FileOrigin>([
     [AUTH, origin],
@@ -15,7 +16,7 @@ async function reasons(text: string, config: FileOrigin['origin'] = 'ours') {
   ]);
   const query = async (_: unknown, { name }: { name: string }) =>
     new Map(name === 'origin of files' ? [[host.name, origins]] : []);
-  return ownFiles.check({ next, query, playHosts: next } as unknown as GateContext);
+  return ownFiles.check({ next, query, playHosts: next, group: () => next } as unknown as GateContext);
 }
 
 describe('the auth.conf of Keepalived', () => {
@@ -32,10 +33,7 @@ describe('the auth.conf of Keepalived', () => {
   });
 
   it('is refused in that form next to the keepalived.conf of somebody else', async () => {
-    assert.match(
-      (await reasons(released('theirs'), 'foreign')).join(),
-      /auth\.conf on hadoop001 was not written/,
-    );
+    assert.match((await reasons(released('theirs'), 'foreign')).join(), /auth\.conf on a was not written/);
   });
 
   it('is refused if somebody else wrote it, without its passwords', async () => {
@@ -43,7 +41,7 @@ describe('the auth.conf of Keepalived', () => {
       'authentication {\n  auth_type AH\n  auth_pass theirs\n}\n',
     );
     assert.deepEqual(others, []);
-    assert.match(reason, /^\/etc\/keepalived\/auth\.conf on hadoop001 was not written by ts-play/);
+    assert.match(reason, /^\/etc\/keepalived\/auth\.conf on a was not written by ts-play/);
     assert.ok(!reason.includes('theirs') && !reason.includes('s3cretpw'), reason);
   });
 });

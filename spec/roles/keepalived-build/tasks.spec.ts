@@ -26,6 +26,8 @@ describe('the tasks of keepalived-build', () => {
       '/usr/local/lib/systemd/system': 'exists',
       [UNIT]: 'root:root 0644, restart keepalived',
       '/etc/keepalived/check_haproxy': 'root:root 0755',
+      '/usr/libexec/keepalived': 'root:root 0755',
+      '/usr/libexec/keepalived/ts-play-reset-connections': 'root:root 0755',
       '/etc/keepalived/auth.conf': 'root:root 0600, reload keepalived',
       '/etc/keepalived/keepalived.conf': 'root:root 0644, reload keepalived',
     });

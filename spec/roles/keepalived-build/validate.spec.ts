@@ -54,7 +54,7 @@ describe('the variables of keepalived-build', () => {
     keepalived_vips: { keepalived_vips: ['192.0.2.201/24'] },
     keepalived_auth_pass: { keepalived_auth_pass: secret('other') },
     keepalived_advert_int: { keepalived_advert_int: 2 },
-    keepalived_unicast: { keepalived_unicast: true },
+    keepalived_unicast: { keepalived_unicast: false },
   };
   for (const [name, second] of Object.entries(differing)) {
     it(`must have the same ${name} on all hosts`, () => {

@@ -5,6 +5,7 @@ import { createServer } from 'node:net';
 import { promisify } from 'node:util';
 import { type Check, checkOf, checkScript } from '../../../roles/domain/keepalived/check-script.ts';
 import { priorities, rankOf } from '../../../roles/domain/keepalived/priority.ts';
+import { haproxySettings } from '../../../roles/domain/settings/haproxy.ts';
 import type { KeepalivedVars } from '../../../roles/domain/settings/keepalived.ts';
 import { holder, proxies } from './hosts.ts';
 
@@ -56,7 +57,12 @@ function faults(ok: readonly boolean[], late: number, vars: KeepalivedVars): Rea
 describe('two proxies without any broker', () => {
   for (const changed of [
     {},
-    { keepalived_check_interval: 3, keepalived_check_fall: 1, keepalived_check_rise: 4 },
+    {
+      keepalived_check_interval: 3,
+      keepalived_check_fall: 1,
+      keepalived_check_rise: 4,
+      haproxy_check_inter: 5000,
+    },
   ]) {
     it(`never release the addresses together, with ${JSON.stringify(changed)}`, async () => {
       const hosts = proxies.map((host) => holder(host, changed));
@@ -64,9 +70,10 @@ describe('two proxies without any broker', () => {
       const [first = [], second = []] = await Promise.all(
         hosts.map((host) => results(checkOf(host, rankOf(host.name, order)))),
       );
-      const vars = holder(proxies[0], changed).vars;
-      // A check of a broker takes place every 5 s, and Keepalived asks HAProxy every few seconds.
-      const most = 5 + vars.keepalived_check_interval;
+      const { vars, setting } = holder(proxies[0], changed);
+      // The proxies check the brokers, and Keepalived checks HAProxy, at different moments.
+      const most =
+        Math.ceil(setting(haproxySettings, 'haproxy_check_inter') / 1000) + vars.keepalived_check_interval;
       for (let late = 0; late <= most; late += 1) {
         for (const [a, b] of [
           [late, 0],

@@ -77,7 +77,12 @@ listen monitor
       ],
     );
     const written = haproxyConfig(haproxyWith(variables(vars, haproxyVars)), brokers);
-    for (const line of ['bind *:5671', 'balance roundrobin', 'timeout client 120s', 'stats uri /status'])
+    for (const line of [
+      'bind *:5671 transparent',
+      'balance roundrobin',
+      'timeout client 120s',
+      'stats uri /status',
+    ])
       assert.ok(written.includes(`    ${line}\n`), line);
   });
 

@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import type { StepContext } from '../../../lib/index.ts';
+import { OLD_WORKER_FILES } from '../../../roles/domain/haproxy/paths.ts';
 import { RESET } from '../../../roles/domain/keepalived/connections.ts';
 import { leftoversSettings, type Vars } from '../../../roles/domain/settings/leftovers.ts';
 import { unlistedOn } from '../../../roles/rabbit-leftovers/listed-on-host.ts';
 import { type Facts, first, hostsWith, scene } from '../scene.ts';
 
 const dropIn = (name: string) => `/etc/systemd/network/${name}.network.d/ts-play-keepalived.conf`;
-const FILES = [RESET, dropIn('eth0'), dropIn('eth1')];
+const FILES = [RESET, ...OLD_WORKER_FILES, dropIn('eth0'), dropIn('eth1')];
 
 async function removed(vars: object, facts: Facts = {}, rest: Partial<StepContext<Vars>> = {}) {
   const hosts = hostsWith<Vars>(leftoversSettings, [vars]);
@@ -17,7 +18,7 @@ async function removed(vars: object, facts: Facts = {}, rest: Partial<StepContex
   return items.filter((item) => unlisted.includes(item)).map(({ name }) => name);
 }
 
-describe('the files of keepalived-build', () => {
+describe('the files of the proxies', () => {
   it('stay on a host whose Keepalived the inventory does not manage', async () => {
     assert.deepEqual(await removed({ keepalived_install: 'keep' }), []);
     assert.deepEqual(await removed({}, {}, { group: () => [] }), []);

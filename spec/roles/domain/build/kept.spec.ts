@@ -41,7 +41,7 @@ printf %s ${unit} >${path}`;
       );
       let last: Promise<unknown> = Promise.resolve();
       const { context } = scene(hosts, {
-        [`installation of ${name}`]: (host, { script }) => {
+        [`how ${name} is installed`]: (host, { script }) => {
           last = last.then(async () => {
             await box().run(installation(states[hosts.findIndex((each) => each.name === host)] ?? ''));
             return (await box().run(script, { setE: true })).stdout;
