@@ -69,6 +69,8 @@ export const HOST_SPECS = {
   'spec/hosts/fronts.spec.ts': {},
   'spec/hosts/proxy-health.spec.ts': {},
   'spec/hosts/https.spec.ts': {},
+  'spec/hosts/client-authorities.spec.ts': {},
+  'spec/hosts/first-plan.spec.ts': {},
   'spec/hosts/tls-guide.spec.ts': {},
   'spec/hosts/upstream-defaults.spec.ts': {},
   'spec/hosts/platform/cloud-init.spec.ts': {},

@@ -6,6 +6,7 @@ import {
   step,
   type Task,
 } from '../../lib/index.ts';
+import { keepsClientAuthorities } from '../domain/certificates/removed-authorities.ts';
 import { brokerNeeds } from '../domain/firewall/broker.ts';
 import { askProtection } from '../domain/firewall/facts.ts';
 import { protectionTasks } from '../domain/firewall/step.ts';
@@ -187,6 +188,7 @@ export const rabbitConfig = defineRole({
     oneTickTime,
     recoversFromStalls,
     keepsCertificate,
+    keepsClientAuthorities,
     diskLimitFits,
   ],
   steps: [

@@ -9,8 +9,9 @@ import { hasSameRoot, isTrusted, rootName, systemRoots } from './roots.ts';
 
 /** The file with a broker's certificate, on the host. */
 export const BROKER_CERTIFICATE = '/etc/rabbitmq/tls/certificate.pem';
-/** The same, and the file from which the broker completes its chain. */
-export const BROKER_CHAIN = [BROKER_CERTIFICATE, '/etc/rabbitmq/tls/ca.pem'];
+/** The file with which a broker verifies clients, and from which it completes its chain. */
+export const BROKER_AUTHORITIES = '/etc/rabbitmq/tls/ca.pem';
+export const BROKER_CHAIN = [BROKER_CERTIFICATE, BROKER_AUTHORITIES];
 
 const NEW_ROOT = 'rabbit_tls_new_root';
 

@@ -63,6 +63,12 @@ export const vars = {
       description:
         'Allow a new certificate without the intermediate certificate that the deployed file has. All clients must already have that intermediate certificate.',
     },
+    rabbit_config_tls_allow_removed_ca: {
+      type: 'boolean',
+      default: false,
+      description:
+        'Allow `rabbit_config_tls_ca` to lose an authority that connected clients use. They stay connected, but cannot connect again.',
+    },
     rabbit_config_tls_listeners: {
       type: 'array',
       items: { type: 'string', minLength: 1 },
