@@ -442,6 +442,8 @@ export interface Task {
   continuation?(result: ScriptResult): unknown;
   /** @internal For a task that a continuation has returned: the titles of the continuations, outermost first. */
   readonly follows?: readonly string[];
+  /** @internal In a plan, it is `unknown`, and stands for the tasks that self-contained roles can't list yet, on all hosts. */
+  readonly standsForUnlisted?: boolean;
   /** @internal The unset secrets that were read to create it. */
   readonly unsetSecrets?: readonly unknown[];
   /** The blocks that contain the task, outermost first. */

@@ -19,6 +19,7 @@ export interface Proposal extends Omit<TaskRef, 'id'> {
   readonly isRescue: boolean;
   /** For a task from `withResult`: the titles under which check mode reports it as unknown. */
   readonly follows?: readonly string[];
+  /** @internal */ readonly isSelfContained?: boolean | undefined;
   /** @internal */ readonly resources?: Task['resources'];
 }
 

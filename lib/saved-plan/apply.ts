@@ -14,6 +14,7 @@ import {
   isBeyondPlan,
   type Predicted,
   predictedBy,
+  unlistedIn,
   unplanned,
 } from './compare.ts';
 import { refuseDependants, withPlannedOnce } from './once.ts';
@@ -99,7 +100,7 @@ export function runOfPlan(
       return execute(playbook, {
         ...options,
         onEvent,
-        ...guard(withGoalsOf(predicted, remaining), refused, playsOf(planned)),
+        ...guard(withGoalsOf(predicted, remaining), refused, planned),
       });
     // There is nothing to change, or the user has interrupted the run.
     for (const event of now) onEvent(event);
@@ -189,16 +190,21 @@ function refusals(
 function guard(
   planned: Predicted,
   refused: ReadonlyMap<string, PlayError>,
-  plays: readonly string[],
+  events: readonly RunEvent[],
 ): Pick<RunOptions, 'refuse' | 'confirm'> {
-  const repairs = new Set(plays.map(undoName));
+  const repairs = new Set(playsOf(events).map(undoName));
+  const hasUnlisted = unlistedIn(events) !== undefined;
+  const whyUnplanned = (proposal: Proposal) =>
+    hasUnlisted && proposal.isSelfContained
+      ? undefined
+      : unplanned(planned.get(proposal.host) ?? [], proposal);
   /** Hosts that needed another change. They get no further one, also if the playbook ignores the failure. */
   const stopped = new Map<string, PlayError>();
   const confirm = async (proposal: Proposal) => {
     const { host, play, isRescue } = proposal;
     // What the playbook does after a failure can't be planned.
     if (isRescue || repairs.has(play)) return true;
-    const why = unplanned(planned.get(host) ?? [], proposal);
+    const why = whyUnplanned(proposal);
     const error =
       stopped.get(host) ?? (why && failedError('the change is not in the plan', { why, next: NEXT }));
     if (!error) return true;
@@ -206,7 +212,7 @@ function guard(
     throw error;
   };
   const isCertain = (proposal: Proposal) =>
-    !stopped.has(proposal.host) && unplanned(planned.get(proposal.host) ?? [], proposal) === undefined;
+    !stopped.has(proposal.host) && whyUnplanned(proposal) === undefined;
   return { refuse: (host) => refused.get(host), confirm: Object.assign(confirm, { isCertain }) };
 }
 

@@ -2,12 +2,13 @@
 
 import type { RunEvent } from '../model/results/events.ts';
 import type { Task } from '../model/task.ts';
+import type { TaskEvent } from '../report/state.ts';
 import { UNKNOWN_RESULT } from '../run/converge/continuation.ts';
 import type { RunOptions } from '../run/options.ts';
 import { INPUTS, keyedHash } from '../run/predict/basis.ts';
 import { failedError, type PlayError, type Trouble } from '../util/errors.ts';
 import { orUndefined } from '../util/or-undefined.ts';
-import { type Difference, isSameTask } from './compare.ts';
+import { type Difference, isSameTask, unlistedIn } from './compare.ts';
 import { wantOf } from './want.ts';
 
 const NEW_PLAN = 'make a new plan';
@@ -60,7 +61,7 @@ export function otherCause(
 
 /**
  * After a variable has changed, adds the hosts whose tasks may differ without another prediction: a rescue that the plan shows, and
- * the follow-up tasks that it could not list.
+ * the tasks that it could not list.
  */
 export function refuseUncompared(
   refused: Map<string, PlayError>,
@@ -71,13 +72,21 @@ export function refuseUncompared(
     now.filter((event) => event.type === 'task'),
     ({ host }) => host,
   );
+  const refuse = (host: string, { task }: TaskEvent) =>
+    refused.set(
+      host,
+      failedError('a variable has changed since the plan was made', {
+        why: `it may affect: ${task}`,
+        next: NEW_PLAN,
+      }),
+    );
+  const unlisted = unlistedIn(planned);
+  if (unlisted) for (const host of current.keys()) if (!refused.has(host)) refuse(host, unlisted);
   for (const task of planned) {
     if (task.type !== 'task' || refused.has(task.host)) continue;
     const same = current.get(task.host)?.filter((each) => isSameTask(each, task)) ?? [];
     const isEdited =
       task.preview && task.status !== 'would change' && same.every(({ inputs }) => inputs !== task.inputs);
-    if (!current.has(task.host) || !(isEdited || task.reason === UNKNOWN_RESULT)) continue;
-    const what = 'a variable has changed since the plan was made';
-    refused.set(task.host, failedError(what, { why: `it may affect: ${task.task}`, next: NEW_PLAN }));
+    if (current.has(task.host) && (isEdited || task.reason === UNKNOWN_RESULT)) refuse(task.host, task);
   }
 }

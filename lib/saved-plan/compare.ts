@@ -3,6 +3,7 @@ import type { Basis, RunEvent, TaskRef } from '../model/results/events.ts';
 import type { Change } from '../model/task.ts';
 import type { TaskEvent } from '../report/state.ts';
 import { describeChanges, describeUnmasked } from '../report/text/changes.ts';
+import { UNLISTED } from '../run/converge/outcome.ts';
 import type { Proposal } from '../run/options.ts';
 import { hashOf } from '../run/predict/basis.ts';
 import { isMaskOf } from '../util/secrets/masked-diff.ts';
@@ -73,6 +74,13 @@ export function unplanned(planned: readonly TaskEvent[], proposal: Proposal): st
   const [task] = same;
   const [before, after] = [task ? resultOf(task) : 'no change', describeUnmasked(proposal.changes)];
   return `planned: ${before}; needed: ${after}${before === after ? ', but with another diff' : ''}`;
+}
+
+/** The task that stands for the tasks that the self-contained roles could not list, if a plan has one. */
+export function unlistedIn(events: readonly RunEvent[]): TaskEvent | undefined {
+  return events
+    .filter((event) => event.type === 'task')
+    .find(({ status, reason }) => status === 'unknown' && reason === UNLISTED);
 }
 
 /** Identifies the state that a task wants, within this process. */

@@ -12,7 +12,7 @@ import { recordedPlugins } from '../domain/ownership/plugins.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { unknownSeriesWarnings } from '../domain/rabbitmq/capabilities.ts';
 import { clusterStep, firstHostOr } from '../domain/rabbitmq/cluster-step.ts';
-import { isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
+import { isAlone, isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { unpackagedText } from '../domain/rabbitmq/facts/unpackaged.ts';
 import { seriesPin } from '../domain/rabbitmq/install/series-pin.ts';
 import { namesSource } from '../domain/rabbitmq/install/source.ts';
@@ -38,6 +38,7 @@ import { hasPrivatePorts } from '../domain/settings/rabbitmq/listeners.ts';
 import { administratorOf, guestConnections, guestsOf } from './administrator.ts';
 import { application } from './application.ts';
 import { recordedName } from './cluster-name.ts';
+import { afterFirstStart } from './first-start.ts';
 import {
   candidates,
   refuseConflict,
@@ -111,6 +112,7 @@ export const start: Step<Vars> = async (context) => {
       ...repair(name),
       ...(managesService && !runsByHand ? [unit] : []),
       ...(isLast ? [] : [application({ predicting: check })]),
+      ...(check && node && !isRunning(node) && isAlone(node) ? [afterFirstStart()] : []),
     ];
   };
 };

@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { parseInventory } from '../../lib/inventory/load.ts';
 import { run } from '../../lib/job/run.ts';
 import { block } from '../../lib/model/flow/block.ts';
+import { playSteps } from '../../lib/model/operation.ts';
 import type { Play } from '../../lib/model/play.ts';
 import type { RunEvent } from '../../lib/model/results/events.ts';
+import type { Task } from '../../lib/model/task.ts';
 import type { Connect } from '../../lib/run/options.ts';
 import { runOfPlan } from '../../lib/saved-plan/apply.ts';
 import { buildHash } from '../../lib/saved-plan/origin.ts';
@@ -56,6 +58,45 @@ async function planned(
   );
   return { site, plan, result, failures, done: ['h1', 'h2'].map((name) => site.host(name).done.join('')) };
 }
+
+describe('applying a plan with a task that stands for unlisted ones @ci', () => {
+  /** A role whose step has a task only in a real run. */
+  const late = (name: string, selfContained: boolean) =>
+    playSteps(
+      name,
+      [
+        ({ check }) =>
+          () =>
+            check ? [] : [action({ name })],
+      ],
+      { selfContained },
+    );
+  const placeholder: Task = { ...thing({ name: 't', value: 'old' }), standsForUnlisted: true };
+  const start = (first: readonly Task[]) =>
+    playSteps(
+      'start',
+      [
+        () =>
+          ({ name }) => [action({ name: 's' }), ...(name === 'h1' ? first : [])],
+      ],
+      { selfContained: true },
+    );
+
+  it('makes the changes of self-contained roles on all hosts', async () => {
+    const { result, done } = await planned({ roles: [start([placeholder]), late('a', true)] });
+    assert.deepEqual([result.exitCode, done], [0, ['sa', 'sa']]);
+  });
+
+  it('refuses those of other roles, and all without such a task', async () => {
+    for (const roles of [
+      [start([placeholder]), late('a', false)],
+      [start([]), late('a', true)],
+    ]) {
+      const { result, done } = await planned({ roles });
+      assert.deepEqual([result.exitCode, done], [2, ['s', 's']]);
+    }
+  });
+});
 
 describe('applying a plan @ci', () => {
   it('leaves a host alone if anything that its changes rest on has moved', async () => {

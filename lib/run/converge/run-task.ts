@@ -14,7 +14,7 @@ import { inProcess } from './kinds/in-process.ts';
 import { message } from './kinds/message.ts';
 import { state } from './kinds/state.ts';
 import { wait } from './kinds/wait.ts';
-import { type Outcome, skipped, type TaskOutcome } from './outcome.ts';
+import { type Outcome, skipped, type TaskOutcome, UNLISTED, unknown } from './outcome.ts';
 import { pendingBefore } from './pending-handlers.ts';
 import { recordingWrites, withCurrentSources } from './sources.ts';
 import type { HostStep, Runner } from './step.ts';
@@ -78,6 +78,7 @@ async function runOnce(entry: Entry, step: HostStep): Promise<Outcome> {
   const { task, kind } = entry;
   const runner: Runner = RUNNERS[kind.name];
   entry.reply = null;
+  if (task.standsForUnlisted && step.basis) return unknown(UNLISTED);
   try {
     if (step.check) return await withCurrentSources(entry, step, async () => runner.predict(entry, step));
     if (task.confirmed && kind.name !== 'confirm') {

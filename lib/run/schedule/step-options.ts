@@ -81,7 +81,7 @@ export function selectionOptions(step: StepOnHost, selection: StepSelection, war
 
 /** Who must agree to a change, and who learns of it: the operator, a plan, the other hosts and an executor. */
 export function approvalOptions(
-  { host, shells, batch, of }: StepOnHost,
+  { host, shells, batch, of, laid }: StepOnHost,
   { selected, once }: StepSelection,
   around: AroundStep | undefined,
   halt: Halt | undefined,
@@ -99,6 +99,7 @@ export function approvalOptions(
     changes,
     resources: task.resources,
     isRescue: isRescue(task),
+    isSelfContained: laid.plannedStep.isSelfContained,
     follows: followedTitles(task, selected),
   });
   return {

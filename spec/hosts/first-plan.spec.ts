@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict';
+import { dirname, join } from 'node:path';
+import { packageRoot } from '../../lib/util/package.ts';
+import { BROKERS, untilBackendsUp } from './support/cluster.ts';
+import { describeHosts, inventoryPath, remove, setInventory, succeeds } from './support/init-cluster.ts';
+import { LAB, on, tsPlay } from './support/lab.ts';
+import { assertUnchanged } from './support/outcomes.ts';
+
+const ENTITIES = `rabbit_entities_vhosts: [{ name: shop }]
+rabbit_entities_queues: [{ name: orders, vhost: shop, type: quorum }]
+`;
+
+for (const image of ['trixie', 'bookworm'])
+  describe(`plan and apply of site.ts on empty hosts with ${image} @full`, function () {
+    this.timeout('15m');
+    this.bail(true);
+
+    const file = () => join(dirname(inventoryPath()), 'plan.json');
+    async function ended(expected: number, ...args: readonly string[]): Promise<string> {
+      const { code, stdout, stderr } = await tsPlay(args);
+      assert.equal(code, expected, stdout + stderr);
+      return stdout + stderr;
+    }
+    const site = join(packageRoot, 'playbooks/site.ts');
+    const plan = () => ended(0, 'plan', site, '-i', inventoryPath(), '-e', `lab_name=${LAB}`, '-o', file());
+
+    before(async () => {
+      await describeHosts(image, BROKERS);
+      await setInventory(ENTITIES);
+    });
+    after(remove);
+
+    it('shows the tasks that it cannot list as unknown', async () => {
+      assert.match(await plan(), /^unknown: hadoop001 .* the cluster's other tasks/m);
+    });
+
+    it('changes nothing after an edit of the inventory', async () => {
+      await setInventory(ENTITIES.replace('orders', 'unreviewed'));
+      assert.match(await ended(2, 'apply', file()), /a variable has changed since the plan was made/);
+      assert.equal(await on('hadoop001', 'ls -d /etc/rabbitmq 2>/dev/null || :'), '');
+      await setInventory(ENTITIES);
+    });
+
+    it('builds the whole cluster', async () => {
+      await ended(0, 'apply', file());
+      await untilBackendsUp();
+      assert.match(await on('hadoop003', 'rabbitmqctl -q list_queues -p shop name'), /orders/);
+      assertUnchanged(await succeeds('site.ts'));
+    });
+
+    it('lists all tasks from then on', async () => {
+      assert.doesNotMatch(await plan(), /^unknown: /m);
+    });
+  });
