@@ -34,7 +34,7 @@ export function lintCluster(uses: readonly Use[], context: LintContext): readonl
  */
 const LIFETIMES: Lifetimes = {
   program: 'RabbitMQ',
-  until: { '4.1': '2026-01', '4.2': '2026-07', '4.3': '2026-11' },
+  until: { '4.1': '2026-01', '4.2': '2026-07', '4.3': '2027-01' },
   next: 'upgrade the brokers with upgrade-rolling.ts or blue-green.ts, unless you get fixes from a distribution or under a commercial licence',
 };
 

@@ -1,4 +1,5 @@
 import { type Change, defineTask, lines, type Script, type Secret, type Task } from '../../lib/index.ts';
+import { withClosedConnections } from '../domain/rabbitmq/entities/permission.ts';
 import { userEdits } from '../domain/rabbitmq/entities/user.ts';
 import { askBroker, type BrokerUser, type Live, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { hasPassword } from '../domain/rabbitmq/rules/password.ts';
@@ -51,7 +52,9 @@ function diff(state: Snapshot, want: BrokerUserWant): readonly Change[] {
   if (!user?.tags.includes('administrator'))
     changes.push({ what: 'tags', from: user?.tags.join(' '), to: tagsOf(user).join(' ') });
   for (const vhost of withoutPermission(live, want)) {
-    changes.push({ what: `permissions on ${vhost}`, to: '.* .* .*' });
+    const granted = [{ what: `permissions on ${vhost}`, to: '.* .* .*' }];
+    const hadAny = live.permissions?.some((each) => each.user === want.name && each.vhost === vhost);
+    changes.push(...(hadAny ? withClosedConnections(live.version, granted) : granted));
   }
   return changes;
 }

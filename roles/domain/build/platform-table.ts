@@ -8,8 +8,10 @@ interface Distribution {
   readonly rabbitmq?: string;
   readonly haproxy: string;
   readonly keepalived: string;
-  /** What RabbitMQ's own repositories have for it: Erlang and the broker, only the broker, or nothing. */
-  readonly upstream: 'both' | 'broker' | 'none';
+  /** What RabbitMQ's own repositories have for it: Erlang and the broker, or only the broker. */
+  readonly upstream: 'both' | 'broker';
+  /** The release whose repositories it uses, if it has none of its own. */
+  readonly upstreamCodename?: string;
   /** Its package of OpenSSL 3, which Debian's transition to 64-bit time has renamed. */
   readonly libssl?: string;
 }
@@ -22,7 +24,7 @@ export const DISTRIBUTIONS: readonly Distribution[] = [
   { name: 'Ubuntu 20.04', codename: 'focal', rabbitmq: '3.8', haproxy: '2.0', keepalived: '2.0', upstream: 'both' },
   { name: 'Ubuntu 22.04', codename: 'jammy', rabbitmq: '3.9', haproxy: '2.4', keepalived: '2.2', upstream: 'both', libssl: 'libssl3' },
   { name: 'Ubuntu 24.04', codename: 'noble', rabbitmq: '3.12', haproxy: '2.8', keepalived: '2.2', upstream: 'both', libssl: 'libssl3t64' },
-  { name: 'Ubuntu 26.04', codename: 'resolute', rabbitmq: '4.0', haproxy: '3.2', keepalived: '2.3', upstream: 'none', libssl: 'libssl3t64' },
+  { name: 'Ubuntu 26.04', codename: 'resolute', rabbitmq: '4.0', haproxy: '3.2', keepalived: '2.3', upstream: 'both', upstreamCodename: 'noble', libssl: 'libssl3t64' },
   { name: 'Red Hat 8', haproxy: '1.8', keepalived: '2.1', upstream: 'both' },
   { name: 'Red Hat 9', haproxy: '2.8', keepalived: '2.2', upstream: 'both' },
   { name: 'Red Hat 10', haproxy: '3.0', keepalived: '2.2', upstream: 'both' },

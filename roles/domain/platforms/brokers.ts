@@ -37,17 +37,16 @@ export async function brokerReasons(
     present.length === 0 &&
     !context.followsOwnTasks?.() &&
     versions.some((one) => versions.some((other) => pathProblem(one, other) && pathProblem(other, one)));
-  const stranded = offers.filter(({ isStranded }) => isStranded);
   // A broker that is installed, or that has only one source, decides for the others.
   const fixed = offers.flatMap((each) => (each.isFlexible ? [] : (each.version ?? [])));
   const series = seriesOf(
     [...present, ...fixed, ...offers.flatMap(({ given }) => given ?? [])][0] ?? NEWEST_TESTED,
   );
-  const isDue = isSplit || stranded.length > 0 || offers.some(({ isLacking }) => isLacking);
+  const isDue = isSplit || offers.some(({ isLacking }) => isLacking);
   const moving = offers.filter((each) => isDue && each.isFlexible && each.series !== series);
   for (const { version } of offers.filter((each) => !moving.includes(each)))
     for (const text of version ? warningsAbout(version) : []) context.warn?.(text);
-  const conflicting = [...stranded, ...moving.filter(({ given = series }) => seriesOf(given) !== series)];
+  const conflicting = moving.filter(({ given = series }) => seriesOf(given) !== series);
   return withLines(context, {
     group: first?.setting(haproxySettings, 'haproxy_backend_group') ?? '',
     reasons: [
@@ -62,10 +61,7 @@ export async function brokerReasons(
         host.setting(joinSettings, 'rabbit_version') ? `${host.name}: remove rabbit_version` : [],
       ),
     ],
-    lines: [
-      [upstreamLine(series), moving.map(({ host }) => host)],
-      ['rabbit_source: { upstream: false }', stranded.map(({ host }) => host)],
-    ],
+    lines: [[upstreamLine(series), moving.map(({ host }) => host)]],
     blocked,
   });
 }
@@ -89,27 +85,22 @@ async function offerFor(context: GateContext, host: HostView, isUnavailable: boo
   const canGet = !isUnavailable && problems.length === 0;
   // No line helps against the pin of an earlier installation.
   const hasFailed = hasChoice && !canGet && !pins.get(host.name)?.content;
-  const isStranded = hasFailed && upstream === true && distribution?.upstream === 'none';
   const planned = canGet ? await plannedVersion(context, host, name, wanted) : undefined;
   const isLacking = hasFailed && !upstream;
   const obstacle = platform && upstreamObstacle(platform);
   return {
     host,
     series,
-    isStranded,
     isLacking,
     given: wanted?.version ?? wantedSeries(wanted),
     // The table answers only where the package manager has not.
-    version: planned ?? (isStranded || (!wanted && !hasFailed) ? distribution?.rabbitmq : undefined),
+    version: planned ?? (!wanted && !hasFailed ? distribution?.rabbitmq : undefined),
     isFlexible: hasChoice && !obstacle && (distribution !== undefined || isLacking),
-    note: isStranded || isLacking ? obstacle : undefined,
+    note: isLacking ? obstacle : undefined,
   };
 }
 
 function upstreamObstacle(platform: Platform): string | undefined {
-  const { name, upstream, rabbitmq } = distributionOf(platform) ?? {};
-  if (upstream === 'none')
-    return `RabbitMQ's repositories have nothing for ${name}, whose own package is ${rabbitmq}`;
   try {
     layoutFor(platform, {}, undefined);
     return undefined;

@@ -121,6 +121,11 @@ function within(version: string, { since, until }: Span): boolean {
   );
 }
 
+/** Whether a user's connections to a virtual host are closed when the user's permissions there change. */
+export function isClosedByPermissions(version: string): boolean {
+  return within(version, { since: '4.3.9', until: '4.4' }) || within(version, { since: '4.4.2' });
+}
+
 /** The newest RabbitMQ series whose internal functions the `.erl` modules were checked against. */
 export const NEWEST_KNOWN = '4.4';
 /** The newest series with which the roles have been run. */

@@ -43,7 +43,7 @@ const BOOKWORM = apt('debian,12,,bookworm', '3.10.8', '2.6.12');
 const JAMMY = apt('ubuntu,22.04,debian,jammy', '3.9.27', '2.4.30');
 const MINT = apt('linuxmint,21.3,ubuntu debian,jammy', '3.9.27', '2.4.30');
 const NOBLE = apt('ubuntu,24.04,debian,noble', '3.12.1', '2.8.16');
-const RESOLUTE = { ...apt('ubuntu,26.04,debian,resolute', '4.0.5', '3.2.9'), lacksUpstream: true };
+const RESOLUTE = apt('ubuntu,26.04,debian,resolute', '4.0.5', '3.2.9');
 const ROCKY_8 = redHat('rocky', '8.10', '1.8.27');
 const ALMA_9 = redHat('almalinux', '9.6', '2.4.22');
 
@@ -184,16 +184,10 @@ describe('the inventory lines of a platform', () => {
       assert.match(warnings, warning);
     });
 
-  it("select Ubuntu 26.04's own package, unless RabbitMQ's repositories work there", async () => {
+  it("keep RabbitMQ's repositories on Ubuntu, also if they fail", async () => {
     const given = ofBrokers(upstream('4.3'));
-    await assertLines([RESOLUTE], ofBrokers(OWN_PACKAGE), given);
-    await assertLines([{ ...RESOLUTE, lacksUpstream: false }], {}, given);
+    await assertLines([RESOLUTE], {}, given);
     assert.equal(wantedBroker(knownHost('a', { vars: OWN_PACKAGE }), 'rabbitmq-server'), undefined);
-    const { reasons } = await preflight(
-      [RESOLUTE],
-      ofBrokers({ ...upstream('4.3'), rabbit_version: '4.3.6' }),
-    );
-    assert.match(reasons, /nothing for Ubuntu 26\.04.*\na: remove rabbit_version/);
     assert.deepEqual((await preflight([{ ...NOBLE, lacksUpstream: true }], given)).lines, {});
   });
 
@@ -201,9 +195,7 @@ describe('the inventory lines of a platform', () => {
     await assertLines([JAMMY, NOBLE], ofBrokers(upstream('4.3')));
     await assertLines([JAMMY, BOOKWORM], {});
     await assertLines([BOOKWORM, ROCKY_8], { ...ofBrokers(upstream('4.3')), 'host_vars/b.yml': SOURCE });
-    await assertLines([RESOLUTE, ALMA_9], { 'host_vars/b.yml': upstream('4.0') });
-    const both = { 'host_vars/a.yml': OWN_PACKAGE, 'host_vars/b.yml': upstream('4.0') };
-    await assertLines([RESOLUTE, ALMA_9], both, ofBrokers(upstream('4.3')));
+    await assertLines([RESOLUTE, ALMA_9], ofBrokers(upstream('4.3')));
   });
 
   it('keep the series of the installed brokers, or of rabbit_version', async () => {

@@ -206,6 +206,22 @@ describe('a user', () => {
 describe('permissions', () => {
   const now = { user: 'u', vhost: '/', configure: '.*', write: '.*', read: '.*' };
 
+  it('announce that a change closes connections, on the versions that do so', () => {
+    const closes = (entity: Entity, version: string, permissions = [now]) =>
+      differs(entity, { version, permissions }).some(({ to }) => to === 'closed');
+    const changed = permission({ ...now, write: '^a' });
+    const versions = ['4.3.8', '4.3.9', '4.4.1', '4.4.2', '4.5.0'];
+    assert.deepEqual(
+      versions.filter((version) => closes(changed, version)),
+      ['4.3.9', '4.4.2', '4.5.0'],
+    );
+    assert.ok(
+      closes(topicPermission({ user: 'u', vhost: '/', exchange: 'x', write: 'a', read: 'b' }), '4.4.2'),
+    );
+    assert.ok(!closes(permission(now), '4.4.2'));
+    assert.ok(!closes(changed, '4.4.2', []));
+  });
+
   it('are compared one by one', () => {
     assert.deepEqual(differs(permission(now), { permissions: [now] }), []);
     assert.deepEqual(differs(permission({ ...now, write: '^a' }), { permissions: [now] }), [

@@ -1,5 +1,6 @@
-import { sh } from '../../../../lib/index.ts';
+import { type Change, sh } from '../../../../lib/index.ts';
 import { resource } from '../../resources.ts';
+import { isClosedByPermissions } from '../capabilities.ts';
 import type { TopicPermission } from '../facts/entities.ts';
 import type { Permission } from '../facts/snapshot.ts';
 import { partsThatDiffer } from './compare.ts';
@@ -14,10 +15,11 @@ export function permission(wanted: Permission): Entity {
       resource(permissionName(user, vhost), [wanted.configure, wanted.write, wanted.read].join(' ')),
     ],
     things: () => [{ what: 'permission', user, vhost }],
-    differences({ permissions }) {
+    differences({ permissions, version }) {
       const now = permissions.find((each) => each.user === user && each.vhost === vhost);
       const { configure, write, read } = wanted;
-      if (now) return partsThatDiffer(now, wanted, ['configure', 'write', 'read']);
+      if (now)
+        return withClosedConnections(version, partsThatDiffer(now, wanted, ['configure', 'write', 'read']));
       return [{ what: 'permissions', from: 'absent', to: sh`${[configure, write, read]}`.toString() }];
     },
     edits: () => [{ do: 'import', definitions: { permissions: [{ ...wanted }] } }],
@@ -41,14 +43,16 @@ export function topicPermission(wanted: TopicPermission): Entity {
       resource(entityName('topic permissions', user, vhost, exchange), `${wanted.write} ${wanted.read}`),
     ],
     things: () => [{ what: 'topic_permission', user, vhost, exchange }],
-    differences({ topicPermissions }) {
+    differences({ topicPermissions, version }) {
       const now = topicPermissions.find(
         (each) => each.user === user && each.vhost === vhost && each.exchange === exchange,
       );
-      if (now) return partsThatDiffer(now, wanted, ['write', 'read']);
-      return [
-        { what: 'topic permissions', from: 'absent', to: sh`${[wanted.write, wanted.read]}`.toString() },
-      ];
+      const added = {
+        what: 'topic permissions',
+        from: 'absent',
+        to: sh`${[wanted.write, wanted.read]}`.toString(),
+      };
+      return withClosedConnections(version, now ? partsThatDiffer(now, wanted, ['write', 'read']) : [added]);
     },
     edits: () => [{ do: 'import', definitions: { topic_permissions: [{ ...wanted }] } }],
   };
@@ -65,6 +69,12 @@ export function topicPermissionAbsent(gone: Omit<TopicPermission, 'write' | 'rea
       ),
     { what: 'topic_permission', user, vhost, exchange },
   );
+}
+
+/** The changes of a user's permissions, and what the broker does to the user's connections then. */
+export function withClosedConnections(version: string | null, changes: readonly Change[]): readonly Change[] {
+  if (changes.length === 0 || !version || !isClosedByPermissions(version)) return changes;
+  return [...changes, { what: "the user's connections to the virtual host", to: 'closed' }];
 }
 
 function permissionName(user: string, vhost: string): string {

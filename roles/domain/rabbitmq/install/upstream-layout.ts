@@ -42,9 +42,10 @@ export function layoutFor(platform: Platform, upstream: Upstream, version: strin
   const { id, arch, base } = platform;
   const instead = 'give the files of RabbitMQ and Erlang as rabbit_source.packages';
   const isRpm = isRedHat(platform);
-  const suite = base?.codename ?? '';
+  const distribution = distributionOf(platform);
+  const suite = distribution?.upstreamCodename ?? base?.codename ?? '';
   // Other releases use their own Erlang.
-  const hasErlang = distributionOf(platform)?.upstream === 'both';
+  const hasErlang = distribution?.upstream === 'both';
   const isOtherArch = arch !== 'x86_64' && upstream.mirror === undefined;
   if (isOtherArch && (isRpm || hasErlang)) {
     const launchpad =
@@ -55,7 +56,7 @@ export function layoutFor(platform: Platform, upstream: Upstream, version: strin
       `RabbitMQ's Erlang repositories are only for x86_64, not ${arch}: ${instead}${launchpad}`,
     );
   }
-  const release = isRpm ? enterpriseRelease(platform) : base && `${base.id}/${base.codename}`;
+  const release = isRpm ? enterpriseRelease(platform) : base && `${base.id}/${suite}`;
   if (release === undefined)
     throw new Error(
       `RabbitMQ's repositories have nothing for ${`${id} ${platform.version}`.trim()}: ${instead}`,

@@ -88,6 +88,13 @@ describe("RabbitMQ's own repositories", () => {
       ]);
   });
 
+  it('give Ubuntu 26.04 the packages of 24.04', () => {
+    assert.deepEqual(urls(line('ubuntu', '26.04', 'debian', 'resolute')), [
+      'https://deb1.rabbitmq.com/rabbitmq-erlang/ubuntu/noble',
+      'https://deb1.rabbitmq.com/rabbitmq-server/ubuntu/noble',
+    ]);
+  });
+
   it('have a folder for each release of Debian and Ubuntu, which derivatives use, too', () => {
     assert.deepEqual(urls(line('linuxmint', '22', 'ubuntu debian', 'noble')), [
       'https://deb1.rabbitmq.com/rabbitmq-erlang/ubuntu/noble',

@@ -29,6 +29,14 @@ describe("a broker user's password", () => {
     }
   });
 
+  it('is compared with a PBKDF2 hash of RabbitMQ 4.4', () => {
+    // Made with Python's hashlib: the salt 0 to 15, and 600,000 iterations.
+    const hash = 'AAECAwQFBgcICQoLDA0OD0PwuKsnLrWSMqFoaoWh7gtS4l1nX66LnPtcCfMx475T';
+    const stored = { ...user('x', ''), hash, algorithm: 'rabbit_password_hashing_pbkdf2_sha256' };
+    assert.ok(hasPassword(stored, secret('pä ss')));
+    assert.ok(!hasPassword(stored, secret('pä ss ')));
+  });
+
   it('never matches when it cannot be compared', () => {
     assert.ok(!hasPassword({ ...user('x', 'a'), algorithm: 'rabbit_password_hashing_scrypt' }, secret('a')));
     assert.ok(!hasPassword({ ...user('x', 'a'), hash: '' }, secret('')));
