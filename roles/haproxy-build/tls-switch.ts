@@ -38,7 +38,7 @@ export const keepsNamesInSwitch: Gate = {
           .flat()
           .flatMap(([deployed, wanted]) => [
             keepsDeployedNames(proxy) && droppedNamesReason(deployed, wanted),
-            newRootReason(proxy, context, [deployed], wanted, authorities),
+            newRootReason(proxy, [deployed], wanted, authorities),
           ]);
       });
     return [...new Set((await Promise.all(reasons)).flat().filter((reason) => typeof reason === 'string'))];

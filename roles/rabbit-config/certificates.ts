@@ -1,5 +1,11 @@
 import type { X509Certificate } from 'node:crypto';
-import { type HostView, inputError, type RoleHost, type ValidateContext } from '../../lib/index.ts';
+import {
+  type Gate,
+  type HostView,
+  inputError,
+  type RoleHost,
+  type ValidateContext,
+} from '../../lib/index.ts';
 import { hasSigned, isSelfSigned, pathOf } from '../domain/certificates/chain.ts';
 import { dateFlaws } from '../domain/certificates/dates.ts';
 import {
@@ -10,11 +16,20 @@ import {
   report,
   type Warn,
 } from '../domain/certificates/pair.ts';
-import { type Chain, certificatesIn, isEncrypted, keyIn, readPem } from '../domain/certificates/pem.ts';
-import { BROKER_CHAIN, safeRenewal } from '../domain/certificates/renewal.ts';
+import {
+  type Chain,
+  certificatesIn,
+  isEncrypted,
+  keyIn,
+  readableCertificates,
+  readPem,
+} from '../domain/certificates/pem.ts';
+import { askCertificates, BROKER_CHAIN, safeRenewal } from '../domain/certificates/renewal.ts';
 import { refuseWeak } from '../domain/certificates/strength.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
-import { BROKER_CONFIG } from '../domain/role-parts.ts';
+import { hostOfNode } from '../domain/rabbitmq/facts/node-names.ts';
+import { askBroker } from '../domain/rabbitmq/facts/snapshot.ts';
+import { BROKER_CONFIG, mayRun } from '../domain/role-parts.ts';
 import { authoritiesOf, brokerFiles, passedThrough } from '../domain/routes/client-ports.ts';
 import { clientsSettings, keepsDeployedNames } from '../domain/settings/clients.ts';
 import { backendsOf } from '../domain/settings/haproxy.ts';
@@ -103,8 +118,7 @@ function checkNode(
       next: 'use a certificate that an authority in rabbit_config_tls_ca has signed for serverAuth and clientAuth, followed by its intermediates',
     });
   if (isSelfSigned(own)) throw refuse('it is self-signed, which Erlang does not accept');
-  for (const purpose of ['serverAuth', 'clientAuth'] as const)
-    if (!hasPurpose(own, purpose)) throw refuse(`it lacks the extended key usage ${purpose}`);
+  if (!hasPurpose(own, 'clientAuth')) throw refuse('it lacks the extended key usage clientAuth');
   // A node also sends the intermediates that its file of authorities has.
   const path = pathOf([...chain, ...trusted]);
   refuseWeak(path, `the chain of ${origin}`);
@@ -132,3 +146,27 @@ export const keepsCertificate = safeRenewal({
   wanted: brokerFiles,
   authorities: (host) => authoritiesOf([host]),
 });
+
+/** Rejects a renewal after which the other nodes, and the broker's own tools, could no longer connect to a node. */
+export const keepsNodeName: Gate = {
+  name: "new certificates are valid for the nodes' names",
+  at: ['preflight'],
+  async check({ next, query }) {
+    const hosts = next.filter(
+      (host) => host.setting(configSettings, 'rabbit_config_tls_inter_node') && mayRun(host, BROKER_CONFIG),
+    );
+    const [nodes, deployed] = await Promise.all([
+      query(hosts, askBroker),
+      query(hosts, askCertificates(BROKER_CHAIN)),
+    ]);
+    return hosts.flatMap((host) => {
+      const [node, [file]] = [nodes.get(host.name)?.node, brokerFiles(host)];
+      const [installed] = readableCertificates(deployed.get(host.name) ?? '');
+      if (node === undefined || file === undefined || installed === undefined) return [];
+      const name = hostOfNode(node);
+      return isValidFor(installed, name) && !isValidFor(certificatesIn(file)[0], name)
+        ? `${file.origin} is not valid for ${name}, unlike the deployed certificate. The other nodes could no longer connect to ${node}: get a certificate with this name`
+        : [];
+    });
+  },
+};

@@ -31,7 +31,7 @@ import { hasPrivatePorts } from '../domain/settings/rabbitmq/listeners.ts';
 import { withFormerPrefix } from '../domain/settings/removed.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { advancedTasks, isAdvancedManaged } from './advanced.ts';
-import { keepsCertificate } from './certificates.ts';
+import { keepsCertificate, keepsNodeName } from './certificates.ts';
 import { isConfManaged } from './conf.ts';
 import { diskLimitFits, fittedReserve } from './disk-limit.ts';
 import { isAdvancedEmptied } from './emptied.ts';
@@ -188,6 +188,7 @@ export const rabbitConfig = defineRole({
     oneTickTime,
     recoversFromStalls,
     keepsCertificate,
+    keepsNodeName,
     keepsClientAuthorities,
     diskLimitFits,
   ],

@@ -61,7 +61,10 @@ export function checkPair(pair: Pair, warn: Warn): Chain {
         : `the certificate in ${origin} has no chain, so clients that don't have its issuer reject it: put the issuer's certificate after it, as in fullchain.pem`,
     );
   if (!hasPurpose(own, 'serverAuth'))
-    warn(`the certificate in ${origin} lacks the extended key usage serverAuth, so most clients reject it`);
+    throw inputError(`the certificate in ${origin} lacks the extended key usage serverAuth`, {
+      why: 'every client that verifies it would reject it',
+      next: 'use a certificate that was issued for a server',
+    });
   return chain;
 }
 

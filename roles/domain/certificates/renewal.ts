@@ -67,7 +67,7 @@ export function safeRenewal(server: Server): Gate {
           isIncomplete &&
             `${files[0].origin} lacks the certificate of the issuer ${issuer.replaceAll('\n', ', ')}, and would replace a chain with an intermediate certificate. Clients that trust only the root could no longer connect: append the issuer's certificate, as in fullchain.pem. If all clients have it, set ${server.override}: true`,
           server.keepsNames(host, context) && droppedNamesReason(deployed, files[0]),
-          !isIncomplete && newRootReason(host, context, known, { ...files[0], text }, authorities),
+          !isIncomplete && newRootReason(host, known, { ...files[0], text }, authorities),
         ].filter((reason) => typeof reason === 'string');
       });
       return [...new Set((await Promise.all(reasons)).flat())];
@@ -76,12 +76,11 @@ export function safeRenewal(server: Server): Gate {
 }
 
 /**
- * Why clients that know the deployed certificates would not trust the new one. Unless the host rejects that, it only warns.
+ * Why clients that know the deployed certificates would not trust the new one.
  * @param deployed the chains that clients get now, as PEM
  */
 export function newRootReason(
   host: HostView,
-  { warn }: Pick<GateContext, 'warn'>,
   deployed: readonly string[],
   { origin, text }: Pem,
   authorities: () => readonly X509Certificate[],
@@ -96,15 +95,10 @@ export function newRootReason(
   if (known.some((chain) => hasSameRoot(chain, renewed)) || isTrusted(renewed, systemRoots()))
     return undefined;
   // A CA file that is replaced together with the certificate does not show that clients have had both roots.
-  const listed = authorities();
-  if (isTrusted(renewed, listed) && isTrusted(renewed, installed.slice(1))) return undefined;
+  if (isTrusted(renewed, authorities()) && isTrusted(renewed, installed.slice(1))) return undefined;
   const [before, after] = [rootName(installed), rootName(renewed)];
   const change = `${origin} has another root than the deployed certificate: ${after} ${before === after ? 'with the same name, but another key or certificate' : `instead of ${before}`}. Clients that trust only the old root can't connect with it`;
-  if (isTrusted(renewed, listed) && isTrusted(installed, listed)) {
-    warn?.(`${change}: give all clients both roots, as in rabbit_config_tls_ca`);
-    return undefined;
-  }
-  return `${change}: first give all clients both roots, and put both in rabbit_config_tls_ca. If they have the new root: -e ${NEW_ROOT}=allow`;
+  return `${change}: first give all clients both roots, and deploy both in rabbit_config_tls_ca with the old certificate. If they have the new root: -e ${NEW_ROOT}=allow`;
 }
 
 /** Why a certificate must not replace the deployed one, if it lacks some of its names. @param deployed as PEM */

@@ -110,7 +110,7 @@ describe('the check of certificates', () => {
       /^refused: .*TLS 1.3 does not support \(EC secp256k1\)/,
     ],
     'a key of P-384': [[issue('mq', { names, kind: 'P-384' })], /^$/],
-    'one for clients': [[issue('mq', { names, purpose: 'clientAuth' })], /^warning: .* serverAuth/],
+    'one for clients': [[issue('mq', { names, purpose: 'clientAuth' })], /^refused: .* serverAuth/],
   };
   for (const [name, [chain, expected, key = chain[0].key]] of Object.entries(cases))
     it(`judges ${name} alike for proxies and brokers`, () => {

@@ -120,11 +120,11 @@ describe('the root of a new certificate', () => {
     assert.equal(await outcome(old, renewed, { rabbit_tls_new_root: 'allow' }), '');
   });
 
-  it('is accepted if the CA file had it before, and with a warning if it gains it beside the old root', async () => {
+  it('is accepted if the CA file had it before, but not if it gains it in the same run', async () => {
     const ca = (...list: List) => ({ rabbit_config_tls_ca: fileWith(list) });
     assert.match(
       await outcome(old, renewed, ca(root, other)),
-      /^warning: .*give all clients both roots, as in/,
+      /^it has another root .*deploy both in rabbit_config_tls_ca with the old certificate/,
     );
     assert.equal(await outcome([...old, other], renewed, ca(root, other)), '');
     assert.equal(await outcome([...old, other], renewed, ca(other)), '');
