@@ -51,7 +51,7 @@ describe('the renewal of a certificate', () => {
       );
     });
 
-  const named = (...names: readonly string[]) => [issue('mq.lab', { names })] as const;
+  const named = (...names: readonly string[]) => [issue('mq.lab', { by: root, names })] as const;
   const deployed = named('mq.lab', '*.apps.lab', '192.0.2.200');
 
   it('is rejected if it drops a name, an address or a wildcard', async () => {
@@ -99,6 +99,10 @@ describe('the renewal of a certificate', () => {
     assert.equal(plain, '');
   });
 
+  it('needs no chain for a self-signed certificate', async () => {
+    assert.equal(await rejection([leaf(first), first], [leaf()], { rabbit_tls_new_root: 'allow' }), '');
+  });
+
   it('is accepted without a chain if the override is set', async () => {
     const vars = { haproxy_tls_allow_incomplete_chain: true };
     assert.equal(await rejection([leaf(first), first], [leaf(first)], vars), '');
@@ -108,7 +112,6 @@ describe('the renewal of a certificate', () => {
     ['a complete new chain', [leaf(first), first], [leaf(second), second]],
     ['a chain without its root', [leaf(first), first, root], [leaf(first), first]],
     ['the root as its issuer', [leaf(first), first], [leaf(root)]],
-    ['a self-signed certificate', [leaf(first), first], [leaf()]],
     ['no chain, as before', [leaf(first)], [leaf(first)]],
     ['no certificate before', [], [leaf(first)]],
   ] as const)

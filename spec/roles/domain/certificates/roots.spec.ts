@@ -112,10 +112,10 @@ describe('the root of a new certificate', () => {
     [leaf(other), other],
   ];
 
-  it('is only a warning by default, and nothing with the override', async () => {
+  it('is rejected by default, and accepted with the override', async () => {
     assert.match(
       await outcome(old, renewed, { rabbit_tls_new_root: undefined }),
-      /^warning: .*CN=other instead of CN=root/,
+      /^it has another root .*CN=other instead of CN=root/,
     );
     assert.equal(await outcome(old, renewed, { rabbit_tls_new_root: 'allow' }), '');
   });
