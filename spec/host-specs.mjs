@@ -64,6 +64,7 @@ export const HOST_SPECS = {
   'spec/hosts/rpm.spec.ts': {},
   'spec/hosts/first-boot.spec.ts': {},
   'spec/hosts/new-project.spec.ts': {},
+  'spec/hosts/defaults/upgrade.spec.ts': {},
   'spec/hosts/defaults/client-network.spec.ts': {},
   'spec/hosts/defaults/own-policies.spec.ts': {},
   'spec/hosts/fronts.spec.ts': {},

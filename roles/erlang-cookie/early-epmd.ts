@@ -6,7 +6,7 @@ import { tooOldForPrivatePorts } from '../domain/host-names/private-ports.ts';
 import { byHost } from '../domain/per-host.ts';
 import { BROKER_CONFIG, statusOf } from '../domain/role-parts.ts';
 import { configSettings } from '../domain/settings/rabbitmq/config.ts';
-import { hasPrivatePorts } from '../domain/settings/rabbitmq/listeners.ts';
+import { hasPrivateNodePorts } from '../domain/settings/rabbitmq/listeners.ts';
 import { isStartSkipped } from './deferred-start.ts';
 
 const askUnconfigured = defineFact({
@@ -26,7 +26,7 @@ export async function earlyEpmd(
 ): Promise<(host: HostView) => readonly Task[]> {
   const wanted = hosts.filter(
     (host) =>
-      hasPrivatePorts(host) &&
+      hasPrivateNodePorts(host) &&
       isStartSkipped(host) &&
       statusOf(host, BROKER_CONFIG) === 'selected' &&
       host.setting(configSettings, 'rabbit_config_keep').length === 0,

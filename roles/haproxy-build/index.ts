@@ -3,6 +3,7 @@ import { packagesAvailable } from '../domain/build/available.ts';
 import { keepingInstallation } from '../domain/build/kept.ts';
 import { ownClusterAddress } from '../domain/cluster-address/gate.ts';
 import { clusterAddresses } from '../domain/cluster-address/resolve.ts';
+import { proxyConsent } from '../domain/consent/gate.ts';
 import { switchedTo } from '../domain/haproxy/tasks/held.ts';
 import { versionedVars } from '../domain/haproxy/versions.ts';
 import { noSwitch } from '../domain/migration/progress/switch.ts';
@@ -43,6 +44,7 @@ export const haproxyBuild = defineRole({
     ownFiles,
     ownConfig,
     ownClusterAddress,
+    proxyConsent,
     keepsBrokers,
     freeAmqpPort,
     proxyPlatforms,

@@ -181,7 +181,7 @@ export function secondsOf(text: string): number {
 }
 
 function statsPage(use: Use, { name, vars }: Host): readonly Finding[] {
-  if (/^(127\.|::1$|localhost$)/.test(vars.haproxy_stats_bind)) return [];
+  if (/^(127\.|::1$|localhost$)/.test(vars.haproxy_stats_bind ?? '')) return [];
   if (!isGuessable(vars.haproxy_stats_password.reveal(), vars.haproxy_stats_user)) return [];
   return [
     {
@@ -189,7 +189,7 @@ function statsPage(use: Use, { name, vars }: Host): readonly Finding[] {
       severity: 'warning',
       rule: 'stats-password-weak',
       what: 'the stats page is reachable from other machines, and its password is easy to guess',
-      why: `it listens on ${vars.haproxy_stats_bind}:${vars.haproxy_stats_port} and shows the address and state of every broker`,
+      why: `it listens on port ${vars.haproxy_stats_port} and shows the address and state of every broker`,
       next: 'set a longer haproxy_stats_password, or haproxy_stats_bind: 127.0.0.1',
     },
   ];
@@ -202,8 +202,7 @@ function openPorts(use: Use, { name, vars }: Host): readonly Finding[] {
     ['haproxy_metrics_bind', vars.haproxy_metrics_port, 'the metrics need no password'],
   ] as const;
   return pages
-    .filter(([variable, port]) => port !== undefined && ['*', '0.0.0.0', '::'].includes(vars[variable]))
-    .filter(([variable]) => !(vars.haproxy_private_ports && vars[variable] === '*'))
+    .filter(([variable, port]) => port !== undefined && ['*', '0.0.0.0', '::'].includes(vars[variable] ?? ''))
     .map(([variable, port, why]) => ({
       // One place for all hosts with this value, so that they share one finding.
       ...use.at(use.hosts.find((host) => host.vars[variable] === vars[variable])?.name ?? name, variable),
@@ -212,6 +211,6 @@ function openPorts(use: Use, { name, vars }: Host): readonly Finding[] {
       rule: 'port-open',
       what: `port ${port} listens on all addresses`,
       why,
-      next: `set ${variable} to 127.0.0.1 or to an address in an internal network, or use haproxy_private_ports, unless a firewall protects the port`,
+      next: `remove ${variable}, unless a firewall protects the port`,
     }));
 }

@@ -11,14 +11,12 @@ export function monitorSections(vars: HaproxyVars): readonly string[] {
   return [stats(vars), health(vars), ...metrics(vars)];
 }
 
-/** Applies `haproxy_private_ports`. @param proxy has its cluster address as `address` */
+/** Gives the pages without a bind address the cluster address. @param proxy has its cluster address as `address` */
 export function withPrivatePorts(vars: HaproxyVars, proxy: { readonly address: string }): HaproxyVars {
-  if (!vars.haproxy_private_ports) return vars;
-  const bound = (given: string) => (given === '*' ? proxy.address : given);
   return {
     ...vars,
-    haproxy_stats_bind: bound(vars.haproxy_stats_bind),
-    haproxy_metrics_bind: bound(vars.haproxy_metrics_bind),
+    haproxy_stats_bind: vars.haproxy_stats_bind ?? proxy.address,
+    haproxy_metrics_bind: vars.haproxy_metrics_bind ?? proxy.address,
   };
 }
 
@@ -28,20 +26,21 @@ export async function warnOfOpenedPorts(context: StepContext<HaproxyVars>): Prom
   for (const { name, vars } of context.hosts) {
     const opened = (['stats', 'metrics'] as const).flatMap((page) => {
       const before = deployed.get(name)?.monitor[page] ?? [];
-      const bind = withPrivatePorts(vars, { address: name })[`haproxy_${page}_bind`];
-      const isOpened = before.length > 0 && !before.some(isAllAddresses) && isAllAddresses(bind);
+      const bind = vars[`haproxy_${page}_bind`];
+      const isOpened =
+        before.length > 0 && !before.some(isAllAddresses) && bind !== undefined && isAllAddresses(bind);
       return isOpened ? (vars[`haproxy_${page}_port`] ?? []) : [];
     });
-    const variables =
-      'the bind address, or haproxy_private_ports, or the rabbit_cluster_network that selects it';
-    if (opened.length > 0) context.warn(openingWarning(name, opened, variables));
+    if (opened.length > 0)
+      context.warn(openingWarning(name, opened, 'haproxy_stats_bind and haproxy_metrics_bind'));
   }
 }
 
 /** With `transparent`, HAProxy starts even if the private network is not up yet. */
 function binds(vars: HaproxyVars, name: `haproxy_${'stats' | 'metrics'}_bind`, port: number): string {
-  const line = `bind ${haproxyWord(vars[name], name)}:${port}`;
-  if (!vars.haproxy_private_ports || ['127.0.0.1', '0.0.0.0', '::'].includes(vars[name])) return line;
+  const address = vars[name] ?? '127.0.0.1';
+  const line = `bind ${haproxyWord(address, name)}:${port}`;
+  if (isAllAddresses(address) || ['127.0.0.1', 'localhost'].includes(address)) return line;
   return `${line} transparent\n    bind 127.0.0.1:${port}`;
 }
 

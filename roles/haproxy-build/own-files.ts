@@ -1,10 +1,11 @@
 import { onlyOwnConfig } from '../domain/build/other-config.ts';
-import { withClusterAddresses } from '../domain/cluster-address/resolve.ts';
+import { clusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { ADMIN_UNIT, CONFIG, PID_FILE, program, UNIT, USERS } from '../domain/haproxy/paths.ts';
 import { onlyOwnFiles } from '../domain/own-files.ts';
 import { type HaproxyVars, haproxySettings, managesHaproxy } from '../domain/settings/haproxy.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import { haproxyConfig } from './config.ts';
+import { withPrivatePorts } from './monitor.ts';
 import { haproxyUnit } from './unit.ts';
 
 /** Refuses to replace the HAProxy of others. */
@@ -21,11 +22,11 @@ export const ownFiles = onlyOwnFiles({
   async content(path, host, context) {
     const vars = varsOf<HaproxyVars>(host, haproxySettings);
     // All hosts of the group: which of them are members of the cluster does not matter for this decision.
-    if (path === CONFIG)
-      return haproxyConfig(
-        vars,
-        await withClusterAddresses(context, context.group(vars.haproxy_backend_group), 'ssh'),
-      );
+    if (path === CONFIG) {
+      const brokers = context.group(vars.haproxy_backend_group);
+      const addressed = await clusterAddresses(context, [host, ...brokers], 'ssh');
+      return haproxyConfig(withPrivatePorts(vars, addressed(host)), brokers.map(addressed));
+    }
     return path === UNIT || path === ADMIN_UNIT ? haproxyUnit(program(vars)) : undefined;
   },
 });

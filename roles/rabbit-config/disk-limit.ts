@@ -38,20 +38,32 @@ export async function fittedReserve({
   query,
   warn,
 }: StepContext<Vars>): Promise<(host: string, own: Vars) => Vars> {
+  const small = (await newReserves(hosts, query)).filter(({ free, needed }) => free < needed);
+  for (const { name, free, needed } of small)
+    warn(
+      `${name} gets no disk reserve, because that needs ${formatSize(needed, 1000)} of free space, and it has ${formatSize(free, 1000)}: enlarge the disk, or set a smaller rabbit_config_disk_reserve`,
+    );
+  return (host, own) =>
+    small.some(({ name }) => name === host) ? { ...own, rabbit_config_disk_reserve: 0 } : own;
+}
+
+/** The brokers that get the default reserve with this run. */
+export async function gainingReserve(
+  hosts: readonly HostView[],
+  query: StepContext<Vars>['query'],
+): Promise<readonly string[]> {
+  return (await newReserves(hosts, query)).flatMap(({ name, free, needed }) => (free < needed ? [] : name));
+}
+
+/** The brokers that lack the default reserve, with the bytes that they have and need. */
+async function newReserves(hosts: readonly HostView[], query: StepContext<Vars>['query']) {
   const asked = hosts.filter(hasDefaultReserve);
   const spaces = await query(asked, askSpace);
-  const small = new Set<string>();
-  for (const host of asked) {
+  return asked.flatMap((host) => {
     const [space, settings] = [spaces.get(host.name), new Map(Object.entries(settingsOf(host)))];
-    if (space === undefined || space.settings.get(RELATIVE) === settings.get(RELATIVE)) continue;
-    const needed = diskLimitOf({ ...space, settings }) + HEADROOM;
-    if (!(space.free < needed)) continue;
-    small.add(host.name);
-    warn(
-      `${host.name} gets no disk reserve, because that needs ${formatSize(needed, 1000)} of free space, and it has ${formatSize(space.free, 1000)}: enlarge the disk, or set a smaller rabbit_config_disk_reserve`,
-    );
-  }
-  return (host, own) => (small.has(host) ? { ...own, rabbit_config_disk_reserve: 0 } : own);
+    if (space === undefined || space.settings.get(RELATIVE) === settings.get(RELATIVE)) return [];
+    return { name: host.name, free: space.free, needed: diskLimitOf({ ...space, settings }) + HEADROOM };
+  });
 }
 
 function hasDefaultReserve(host: HostView): boolean {

@@ -7,6 +7,7 @@ import {
   type Task,
 } from '../../lib/index.ts';
 import { keepsClientAuthorities } from '../domain/certificates/removed-authorities.ts';
+import { brokerConsent } from '../domain/consent/gate.ts';
 import { brokerNeeds } from '../domain/firewall/broker.ts';
 import { askProtection } from '../domain/firewall/facts.ts';
 import { protectionTasks } from '../domain/firewall/step.ts';
@@ -49,6 +50,7 @@ import { askPartitionFiles, type PartitionFiles } from './partition-files.ts';
 import { decide, namesOf } from './partition-step.ts';
 import { partitionFiles, partitionsRunning } from './partition-tasks.ts';
 import { ADVANCED, CONF, ENV, FAILOVER, INTER_NODE } from './paths.ts';
+import { pausedQueues } from './paused-queues.ts';
 import { pinnedTypes } from './pinned-types.ts';
 import { warningOfPlainProxies } from './plain-proxies.ts';
 import { possibleConfig, refuseConfig, versionsOf } from './possible.ts';
@@ -191,6 +193,7 @@ export const rabbitConfig = defineRole({
     keepsNodeName,
     keepsClientAuthorities,
     diskLimitFits,
+    brokerConsent(pausedQueues),
   ],
   steps: [
     // Before the files are written: a broker that starts later reads them anyway and needs no restart.

@@ -1,6 +1,6 @@
 import type { Gate, StepContext } from '../../lib/index.ts';
 import { failedError } from '../domain/errors.ts';
-import { tooOldForPrivatePorts } from '../domain/host-names/private-ports.ts';
+import { OPEN_NODE_PORTS, tooOldForPrivatePorts } from '../domain/host-names/private-ports.ts';
 import { byHost, withHosts } from '../domain/per-host.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { can } from '../domain/rabbitmq/capabilities.ts';
@@ -8,7 +8,7 @@ import type { Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { askInstalled } from '../domain/rabbitmq/install/installed.ts';
 import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
-import { hasPrivatePorts } from '../domain/settings/rabbitmq/listeners.ts';
+import { hasPrivateNodePorts } from '../domain/settings/rabbitmq/listeners.ts';
 import { plainVersion } from '../domain/versions.ts';
 import { hostsWithConf } from './conf.ts';
 import { readEnv, refuseMixture } from './inter-node.ts';
@@ -23,10 +23,10 @@ export const possibleConfig: Gate = {
     const [nodes, tls, tooOld] = await Promise.all([
       brokersOf(context),
       context.query(managed, readEnv),
-      byHost(managed.filter(hasPrivatePorts), (host) => tooOldForPrivatePorts(context, host)),
+      byHost(managed.filter(hasPrivateNodePorts), (host) => tooOldForPrivatePorts(context, host)),
     ]);
     refuseConfig(managed, nodes, tls);
-    return withHosts(tooOld).map((why) => `${why}: set rabbit_config_private_ports: false`);
+    return withHosts(tooOld).map((why) => `${why}: upgrade RabbitMQ, or ${OPEN_NODE_PORTS}`);
   },
 };
 

@@ -3,62 +3,68 @@ import { clusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { epmdSocket, isElsewhere } from '../domain/host-names/epmd.ts';
 import { movesOf } from '../domain/host-names/moves.ts';
 import { resolveHostNames } from '../domain/host-names/names.ts';
+import { tooOldForPrivatePorts } from '../domain/host-names/private-ports.ts';
 import { isAllAddresses, openingWarning } from '../domain/opened-ports.ts';
-import { askPrivatePorts, type PrivatePorts } from '../domain/rabbitmq/facts/private-ports.ts';
+import { byHost } from '../domain/per-host.ts';
+import {
+  askPrivatePorts,
+  DISTRIBUTION_KEY,
+  type PrivatePorts,
+} from '../domain/rabbitmq/facts/private-ports.ts';
 import { brokerStopped } from '../domain/rabbitmq/tasks/broker-stopped.ts';
 import type { Vars } from '../domain/settings/rabbitmq/config.ts';
-import { hasPrivatePorts, privateKeys } from '../domain/settings/rabbitmq/listeners.ts';
-import { CONF, ENV } from './paths.ts';
+import { hasPrivateNodePorts, hasPrivatePorts, privateKeys } from '../domain/settings/rabbitmq/listeners.ts';
+import { ENV } from './paths.ts';
 
-const PRIVATE_PORTS = 'rabbit_config_private_ports, or the rabbit_cluster_network that selects it';
-
-/** For `rabbit_config_private_ports`: each host's variables with the bind addresses, and the tasks that precede rabbitmq.conf. */
+/** Each host's variables with the bind addresses of its private ports, and the tasks that precede rabbitmq.conf. */
 export async function privatePorts(context: StepContext<Vars>) {
   const hosts = context.hosts.filter(hasPrivatePorts);
-  const [addressed, found, moves, names] = await Promise.all([
+  const [addressed, found, moves, names, tooOld] = await Promise.all([
     clusterAddresses(context, hosts),
     context.query(context.hosts, askPrivatePorts),
     movesOf(context, context.hosts),
     hosts.length > 0 && resolveHostNames(context),
+    byHost(
+      hosts.filter((host) => !hasPrivateNodePorts(host)),
+      (host) => tooOldForPrivatePorts(context, host),
+    ),
   ]);
   return (host: RoleHost<Vars>) => {
     const { vars, name } = host;
-    const [ports, move] = [found.get(name), moves.get(name)];
-    // It can't be drained. The role rabbit-join starts it with its new address.
-    const stop = move?.isUnreachable
-      ? [brokerStopped({ node: `the broker on ${move.from}` }, { timeLimit: 900 })]
-      : [];
-    const isChanging = ports !== undefined && !vars.rabbit_config_keep.includes(CONF);
-    const opened = isChanging ? openedPorts(host, ports) : [];
-    if (opened.length > 0)
-      context.warn(
-        openingWarning(name, opened, hasPrivatePorts(host) ? 'rabbit_config_settings' : PRIVATE_PORTS),
-      );
-    if (!names || !hasPrivatePorts(host)) return { vars, tasks: isChanging ? [...stop, ...epmdTasks()] : [] };
-    const { address } = addressed(host);
+    if (!names || !hasPrivatePorts(host)) return { vars, tasks: [] };
+    const [ports, move, { address }] = [found.get(name), moves.get(name), addressed(host)];
+    const opened = ports ? openedPorts(host, ports) : [];
+    if (opened.length > 0) context.warn(openingWarning(name, opened, 'rabbit_config_settings'));
+    const added = Object.fromEntries(privateKeys(host).map((key) => [key, address]));
+    const settings = { ...added, ...vars.rabbit_config_settings };
+    if (tooOld.has(name)) delete settings[DISTRIBUTION_KEY];
+    const own = { ...vars, rabbit_config_settings: settings };
+    if (!hasPrivateNodePorts(host))
+      return { vars: own, tasks: [...names(host), ...(ports ? epmdTasks() : [])] };
+
     if (ports?.recorded === address && !ports.hasEpmdUnit && isElsewhere(ports, address))
       context.warn(
         `${name}: epmd listens on ${ports.epmd.join(', ')} instead of ${address}: stop the broker and epmd, then start the broker`,
       );
+    // It can't be drained. The role rabbit-join starts it with its new address.
+    const stop = move?.isUnreachable
+      ? [brokerStopped({ node: `the broker on ${move.from}` }, { timeLimit: 900 })]
+      : [];
     const [env, socket] = epmdTasks(address, move?.isUnreachable === false ? move.from : address);
     // In check mode, the role erlang-cookie has only predicted its change of the socket.
     const isPending = context.pending(name).some(({ type }) => type === socket.type);
-    const added = Object.fromEntries(privateKeys(host).map((key) => [key, address]));
-    return {
-      vars: { ...vars, rabbit_config_settings: { ...added, ...vars.rabbit_config_settings } },
-      tasks: [...stop, ...names(host), env, ...(isPending ? [] : [socket])],
-    };
+    return { vars: own, tasks: [...stop, ...names(host), env, ...(isPending ? [] : [socket])] };
   };
 }
 
 /** The private ports that the host's variables bind to all addresses. */
 function openedPorts(host: RoleHost<Vars>, { recorded, restricted }: PrivatePorts): readonly string[] {
-  const isPrivate = hasPrivatePorts(host);
   const opened = privateKeys(host).filter((key) => {
     const given = host.vars.rabbit_config_settings[key];
-    return given === undefined ? !isPrivate : isAllAddresses(String(given));
+    return given !== undefined && isAllAddresses(given);
   });
-  return [...(recorded && !isPrivate ? ['4369'] : []), ...opened.flatMap((key) => restricted[key] ?? [])];
+  const epmd = recorded && !hasPrivateNodePorts(host) ? ['4369'] : [];
+  return [...epmd, ...opened.flatMap((key) => restricted[key] ?? [])];
 }
 
 /**

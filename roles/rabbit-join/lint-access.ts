@@ -30,7 +30,7 @@ export function lintAccess(use: LintUse<Vars>, host: RoleHost<Vars>): readonly F
       rule: 'port-open',
       what: `port ${number} listens on all addresses`,
       why,
-      next: `set ${setting} in rabbit_config_settings to an address in an internal network, or use rabbit_config_private_ports, unless a firewall protects the port`,
+      next: `set ${setting} to an address in an internal network, or leave it to ts-play, unless a firewall protects the port`,
     });
   };
   open(

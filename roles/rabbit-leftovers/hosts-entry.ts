@@ -1,6 +1,5 @@
 import { defineFact, type HostView, line, sh, type Task } from '../../lib/index.ts';
 import { askHostsFile } from '../domain/host-names/hosts-file.ts';
-import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import type { Context } from './scope.ts';
 
 /** The rows of /etc/hosts with a name, each an address and its names; and the addresses that DNS has for it. */
@@ -29,8 +28,7 @@ export async function withoutEntry(
   if (ours === undefined) return [];
   const others = found.rows.filter((row) => row !== ours).map(([address]) => address);
   if ((others.length > 0 ? others : found.dns).includes(ours[0])) {
-    const hosts = host.setting(joinSettings, 'rabbit_hosts_template') ? [host] : [];
-    const template = (await query(hosts, askHostsFile)).get(host.name)?.template;
+    const template = (await query([host], askHostsFile)).get(host.name)?.template;
     const paths = ['/etc/hosts', ...(template?.rows.length ? [template.path] : [])];
     return paths.map((path) => line({ path, line: ours.join(' '), state: 'absent' }));
   }

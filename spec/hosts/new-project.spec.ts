@@ -106,7 +106,9 @@ mv /root/saved ${dropIn}; rm ${open}`,
 
   it('opens and closes the administrative ports of a running broker', async () => {
     assert.equal(await publicPorts(), '');
-    succeeded(await run('site.ts', { rabbit_config_private_ports: false }));
+    const keys = ['distribution.listener.interface', 'management.tcp.ip', 'prometheus.tcp.ip'];
+    const open = Object.fromEntries(keys.map((key) => [key, '0.0.0.0']));
+    succeeded(await run('site.ts', { rabbit_config_settings: open }));
     assert.equal(await publicPorts(), '4369 15672 15692 25672');
     await on(HOST, `printf '127.0.0.1 localhost\\n127.0.1.1 ${HOST}\\n' >/etc/hosts`);
     succeeded(await run('site.ts', {}, '--role', 'rabbit-config'));

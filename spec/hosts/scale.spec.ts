@@ -163,12 +163,7 @@ describe('a project of ts-play init on awkward hosts: site.ts, scale-out.ts and 
       on(host, `cp /etc/hosts /root/hosts; sed '${edit}' /root/hosts >/etc/hosts`);
     await wrong(SPARE, 's/^192.0.2.13 /192.0.2.12 /');
     await wrong('hadoop002', '/hadoop004/d');
-    const refused = await scale('out', SPARE, [
-      '-e',
-      'rabbit_hosts_entries=false',
-      '-e',
-      'rabbit_config_private_ports=false',
-    ]).finally(() =>
+    const refused = await scale('out', SPARE, ['-e', 'rabbit_hosts_entries=false']).finally(() =>
       Promise.all([SPARE, 'hadoop002'].map((host) => on(host, 'cat /root/hosts >/etc/hosts'))),
     );
     assertRejected(refused);

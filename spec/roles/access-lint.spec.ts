@@ -42,7 +42,13 @@ describe('the linter’s check of access', () => {
 
   it('finds ports on all addresses that clients do not need', async () => {
     assert.deepEqual(
-      await lint({ rabbit_config_settings: {}, haproxy_stats_bind: '*', rabbit_config_private_ports: false }),
+      await lint({
+        rabbit_config_settings: {
+          'management.tcp.ip': '0.0.0.0',
+          'distribution.listener.interface': '0.0.0.0',
+        },
+        haproxy_stats_bind: '*',
+      }),
       [15672, 25672, 8100].map((port) => `port ${port} listens on all addresses`),
     );
   });

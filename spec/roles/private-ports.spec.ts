@@ -12,11 +12,8 @@ import { haproxyLines } from '../../roles/rabbit-adopt/proxies/haproxy.ts';
 import { privatePorts } from '../../roles/rabbit-config/private-ports.ts';
 import { argumentsOf, type Facts, first, hostsWith, reply, scene, taskNamed } from './scene.ts';
 
-const PRIVATE = {
-  rabbit_config_private_ports: true,
-  rabbit_hosts_entries: true,
-  rabbit_cluster_address: '10.0.0.1',
-};
+const PRIVATE = { rabbit_cluster_address: '10.0.0.1' };
+const OPEN = { rabbit_config_settings: { 'distribution.listener.interface': '0.0.0.0' } };
 /** The sockets of a host whose broker has bound its ports to this address. Later lines take precedence. */
 const sockets = (address: string, ...more: readonly string[]) => ({
   'private ports': [
@@ -46,14 +43,42 @@ describe('private ports', () => {
     });
   });
 
-  it('are removed from epmd with their variable, unless the configuration is kept', async () => {
-    const off = { rabbit_config_private_ports: false };
-    assert.equal((await planOf(off, BOUND)).tasks.length, 2);
-    assert.deepEqual((await planOf(off)).tasks, []);
+  it('are removed from epmd with those of Erlang distribution, unless the configuration is kept', async () => {
+    const ofEpmd = async (vars: object, facts?: Facts) =>
+      (await planOf(vars, facts)).tasks.filter(({ title }) => /epmd/i.test(title));
     assert.deepEqual(
-      (await planOf({ ...off, rabbit_config_keep: ['/etc/rabbitmq/rabbitmq.conf'] }, BOUND)).tasks,
+      (await ofEpmd(OPEN, BOUND)).map(argumentsOf).map(({ state, address }) => state ?? address),
+      ['absent', undefined],
+    );
+    assert.deepEqual(await ofEpmd(OPEN), []);
+    assert.deepEqual(
+      (await planOf({ rabbit_config_keep: ['/etc/rabbitmq/rabbitmq.conf'] }, BOUND)).tasks,
       [],
     );
+  });
+
+  it('leave out the key that an old RabbitMQ does not accept, if the inventory opens its port', async () => {
+    const plan = { 'installation of rabbitmq-server': 'Inst rabbitmq-server (3.8.9-3 Debian [all])' };
+    const keysOf = async (facts?: Facts) =>
+      Object.keys((await planOf(OPEN, facts)).vars.rabbit_config_settings);
+    assert.deepEqual(await keysOf(plan), ['management.tcp.ip', 'prometheus.tcp.ip']);
+    assert.ok((await keysOf()).includes('distribution.listener.interface'));
+  });
+
+  it('need a name that resolves to the cluster address, if ts-play writes no entries', async () => {
+    const reasonsFor = (resolved: string, vars = {}) =>
+      reachesPrivatePorts.check(
+        broker({ rabbit_hosts_entries: false, ...vars }, { 'addresses of the other hosts': `a ${resolved}` })
+          .gate,
+      );
+    for (const wrong of ['127.0.1.1', '192.0.2.11']) {
+      assert.match(
+        (await reasonsFor(wrong)).join(),
+        /^a does not resolve to its cluster address 10.0.0.1 on a/,
+      );
+      assert.deepEqual(await reasonsFor(wrong, OPEN), []);
+    }
+    assert.deepEqual(await reasonsFor('10.0.0.1'), []);
   });
 
   it('are reachable if the name also has the loopback address of an installer', () => {
@@ -71,15 +96,10 @@ describe('private ports', () => {
       (await privatePorts(context))(first(context.hosts));
       return warnings.join();
     };
-    const off = { rabbit_config_private_ports: false };
-    assert.match(await warned(off), /of a to all addresses \(4369, 25672, 15672\).*rabbit_cluster_network/);
-    assert.match(
-      await warned({ ...off, rabbit_config_settings: { 'management.tcp.ip': '10.0.0.1' } }),
-      /\(4369, 25672\)/,
-    );
+    assert.match(await warned(OPEN), /of a to all addresses \(4369, 25672\).*rabbit_config_settings/);
     assert.match(await warned({ rabbit_config_settings: { 'management.tcp.ip': '0.0.0.0' } }), /\(15672\)/);
     assert.equal(await warned({}), '');
-    assert.equal(await warned({ ...off, rabbit_config_keep: ['/etc/rabbitmq/rabbitmq.conf'] }), '');
+    assert.equal(await warned({ rabbit_config_keep: ['/etc/rabbitmq/rabbitmq.conf'] }), '');
   });
 
   it('of HAProxy cause the same warning', async () => {
@@ -92,10 +112,14 @@ describe('private ports', () => {
       await warnOfOpenedPorts(context);
       return warnings.join();
     };
-    assert.match(await warned('10.0.0.1', {}), /of a to all addresses \(8100\)/);
-    assert.equal(await warned('10.0.0.1', { haproxy_private_ports: true }), '');
+    assert.match(await warned('10.0.0.1', { haproxy_stats_bind: '*' }), /of a to all addresses \(8100\)/);
+    assert.equal(await warned('10.0.0.1', {}), '');
     assert.equal(await warned('*', {}), '');
-    assert.equal(await warned('*', { haproxy_metrics_port: 8405 }), '', 'a new port was not private');
+    assert.equal(
+      await warned('*', { haproxy_metrics_port: 8405, haproxy_metrics_bind: '*' }),
+      '',
+      'a new port was not private',
+    );
   });
 
   it('of epmd are predicted once in check mode', async () => {
@@ -108,7 +132,8 @@ describe('private ports', () => {
     );
   });
 
-  const reasons = async (facts: Facts) => (await reachesPrivatePorts.check(broker({}, facts).gate)).join();
+  const reasons = async (facts: Facts, vars = {}) =>
+    (await reachesPrivatePorts.check(broker(vars, facts).gate)).join();
 
   it('of epmd are judged by its sockets', async () => {
     const task = taskNamed((await planOf({})).tasks, 'address of epmd');
@@ -152,7 +177,7 @@ describe('private ports', () => {
   it("change the address in cloud-init's template with the restart", async () => {
     const path = '/etc/cloud/templates/hosts.debian.tmpl';
     const { context } = broker(
-      { rabbit_hosts_template: true },
+      {},
       {
         ...sockets('10.0.0.9', ...CONFIGURED),
         'entries of /etc/hosts': `# manage_etc_hosts\n# edit ${path}\n${path}:10.0.0.9 a`,
@@ -176,12 +201,18 @@ describe('private ports', () => {
     const template = (address: string) => ({
       'entries of /etc/hosts': `# manage_etc_hosts\n# edit ${path}\n${path}:${address} {{fqdn}} {{hostname}}`,
     });
-    assert.match(await reasons(template('127.0.1.1')), /"10\.0\.0\.1 .*" the first entry/);
-    assert.equal(await reasons(template('10.0.0.1')), '');
+    const byDns = (address: string) =>
+      reasons(
+        { ...template(address), 'addresses of the other hosts': 'a 10.0.0.1' },
+        { rabbit_hosts_entries: false },
+      );
+    assert.match(await byDns('127.0.1.1'), /"10\.0\.0\.1 .*" the first entry/);
+    assert.equal(await byDns('10.0.0.1'), '');
+    assert.equal(await reasons(template('127.0.1.1')), '', 'the template gets the entries');
   });
 
   it("bind HAProxy's pages in a form that adopt.ts reads", () => {
-    const given = { haproxy_private_ports: true, haproxy_metrics_port: 8405, haproxy_stats_password: 'x' };
+    const given = { haproxy_metrics_port: 8405, haproxy_stats_password: 'x' };
     const hosts = hostsWith<HaproxyVars>(haproxySettings, [given]);
     const config = haproxyConfig(withPrivatePorts(first(hosts).vars, { address: '10.0.0.1' }), hosts);
     assert.deepEqual(config.match(/\S+:(8100|8405)/g), [
@@ -191,6 +222,6 @@ describe('private ports', () => {
       '127.0.0.1:8405',
     ]);
     const adopted = Object.fromEntries(haproxyLines(config, 'file').map(({ name, value }) => [name, value]));
-    assert.deepEqual([adopted['haproxy_private_ports'], adopted['haproxy_stats_bind']], [true, '10.0.0.1']);
+    assert.equal(adopted['haproxy_stats_bind'], '10.0.0.1');
   });
 });

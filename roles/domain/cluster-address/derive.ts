@@ -48,8 +48,10 @@ export function declared(host: HostView, survey: Survey): Found | undefined {
 
 /** The address of the last run, if the host still has it. */
 export function recorded(host: HostView, survey: Survey): Found | undefined {
-  const held = entriesOf(host, survey).filter(({ address }) => among(host, survey, [address]));
-  return agreed(held);
+  const heldIn = (records: Survey['records']) =>
+    agreed(entriesOf(host, { ...survey, records }).filter(({ address }) => among(host, survey, [address])));
+  // Another broker may have missed a run.
+  return heldIn(new Map([[host.name, survey.records.get(host.name) ?? []]])) ?? heldIn(survey.records);
 }
 
 /** Applies all rules. Returns a function that gives the address of a host without `rabbit_cluster_address`. */
@@ -74,6 +76,13 @@ export function derive(survey: ClusterSurvey): (host: HostView) => Found | undef
   // The prefix 32 says nothing about the subnet.
   const ofVips = cluster.flatMap((host) => firstVip(host).replace(/\/32$/, '') || []);
 
+  /** If the other brokers use their SSH addresses, a new SSH address says where a host has moved. */
+  function movedWithSsh(host: HostView): Found | undefined {
+    const others = brokers.filter(({ name }) => name !== host.name && seen.has(name));
+    const usesSsh = others.length > 0 && others.every((each) => established(each)?.address === each.address);
+    return usesSsh ? among(host, survey, [host.address]) : undefined;
+  }
+
   function ofAnswering(host: HostView): Found | undefined {
     const [known, network] = [established(host), networkOf(host)];
     if (known) return known;
@@ -86,7 +95,7 @@ export function derive(survey: ClusterSurvey): (host: HostView) => Found | undef
     }
     // A broker without a record is a new machine. Any other host must not fall back to another network, which may be public.
     const isNew = brokers.some(({ name }) => name === host.name) && !survey.records.get(host.name)?.length;
-    if (last && !isNew) return inNetworks(host, [last.network]) ?? last;
+    if (last && !isNew) return inNetworks(host, [last.network]) ?? movedWithSsh(host) ?? last;
     const isDisputed = all.some(({ address }) => reached.get(host.name)?.includes(address));
     if (isDisputed) return undefined;
     return (
@@ -112,12 +121,11 @@ export function derive(survey: ClusterSurvey): (host: HostView) => Found | undef
   return (host) => (seen.has(host.name) ? ofAnswering(host) : ofSilent(host));
 }
 
-/** The recorded entries of a host, in its declared network. Its own record counts first: another broker may have missed a run. */
+/** The recorded entries of a host, in its declared network. */
 function entriesOf(host: HostView, { records }: Survey): readonly Entry[] {
   const isAbout = (entry: Entry) =>
     entry.host === host.name && entry.network === (networkOf(host) ?? entry.network);
-  const own = records.get(host.name)?.filter(isAbout) ?? [];
-  return own.length > 0 ? own : [...records.values()].flat().filter(isAbout);
+  return [...records.values()].flat().filter(isAbout);
 }
 
 function agreed(entries: readonly Entry[]): Entry | undefined {

@@ -7,8 +7,8 @@ import { forAdmins, forClients, type NeedsOf, othersOf } from './needs.ts';
 
 export const haproxyNeeds: NeedsOf = (host, { playHosts, group }) => {
   const vars = varsOf<HaproxyVars>(host, haproxySettings);
-  const ports = (bind: string, ...all: readonly (number | undefined)[]) =>
-    isLocal(bind) ? [] : all.flatMap((port) => port ?? []);
+  const ports = (bind: string | undefined, ...all: readonly (number | undefined)[]) =>
+    isLocal(bind ?? '') ? [] : all.flatMap((port) => port ?? []);
   const fronts = isLocal(vars.haproxy_front_bind) ? [] : frontsIn(vars);
   const front = fronts.flatMap(({ protocol, port }) => (protocol === 'management' ? [] : port));
   const management = fronts.flatMap(({ protocol, port }) => (protocol === 'management' ? port : []));

@@ -40,7 +40,7 @@ export function isElsewhere({ epmd }: PrivatePorts, address: string): boolean {
 
 /** With FreeBind, the socket opens before the network is up. */
 function dropIn(address: string | undefined): string {
-  const head = '# Written by ts-play (rabbit_config_private_ports).\n[Socket]\n';
+  const head = '# Written by ts-play.\n[Socket]\n';
   return address
     ? `${head}ListenStream=\nListenStream=${address}:4369\nListenStream=127.0.0.1:4369\nFreeBind=true\n`
     : head;

@@ -28,7 +28,7 @@ if [ -d ${TEMPLATES} ]; then echo; grep -sH '^[0-9a-fA-F]' ${TEMPLATES}/hosts.*t
 });
 
 export function writesTemplate({ setting }: HostView): boolean {
-  return setting(joinSettings, 'rabbit_hosts_template') && setting(joinSettings, 'rabbit_hosts_entries');
+  return setting(joinSettings, 'rabbit_hosts_entries');
 }
 
 /** The template of cloud-init that gets the brokers' entries. One without rows does not exist, or the header does not name it. */

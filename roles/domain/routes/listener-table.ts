@@ -38,10 +38,10 @@ export function proxyListeners(host: string, vars: HaproxyVars): readonly Listen
     ...frontsIn(vars).flatMap(({ variable: owner, port }) =>
       addresses.map((address) => ({ owner, address, port })),
     ),
-    { owner: 'haproxy_stats_port', address: vars.haproxy_stats_bind, port: vars.haproxy_stats_port },
+    { owner: 'haproxy_stats_port', address: vars.haproxy_stats_bind ?? '*', port: vars.haproxy_stats_port },
     { owner: 'haproxy_health_port', address: '127.0.0.1', port: vars.haproxy_health_port },
     ...(metrics
-      ? [{ owner: 'haproxy_metrics_port', address: vars.haproxy_metrics_bind, port: metrics }]
+      ? [{ owner: 'haproxy_metrics_port', address: vars.haproxy_metrics_bind ?? '*', port: metrics }]
       : []),
     ...bindsIn(vars.haproxy_extra_config?.split('\n') ?? []).flatMap(({ address, port }) =>
       port ? { owner: 'haproxy_extra_config', address, port } : [],

@@ -6,7 +6,6 @@ import { FAST, hasFastFailover } from './failover.ts';
 import { isGiven } from './given.ts';
 import { MAX_MEMBER_CHECKS } from './haproxy/backend.ts';
 import { haproxySchema, haproxyVars } from './haproxy/schema.ts';
-import { hasClusterNetwork } from './network-defaults.ts';
 
 export { haproxyVars };
 
@@ -19,7 +18,6 @@ export const haproxySettings = {
     haproxy_check_timeout: (host) => (hasFastFailover(host) ? FAST.haproxy.haproxy_check_timeout : undefined),
     haproxy_timeout_connect: (host) =>
       hasFastFailover(host) ? FAST.haproxy.haproxy_timeout_connect : undefined,
-    haproxy_private_ports: hasClusterNetwork,
     haproxy_install: (host) => givenBuildVariable(host, haproxySchema) && 'source',
     // An archive without a version is that of the first default.
     haproxy_version: (host) =>

@@ -3,7 +3,6 @@ import { givenBuildVariable } from './build.ts';
 import { derivedDefaults } from './derived.ts';
 import { isGiven } from './given.ts';
 import { keepalivedSchema, keepalivedVars } from './keepalived-schema.ts';
-import { hasClusterNetwork } from './network-defaults.ts';
 
 export { keepalivedVars };
 
@@ -15,8 +14,7 @@ export const keepalivedSettings = {
     keepalived_unicast: (host, { proxies }) =>
       [host, ...proxies].every(
         (each) =>
-          hasClusterNetwork(each) &&
-          (!isGiven(each, 'keepalived_unicast') || each.setting(keepalivedSchema, 'keepalived_unicast')),
+          !isGiven(each, 'keepalived_unicast') || each.setting(keepalivedSchema, 'keepalived_unicast'),
       ),
     keepalived_install: (host) => givenBuildVariable(host, keepalivedSchema) && 'source',
     // An archive without a version is that of the first default.

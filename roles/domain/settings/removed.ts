@@ -10,6 +10,11 @@ export const REMOVED_VARIABLES: Readonly<Record<string, string>> = {
     'remove it: connections that no longer work are always ended. rabbit_watchdog: false turns that off on the brokers',
   rabbit_watchdog_peers:
     'remove it: the watchdog closes the connections of silent proxies. Direct clients need a heartbeat',
+  rabbit_config_private_ports:
+    'remove it: the administrative ports listen on the cluster address. To open one, set management.tcp.ip, prometheus.tcp.ip or distribution.listener.interface to 0.0.0.0 in rabbit_config_settings',
+  haproxy_private_ports:
+    'remove it: the stats page and the metrics listen on the cluster address. To open them, set haproxy_stats_bind or haproxy_metrics_bind to 0.0.0.0',
+  rabbit_hosts_template: "remove it: cloud-init's template always gets the entries of /etc/hosts",
   rabbit_defer_start: 'remove it: a new broker always starts with its configuration',
   erlang_cookie_weak:
     'remove it: a weak cookie is replaced without a restart. To keep a cookie, set erlang_cookie',

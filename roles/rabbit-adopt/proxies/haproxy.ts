@@ -68,7 +68,6 @@ export function haproxyLines(
     ...(addresses.length === 1
       ? { haproxy_front_bind: addresses[0] }
       : { haproxy_front_addresses: addresses }),
-    haproxy_private_ports: / transparent\n +bind 127\.0\.0\.1:\d+$/m.test(main),
     haproxy_tls_only: hasTls && !/^bind \S+$/m.test(listen),
     haproxy_proxy_protocol: / send-proxy-v2/.test(listen),
     haproxy_service_maxconn: new RegExp(`^listen ${BACKEND}-[^]*?maxconn (\\d+)`, 'm').exec(main)?.[1],

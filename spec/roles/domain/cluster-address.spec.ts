@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { parseInventory } from '../../../lib/inventory/load.ts';
 import { ownClusterAddress } from '../../../roles/domain/cluster-address/gate.ts';
 import { withClusterAddresses } from '../../../roles/domain/cluster-address/resolve.ts';
 import { keepalivedNeeds } from '../../../roles/domain/firewall/proxies.ts';
@@ -7,8 +6,6 @@ import { protectionTasks } from '../../../roles/domain/firewall/step.ts';
 import { askPeers } from '../../../roles/domain/rabbitmq/facts/peers.ts';
 import { peerFaults } from '../../../roles/domain/rabbitmq/rules/peers.ts';
 import { routesOf } from '../../../roles/domain/routes/links.ts';
-import { keepalivedSettings } from '../../../roles/domain/settings/keepalived.ts';
-import { joinSettings } from '../../../roles/domain/settings/rabbitmq/join.ts';
 import { keepalivedConfig } from '../../../roles/keepalived-build/config.ts';
 import { warnOfMisplacedVip } from '../../../roles/keepalived-build/misplaced-vip.ts';
 import { askSites } from '../../../roles/keepalived-build/site.ts';
@@ -16,7 +13,6 @@ import { clusterTemplate } from '../../../roles/program/cluster-template.ts';
 import { recordAddresses } from '../../../roles/rabbit-join/steps.ts';
 import { keepalivedHosts } from '../proxy-scene.ts';
 import { assertMatches, type Facts, first, reply, scene, titlesOf, UNREACHABLE } from '../scene.ts';
-import { known } from './rabbitmq/nodes.ts';
 
 const NETWORK = { rabbit_cluster_network: '10.0.0.0/24' };
 const RECORD = 'recorded cluster addresses';
@@ -103,7 +99,12 @@ describe('the cluster address of a host', () => {
   it('is rejected if it is ambiguous, foreign or the virtual IP', async () => {
     assertMatches(await ownClusterAddress.check(cluster(NETWORK, TWO).gate), /^b has several addresses/);
     for (const rabbit_cluster_address of ['10.0.0.1', '10.0.0.200']) {
-      const { gate } = cluster({}, ['eth1 10.0.0.200/24'], {}, { rabbit_cluster_address });
+      const { gate } = cluster(
+        { rabbit_cluster_address: '192.0.2.11' },
+        ['eth1 10.0.0.200/24'],
+        {},
+        { rabbit_cluster_address },
+      );
       assertMatches(await ownClusterAddress.check(gate), /^b has .* rabbit_cluster_address cannot be/);
     }
   });
@@ -144,7 +145,7 @@ describe('the cluster address of a host', () => {
   });
 
   it('causes a warning if it takes the virtual IP out of its subnet', async () => {
-    const { context, warnings } = cluster(NETWORK, undefined, {}, { rabbit_cluster_address: '192.0.2.12' });
+    const { context, warnings } = cluster(NETWORK, undefined, {}, { keepalived_interface: 'eth0' });
     await warnOfMisplacedVip(context);
     assertMatches(warnings, /^b puts the virtual IP .* on eth0, .* is on eth1/);
   });
@@ -210,26 +211,6 @@ describe('the cluster address of a host', () => {
     const rejected = vips.filter((vip) => clusterTemplate.mistakeIn('vip', { vip }));
     assert.deepEqual(rejected, vips.slice(0, 2));
   });
-
-  for (const [vip, network] of [
-    ['172.16.200.9/20', '172.16.192.0/20'],
-    ['10.0.0.200', '10.0.0.200'],
-    ['10.0.0.200/32', undefined],
-    [undefined, undefined],
-  ])
-    it(`is in the network ${network} after init with the virtual IP ${vip}`, () => {
-      const { inventory } = clusterTemplate.contentOf({ brokers: 'a', ...(vip && { proxies: 'a', vip }) });
-      const vars = parseInventory(inventory, 'inventory.yml').hosts.get('a')?.vars;
-      const host = known('a', 'a', vars);
-      assert.deepEqual(
-        [
-          vars?.['rabbit_cluster_network'],
-          host.setting(joinSettings, 'rabbit_hosts_entries'),
-          host.setting(keepalivedSettings, 'keepalived_unicast'),
-        ],
-        [network, network !== undefined, network !== undefined],
-      );
-    });
 });
 
 describe('an inventory without cluster addresses', () => {

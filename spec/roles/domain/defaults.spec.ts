@@ -31,13 +31,11 @@ const NEEDED = {
 const NETWORK = { rabbit_cluster_network: '192.0.2.0/24' };
 const DEFAULTS = {
   rabbit_hosts_entries: true,
-  rabbit_config_private_ports: true,
   rabbit_failover: 'fast',
   rabbit_automatic_updates: 'exclude',
   rabbit_plugins: ['rabbitmq_management', 'rabbitmq_prometheus'],
   rabbit_config_disk_reserve: 0.6,
   keepalived_unicast: true,
-  haproxy_private_ports: true,
   haproxy_check: 'member',
   haproxy_check_inter: 750,
   haproxy_version: '3.0.11',
@@ -51,7 +49,6 @@ const DEFAULTS = {
   ha_policy_unlimited_workaround: true,
   ha_policy_inherit: true,
   rabbit_tls_new_root: 'reject',
-  rabbit_hosts_template: true,
 };
 
 interface Layout {
@@ -92,17 +89,13 @@ const effective = (vars: object, layout?: Layout) => valuesOf(firstBroker(invent
 
 describe('the defaults of a cluster @quick', () => {
   it('are the safe values', () => {
-    const values = effective(NETWORK);
+    const values = effective({});
     assert.deepEqual(Object.fromEntries(Object.keys(DEFAULTS).map((name) => [name, values[name]])), DEFAULTS);
     assert.equal(values['haproxy_check_timeout'], '1s');
   });
 
   it('yield to the inventory, the playbook and -e', async () => {
     assert.equal(effective({ ...NETWORK, haproxy_check: 'amqp' })['haproxy_check'], 'amqp');
-    assert.equal(
-      effective({ ...NETWORK, rabbit_config_private_ports: false })['rabbit_config_private_ports'],
-      false,
-    );
     assert.equal(
       effective(NETWORK, { join: { rabbit_failover: 'standard' } })['haproxy_check_timeout'],
       '5s',
@@ -128,15 +121,6 @@ describe('the defaults of a cluster @quick', () => {
       NETWORK,
       { proxies: { p: { rabbit_failover: 'standard' } } },
     ],
-    ['rabbit_hosts_entries', false, /no rabbit_cluster_network/, {}],
-    ['rabbit_config_private_ports', false, /no rabbit_cluster_network/, {}],
-    [
-      'rabbit_config_private_ports',
-      false,
-      /rabbit_hosts_entries is false/,
-      { ...NETWORK, rabbit_hosts_entries: false },
-    ],
-    ['haproxy_private_ports', false, /no rabbit_cluster_network/, {}],
     [
       'keepalived_unicast',
       false,

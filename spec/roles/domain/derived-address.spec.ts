@@ -80,6 +80,13 @@ describe('a derived cluster address', () => {
     ],
     ['the recorded one', PRIVATE, TWO, vip('192.0.2.200/24'), { [RECORD]: RECORDED }],
     ['the recorded one while its host is down', PRIVATE, [TWO, null, TWO], {}, { [RECORD]: RECORDED }],
+    [
+      'the new SSH address of a host that has moved, like the others',
+      PUBLIC,
+      ONE,
+      {},
+      { [RECORD]: '192.0.2.11 192.0.2.0/24 a\n10.9.0.2 10.9.0.0/24 b\n192.0.2.13 192.0.2.0/24 c' },
+    ],
     ['the SSH address of a host that is down, like the others', PUBLIC, [ONE, null, ONE]],
     [
       'that of a new machine in another subnet',

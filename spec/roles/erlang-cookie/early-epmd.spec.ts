@@ -5,7 +5,6 @@ import { earlyEpmd } from '../../../roles/erlang-cookie/early-epmd.ts';
 import { argumentsOf, type Facts, first, hostsWith, scene } from '../scene.ts';
 
 const PRIVATE = {
-  rabbit_config_private_ports: true,
   rabbit_cluster_address: '10.0.0.1',
 };
 
@@ -33,7 +32,7 @@ describe('the address of epmd before the broker is installed', () => {
     const path = '/etc/cloud/templates/hosts.debian.tmpl';
     const cloudInit = `# manage_etc_hosts\n# edit ${path}\n${path}:127.0.1.1 {{hostname}}`;
     assert.deepEqual(
-      await addresses({ rabbit_hosts_template: false }, { 'entries of /etc/hosts': cloudInit }),
+      await addresses({ rabbit_hosts_entries: false }, { 'entries of /etc/hosts': cloudInit }),
       [],
     );
     assert.deepEqual(
@@ -41,7 +40,10 @@ describe('the address of epmd before the broker is installed', () => {
       [],
     );
     assert.deepEqual(await addresses({ rabbit_config_keep: ['/etc/rabbitmq/rabbitmq.conf'] }), []);
-    assert.deepEqual(await addresses({ rabbit_config_private_ports: false }), []);
+    assert.deepEqual(
+      await addresses({ rabbit_config_settings: { 'distribution.listener.interface': '0.0.0.0' } }),
+      [],
+    );
   });
 
   it('is not set for a RabbitMQ that is too old for private ports', async () => {

@@ -53,7 +53,6 @@ listen rabbitmq_cluster
     server hadoop002 192.0.2.12:5672 check inter 750 fastinter 750 rise 2 fall 2 weight 1 on-marked-down shutdown-sessions
 
 listen monitor
-    bind *:8100 transparent
     bind 127.0.0.1:8100
     mode http
     option httplog

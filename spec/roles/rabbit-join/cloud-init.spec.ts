@@ -34,7 +34,6 @@ function brokers(
     joinSettings,
     [1, 2].map((n) => ({
       rabbit_hosts_entries: true,
-      rabbit_hosts_template: true,
       rabbit_cluster_address: `10.0.0.${n}`,
       ...vars,
     })),
@@ -82,13 +81,12 @@ describe("cloud-init's template", () => {
     assert.deepEqual(await written(aliases), [HEAD, `10.0.0.1 a.lan a ${MARK}`, ...aliases]);
   });
 
-  it('causes a warning instead if it is missing or the variable is off', async () => {
-    for (const [template, isOn, count] of [
-      [[OWN], true, 0],
-      [[OWN], false, 2],
-      [[], true, 2],
+  it('causes a warning instead if it is missing', async () => {
+    for (const [template, count] of [
+      [[OWN], 0],
+      [[], 2],
     ] as const) {
-      const { tasksOf, warnings } = brokers(template, { rabbit_hosts_template: isOn });
+      const { tasksOf, warnings } = brokers(template);
       assert.equal(inTemplate(await tasksOf(resolveHostNames)).length, 2 - count);
       assert.equal(warnings.length, count);
     }
@@ -118,13 +116,15 @@ describe("cloud-init's template", () => {
   });
 
   it('loses a line together with /etc/hosts', async () => {
-    const paths = async (rabbit_hosts_template: boolean) => {
-      const vars = { rabbit_hosts_entries: false, rabbit_hosts_template };
-      const { context } = brokers([OWN], vars, { 'sources of a host name': '10.0.0.2 b\n== dns\n10.0.0.2' });
+    const paths = async (template: readonly string[]) => {
+      const vars = { rabbit_hosts_entries: false };
+      const { context } = brokers(template, vars, {
+        'sources of a host name': '10.0.0.2 b\n== dns\n10.0.0.2',
+      });
       const tasks = await withoutEntry('b', first(context.hosts), context as unknown as Context);
       return tasks?.map((task) => argumentsOf(task)['path']);
     };
-    assert.deepEqual(await paths(true), ['/etc/hosts', PATH]);
-    assert.deepEqual(await paths(false), ['/etc/hosts']);
+    assert.deepEqual(await paths([OWN]), ['/etc/hosts', PATH]);
+    assert.deepEqual(await paths([]), ['/etc/hosts']);
   });
 });

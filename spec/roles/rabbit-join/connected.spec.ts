@@ -45,7 +45,7 @@ describe('the connections of a node that joins', () => {
   });
 
   it('are not tried on an address that epmd is about to get', async () => {
-    const vars = { rabbit_config_private_ports: true, rabbit_hosts_entries: true };
+    const vars = { rabbit_hosts_entries: true };
     const nodes = { ...joining, a: running('a', { ...pair, ports: [4369] }) };
     const isTried = async (address: string) => {
       const scripts: string[] = [];
@@ -65,7 +65,7 @@ describe('the connections of a node that joins', () => {
 
   it('cost nothing if all brokers are members, or if an incomplete cluster is accepted', async () => {
     const members = { a: running('a', three), b: running('b', three), c: running('c', three) };
-    assert.deepEqual(await reasons(members), { found: [], asked: 0 });
+    assert.deepEqual(await reasons(members, { rabbit_hosts_entries: false }), { found: [], asked: 0 });
     assert.deepEqual(await reasons(joining, { rabbit_allow_partial: true }), { found: [], asked: 0 });
   });
 });

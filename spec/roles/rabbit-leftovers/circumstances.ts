@@ -47,7 +47,6 @@ export function circumstances(folder: string): readonly Circumstance[] {
   });
   return [
     { of: /^ha_policy_/, beside: { rabbit_entities_vhosts: named }, versions: ['3.13.7', '4.1.0'] },
-    { of: /_private_ports$/, beside: { rabbit_cluster_network: '192.0.2.0/24', rabbit_hosts_entries: true } },
     { of: /^ha_policy_count$/, beside: { ha_policy_mode: 'exactly' } },
     { of: /^rabbit_entities_vhosts$/, versions: ['3.13.7', '4.1.0'] },
     {

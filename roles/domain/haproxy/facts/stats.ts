@@ -102,7 +102,7 @@ function isAmqp(address: string, port: number): boolean {
 export function statsPageOf(host: HostView): StatsPage {
   const user = host.setting(haproxySettings, 'haproxy_stats_user');
   const password = host.setting(haproxySettings, 'haproxy_stats_password');
-  const bind = host.setting(haproxySettings, 'haproxy_stats_bind');
+  const bind = host.setting(haproxySettings, 'haproxy_stats_bind') ?? '*';
   return {
     address: ['*', '0.0.0.0'].includes(bind) ? '127.0.0.1' : bind,
     port: host.setting(haproxySettings, 'haproxy_stats_port'),
@@ -116,8 +116,7 @@ export function statsPageUrl(host: HostView, clusterAddress = host.address): str
   if (!managesHaproxy(host)) return undefined;
   const { port, uri } = statsPageOf(host);
   const bind = host.setting(haproxySettings, 'haproxy_stats_bind');
-  const own = host.setting(haproxySettings, 'haproxy_private_ports') ? clusterAddress : host.address;
-  const address = bind === '*' ? own : bind;
+  const address = bind === '*' ? host.address : (bind ?? clusterAddress);
   return `http://${bracketed(address)}:${port}${uri}, user ${host.setting(haproxySettings, 'haproxy_stats_user')}`;
 }
 

@@ -8,7 +8,7 @@ import { EPMD_DROP_IN } from '../scripts/process.ts';
 export const DISTRIBUTION_KEY = 'distribution.listener.interface';
 
 /** The default port of each listener, by the prefix of its keys `ip` and `port`. */
-const LISTENERS = {
+export const LISTENERS = {
   'management.tcp': '15672',
   'management.ssl': '15671',
   'management.listener': '15672',

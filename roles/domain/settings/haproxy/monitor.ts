@@ -2,16 +2,9 @@ import type { VarsSchema } from '../../../../lib/index.ts';
 
 /** The stats page, the health check and metrics. */
 export const monitorVars = {
-  haproxy_private_ports: {
-    type: 'boolean',
-    default: true,
-    description:
-      'The stats page and the metrics listen on the cluster address instead of `*`, and on 127.0.0.1',
-  },
   haproxy_stats_bind: {
     type: 'string',
-    default: '*',
-    description: 'The address of the stats page; `*` means all',
+    description: 'The address of the stats page; `*` means all. Default: the cluster address and 127.0.0.1',
   },
   haproxy_stats_port: {
     type: 'integer',
@@ -61,8 +54,8 @@ export const monitorVars = {
   },
   haproxy_metrics_bind: {
     type: 'string',
-    default: '*',
-    description: 'The bind address of the metrics port; `*` means all',
+    description:
+      'The bind address of the metrics port; `*` means all. Default: the cluster address and 127.0.0.1',
   },
 } as const satisfies VarsSchema['properties'];
 

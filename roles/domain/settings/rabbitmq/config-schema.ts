@@ -120,12 +120,6 @@ export const vars = {
       default: 'proxies',
       description: 'The inventory group of the proxies.',
     },
-    rabbit_config_private_ports: {
-      type: 'boolean',
-      default: true,
-      description:
-        'Bind Erlang distribution, epmd, the management UI and the metrics to the cluster address. It needs `rabbit_hosts_entries`.',
-    },
     rabbit_config_disk_reserve: {
       type: 'number',
       minimum: 0,

@@ -1,6 +1,5 @@
 import type { HostView, RoleSettings, VarsOf } from '../../../../lib/index.ts';
 import { derivedDefaults } from '../derived.ts';
-import { canBindPrivatePorts } from '../network-defaults.ts';
 import { configSchema, vars } from './config-schema.ts';
 
 export { vars };
@@ -10,7 +9,6 @@ export type Vars = VarsOf<typeof vars>;
 export const configSettings = {
   ...configSchema,
   defaults: derivedDefaults({
-    rabbit_config_private_ports: canBindPrivatePorts,
     rabbit_config_disk_reserve: (host) => (keepsConf(host) ? 0 : undefined),
   }),
 } as const satisfies RoleSettings<typeof vars>;

@@ -54,13 +54,8 @@ export const vars = {
     rabbit_hosts_entries: {
       type: 'boolean',
       default: true,
-      description: 'Write all nodes into /etc/hosts. If false, ts-play only checks that their names resolve.',
-    },
-    rabbit_hosts_template: {
-      type: 'boolean',
-      default: true,
       description:
-        "If cloud-init rewrites /etc/hosts at every boot, also write the entries into cloud-init's template.",
+        'Write all nodes into /etc/hosts, and into the template of cloud-init. If false, DNS must resolve their names to their cluster addresses.',
     },
     rabbit_long_names: {
       type: 'boolean',
@@ -107,6 +102,18 @@ export const vars = {
       items: { type: 'string' },
       default: [],
       description: 'Brokers that may join the cluster even though joining erases their data.',
+    },
+    rabbit_allow_closing_ports: {
+      type: 'boolean',
+      default: false,
+      description:
+        'Bind the management UI, the metrics and the stats page of a running cluster to the cluster address, even if a monitor may use another address.',
+    },
+    rabbit_allow_queue_outage: {
+      type: 'boolean',
+      default: false,
+      description:
+        'Restart brokers for new defaults, even if their unreplicated queues are unavailable meanwhile.',
     },
     rabbit_allow_partial: {
       type: 'boolean',

@@ -2,7 +2,6 @@ import type { RoleSettings, VarsOf } from '../../../../lib/index.ts';
 import type { Cluster } from '../cluster.ts';
 import { derivedDefaults } from '../derived.ts';
 import { isGiven } from '../given.ts';
-import { canWriteHostsEntries } from '../network-defaults.ts';
 import { configSchema } from './config-schema.ts';
 import { joinSchema, vars } from './join-schema.ts';
 
@@ -14,7 +13,6 @@ export const joinSettings = {
   ...joinSchema,
   defaults: derivedDefaults({
     rabbit_failover: (_, cluster) => (canFailOverFast(cluster) ? 'fast' : 'standard'),
-    rabbit_hosts_entries: canWriteHostsEntries,
   }),
 } as const satisfies RoleSettings<typeof vars>;
 

@@ -1,4 +1,6 @@
 import type { HostView } from '../../../../lib/index.ts';
+import { isAllAddresses } from '../../opened-ports.ts';
+import { DISTRIBUTION_KEY } from '../../rabbitmq/facts/private-ports.ts';
 import { configSettings, keepsConf, type Vars } from './config.ts';
 import { entitiesSettings } from './entities.ts';
 import { joinSettings } from './join.ts';
@@ -69,8 +71,15 @@ export function pluginListeners(host: HostView, plugin: Plugin): Listening {
   return { tcp: [at(ip, PLUGIN_PORTS[plugin])], ssl };
 }
 
+/** Whether ts-play binds the administrative ports for which the inventory names no address. */
 export function hasPrivatePorts(host: HostView): boolean {
-  return !keepsConf(host) && host.setting(configSettings, 'rabbit_config_private_ports');
+  return !keepsConf(host);
+}
+
+/** Whether Erlang distribution and epmd listen on one address. An inventory that opens the first one opens both. */
+export function hasPrivateNodePorts(host: HostView): boolean {
+  const given = host.setting(configSettings, 'rabbit_config_settings')[DISTRIBUTION_KEY];
+  return hasPrivatePorts(host) && (given === undefined || !isAllAddresses(given));
 }
 
 /** The keys of rabbitmq.conf that bind the private ports. A key for a listener that is not configured would open that listener. */
@@ -87,7 +96,7 @@ export function privateKeys(host: HostView): readonly string[] {
     ...(given['prometheus.tcp.listener'] === 'none' ? [] : ['prometheus.tcp']),
     ...others,
   ];
-  return ['distribution.listener.interface', ...listeners.map((each) => `${each}.ip`)];
+  return [DISTRIBUTION_KEY, ...listeners.map((each) => `${each}.ip`)];
 }
 
 /** Whether a variable of the broker itself enables a plugin. */

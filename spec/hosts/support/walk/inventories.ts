@@ -60,7 +60,7 @@ const haproxy = (files: string): Topics => ({
     { haproxy_check_inter: 3000, haproxy_check_rise: 1, haproxy_check_fall: 3, haproxy_check_timeout: '8s' },
   ],
   'addresses of HAProxy': [{ haproxy_front_addresses: [VIP] }, { haproxy_front_bind: '0.0.0.0' }],
-  'private ports': each('haproxy_private_ports', false),
+  'private ports': each('haproxy_stats_bind', '0.0.0.0'),
   'port for clients': each('haproxy_front_port', 5683),
   'TLS of proxies': [
     { haproxy_tls_port: 5674, haproxy_tls_pem_file: `${files}/one.pem`, haproxy_tls_min_version: 'TLSv1.3' },
