@@ -16,6 +16,7 @@ const valuesOf = (lines: readonly Line[]) =>
   Object.fromEntries(lines.map(({ name, value }) => [name, value]));
 
 describe('the variables of a HAProxy that ts-play built', () => {
+  const BOUND = { haproxy_stats_bind: '192.0.2.11', haproxy_metrics_bind: '192.0.2.11' };
   const cases: readonly Partial<HaproxyVars>[] = [
     {},
     { haproxy_check_port: 15680 },
@@ -45,14 +46,15 @@ describe('the variables of a HAProxy that ts-play built', () => {
       haproxy_health_port: 9001,
       haproxy_health_grace: 30,
       haproxy_metrics_port: 9002,
+      haproxy_metrics_bind: '*',
     },
   ];
 
   for (const [index, vars] of cases.entries()) {
     it(`write the same configuration again: case ${index + 1}`, () => {
-      const written = haproxyConfig(haproxyWith(vars), brokers);
+      const written = haproxyConfig(haproxyWith({ ...BOUND, ...vars }), brokers);
       const found = valuesOf(haproxyLines(written, 'haproxy.cfg', 'admin'));
-      assert.deepEqual(found, { ...vars, haproxy_stats_password: null });
+      assert.deepEqual(found, { haproxy_stats_bind: '192.0.2.11', ...vars, haproxy_stats_password: null });
     });
   }
 
@@ -64,6 +66,7 @@ describe('the variables of a HAProxy that ts-play built', () => {
 
   it('contain what a person has to fill in, and no secrets', () => {
     const vars = haproxyWith({
+      ...BOUND,
       haproxy_tls_port: 5671,
       haproxy_tls_only: true,
       haproxy_tls_min_version: 'TLSv1.3',
@@ -72,6 +75,7 @@ describe('the variables of a HAProxy that ts-play built', () => {
       haproxy_tls_port: 5671,
       haproxy_tls_only: true,
       haproxy_tls_min_version: 'TLSv1.3',
+      haproxy_stats_bind: '192.0.2.11',
       haproxy_stats_user: 'ops',
       haproxy_stats_password: null,
       haproxy_tls_pem_file: null,

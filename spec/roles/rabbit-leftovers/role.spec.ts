@@ -267,7 +267,7 @@ describe('the role rabbit-leftovers @ci', () => {
     const { files, record } = site.machine('one');
     files.set('/etc/hosts', `${files.get('/etc/hosts')}127.0.1.1 three.example three\n`);
     for (const row of record) if (row.includes('15672')) record.delete(row);
-    await site.run({});
+    await site.run({ rabbit_hosts_entries: false });
     assert.equal(files.get('/etc/hosts'), '192.0.2.13 three\n127.0.1.1 three.example three\n');
     assert.match(site.warnings.join(), /one: the line "192\.0\.2\.13 three" stays/);
     assert.ok(site.machine('one').rules.includes('15672/tcp from 10.0.0.0/8'));
