@@ -7,8 +7,13 @@ export const formerProxiesCanStop: Gate = {
   name: 'hosts that have left the group of proxies can be stopped',
   at: ['preflight'],
   async check(context) {
-    const { former } = await readProxyMembership(context);
-    return former.length === 0 ? [] : (await import('./retire.ts')).obstacles(context, former);
+    const { former, deleted } = await readProxyMembership(context);
+    if (former.length + deleted.length === 0) return [];
+    const { obstacles, stillServing } = await import('./retire.ts');
+    return [
+      ...(former.length > 0 ? await obstacles(context, former) : []),
+      ...(deleted.length > 0 ? await stillServing(context, former) : []),
+    ];
   },
 };
 

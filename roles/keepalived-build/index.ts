@@ -10,7 +10,7 @@ import { together } from '../domain/together.ts';
 import { formerProxiesCanStop, stopFormerProxies } from './former-proxies.ts';
 import { freeAddresses } from './free-addresses.ts';
 import { lintKeepalived } from './lint.ts';
-import { sameVrrpNetwork, warnOfMisplacedVip } from './misplaced-vip.ts';
+import { reachableVips, sameVrrpNetwork, warnOfMisplacedVip } from './misplaced-vip.ts';
 import { ownConfig, ownFiles } from './own-files.ts';
 import { keepalivedOrigin } from './recipe.ts';
 import { build, checkAddresses, repairAddresses, rolling } from './steps.ts';
@@ -32,6 +32,7 @@ export const keepalivedBuild = defineRole({
     ownConfig,
     ownClusterAddress,
     sameVrrpNetwork,
+    reachableVips,
     freeAddresses,
     formerProxiesCanStop,
     proxyPlatforms,

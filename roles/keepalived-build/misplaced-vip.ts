@@ -1,8 +1,10 @@
-import type { Gate, Step } from '../../lib/index.ts';
+import type { Gate, HostView, Step } from '../../lib/index.ts';
 import { withClusterAddresses } from '../domain/cluster-address/resolve.ts';
-import { sharesNetwork } from '../domain/keepalived/addresses.ts';
+import { type Address, sharesNetwork } from '../domain/keepalived/addresses.ts';
+import { withoutPrefix } from '../domain/keepalived/deployed.ts';
+import { allVips } from '../domain/keepalived/instances.ts';
 import { networkFaults } from '../domain/keepalived/network-faults.ts';
-import { vrrpLines } from '../domain/keepalived/vrrp-lines.ts';
+import { vipDevices, vrrpLines } from '../domain/keepalived/vrrp-lines.ts';
 import {
   addressesNear,
   addressForVip,
@@ -12,32 +14,56 @@ import {
 } from '../domain/keepalived/vrrp-network.ts';
 import { type KeepalivedVars, keepalivedSettings, managesKeepalived } from '../domain/settings/keepalived.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
+import { lazyVarsOf } from '../domain/vars-of.ts';
 import { keepalivedConfig } from './config.ts';
 import { askKnownSites } from './site.ts';
+
+/** The virtual IPs in no subnet of a host, unless the inventory says that they are routed to it. */
+function vipsOutside(host: HostView, permanent: readonly Address[]): readonly string[] {
+  if (host.setting(keepalivedSettings, 'keepalived_interface') !== undefined) return [];
+  const network = host.setting(joinSettings, 'rabbit_cluster_network');
+  return allVips(lazyVarsOf<KeepalivedVars>(host, keepalivedSettings)).filter(
+    (vip) =>
+      !vip.endsWith('/32') &&
+      addressesNear(vip, permanent).length === 0 &&
+      !(network && sharesNetwork(network, vip)),
+  );
+}
+
+const outsideText = ({ name }: HostView, vip: string) =>
+  `the virtual IP ${vip} is in no subnet of ${name}, so clients may not reach it: correct the address. If it is routed to the proxies, write ${withoutPrefix(vip)}/32, or set keepalived_interface`;
+
+/** A virtual IP that is deployed may have clients, so it gets only a warning. */
+export const reachableVips: Gate = {
+  name: 'clients can reach the new virtual IPs',
+  at: ['preflight'],
+  async check(context) {
+    // A task of the user may still set up the network.
+    const hosts = context.followsOwnTasks?.() ? [] : context.next.filter(managesKeepalived);
+    const networks = await askProxyNetworks(context, hosts);
+    const deployed = vipDevices([...networks.values()].flatMap(({ lines }) => lines));
+    return hosts.flatMap((host) => {
+      const network = networks.get(host.name);
+      return (network ? vipsOutside(host, network.permanent) : [])
+        .filter((vip) => !deployed.has(withoutPrefix(vip)))
+        .map((vip) => outsideText(host, vip));
+    });
+  },
+};
 
 /** Warns if the configuration that a host is about to get has an interface that does not fit its addresses. */
 export const warnOfMisplacedVip: Step<KeepalivedVars> = async (context) => {
   const networks = await askProxyNetworks(context, context.hosts);
   for (const host of context.hosts) {
     const { permanent = [] } = networks.get(host.name) ?? {};
-    const [vip, network] = [firstVip(host), host.setting(joinSettings, 'rabbit_cluster_network')];
     const isGiven = host.vars.keepalived_interface !== undefined;
-    // An address with the prefix 32 is routed to the host, so it needs no subnet.
-    const isOutside =
-      network &&
-      !isGiven &&
-      !vip.endsWith('/32') &&
-      addressesNear(vip, permanent).length === 0 &&
-      !sharesNetwork(network, vip);
+    if (networks.has(host.name))
+      for (const vip of vipsOutside(host, permanent)) context.warn(outsideText(host, vip));
     const hasChoice = isGiven || permanent.some((each) => each.interface !== permanent[0]?.interface);
-    const site = (isOutside || hasChoice) && (await askKnownSites(context))(host);
+    const site = hasChoice && (await askKnownSites(context))(host);
     if (!site) continue;
     const lines = vrrpLines(keepalivedConfig(host.vars, site));
     for (const text of networkFaults(host, { permanent, lines })) context.warn(text);
-    if (isOutside)
-      context.warn(
-        `${host.name} puts the virtual IP ${vip} on ${site.interface}, but it is outside the cluster network ${network}, so clients may not reach it: correct keepalived_vips, or set keepalived_interface`,
-      );
   }
   return () => [];
 };

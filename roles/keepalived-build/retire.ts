@@ -3,9 +3,11 @@ import { failedError } from '../domain/errors.ts';
 import { askProxyServices, recordOf } from '../domain/former-proxies/fact.ts';
 import type { ProxyMembership } from '../domain/former-proxies/membership.ts';
 import { proxiesRecorded, proxyStopped } from '../domain/former-proxies/tasks.ts';
+import { askGreetings, endpointsAt, endpointTitle } from '../domain/haproxy/facts/greeting.ts';
 import { askDeployedKeepalived } from '../domain/keepalived/deployed.ts';
 import { keepalivedFaults } from '../domain/keepalived/standby.ts';
 import { addressFact } from '../domain/keepalived/vip.ts';
+import { askProxyNetworks, otherPeers } from '../domain/keepalived/vrrp-network.ts';
 import { drainStates } from '../domain/markers/drained.ts';
 import { endingConnections } from '../domain/rolling/release.ts';
 import { ALWAYS } from '../domain/rolling/sequence.ts';
@@ -31,6 +33,28 @@ export async function obstacles(
       ];
 }
 
+/**
+ * The unicast peers outside the inventory whose HAProxy answers. They would hear no more advertisements, and take the virtual IPs.
+ * @param former the hosts that this run stops
+ */
+export async function stillServing(
+  context: GateContext,
+  former: readonly HostView[],
+): Promise<readonly string[]> {
+  const known = [...context.playHosts, ...former];
+  const networks = await askProxyNetworks(context, known);
+  const [first] = context.next;
+  // A proxy that does not answer may have one of the addresses.
+  if (first === undefined || networks.size < known.length) return [];
+  const endpoints = otherPeers(networks).flatMap((address) => endpointsAt(first, address));
+  const failures = (await context.query([first], askGreetings(endpoints))).get(first.name);
+  const serving = endpoints.filter((each) => failures?.has(endpointTitle(each)) === false);
+  return [...new Set(serving.map(({ address }) => address))].map(
+    (address) =>
+      `the proxy at ${address} is no longer in the inventory, but still runs, and would take the virtual IPs too: list it in the group spares, so that this run stops it, or run there: ${STOP}`,
+  );
+}
+
 /** The tasks that stop the former proxies, and finally update the record. */
 export async function retire(
   context: Context,
@@ -47,7 +71,7 @@ export async function retire(
       );
     for (const { name } of unreachable)
       context.warn(
-        `the former proxy ${name} cannot be reached, and can take a virtual IP when it is back: run site.ts again then. If the host is gone, delete it from the inventory`,
+        `the former proxy ${name} cannot be reached, so its Keepalived stays enabled: run site.ts again when it is back. If the host is gone, delete it from the inventory`,
       );
   }
   const record = proxiesRecorded({ names: recordOf([...context.playHosts, ...unreachable]) }, ALWAYS);

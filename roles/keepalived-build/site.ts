@@ -1,5 +1,6 @@
 import type { HostView, RoleHost, StepContext } from '../../lib/index.ts';
 import { clusterAddresses } from '../domain/cluster-address/resolve.ts';
+import { readProxyMembership } from '../domain/former-proxies/membership.ts';
 import { withPrefix } from '../domain/keepalived/addresses.ts';
 import { instancesOn } from '../domain/keepalived/instances.ts';
 import { priorities, rankOf } from '../domain/keepalived/priority.ts';
@@ -7,6 +8,7 @@ import {
   addressForVip,
   askProxyNetworks,
   firstVip,
+  otherPeers,
   type ProxyNetwork,
   vrrpAddresses,
 } from '../domain/keepalived/vrrp-network.ts';
@@ -37,12 +39,23 @@ export async function askKnownSites(
     askProxyNetworks(context, hasPeers ? context.playHosts : context.hosts),
   ]);
   const order = priorities(context.playHosts);
+  const absent = hasPeers ? await absentPeers(context, proxyNetworks) : [];
   return (host) => {
     const network = networks.get(host.name);
-    return (
-      network && siteOf(addressed(host), network, context.playHosts.map(addressed), order, proxyNetworks)
-    );
+    const site =
+      network && siteOf(addressed(host), network, context.playHosts.map(addressed), order, proxyNetworks);
+    if (!site?.unicast) return site;
+    return { ...site, unicast: { ...site.unicast, peers: [...new Set([...site.unicast.peers, ...absent])] } };
   };
+}
+
+/** A former proxy that could not be stopped stays a peer. Without advertisements, it would take the virtual IPs when it returns. */
+async function absentPeers(
+  context: Context,
+  networks: ReadonlyMap<string, ProxyNetwork>,
+): Promise<readonly string[]> {
+  const others = otherPeers(networks);
+  return others.length > 0 && (await readProxyMembership(context)).unreachable.length > 0 ? others : [];
 }
 
 function unicastOf(

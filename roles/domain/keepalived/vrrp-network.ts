@@ -7,7 +7,7 @@ import { type Address, sharesNetwork } from './addresses.ts';
 import { withoutPrefix } from './deployed.ts';
 import { virtualAddresses } from './instances.ts';
 import { addressFact } from './vip.ts';
-import { askVrrpLines, vipDevices } from './vrrp-lines.ts';
+import { askVrrpLines, NO_PEER, vipDevices } from './vrrp-lines.ts';
 
 /** The addresses of a proxy and its deployed VRRP settings. */
 export interface ProxyNetwork {
@@ -36,6 +36,15 @@ export async function askProxyNetworks(
         ?.filter((each) => each.interface !== 'lo' && !vips.includes(each.address));
       return permanent ? [[host.name, { permanent, lines }]] : [];
     }),
+  );
+}
+
+/** The unicast peers in the deployed configurations that none of these hosts has as an address. */
+export function otherPeers(networks: ReadonlyMap<string, ProxyNetwork>): readonly string[] {
+  const all = [...networks.values()];
+  const assigned = [NO_PEER, ...all.flatMap(({ permanent }) => permanent.map(({ address }) => address))];
+  return [...new Set(all.flatMap(({ lines }) => lines))].filter(
+    (line) => /^[\d.]+$/.test(line) && !assigned.includes(line),
   );
 }
 
@@ -77,11 +86,7 @@ export function vrrpAddresses(
   if (proxies.every((proxy) => !found.has(proxy.name) || found.get(proxy.name)?.address === proxy.address))
     return undefined;
   const isInSubnet = (address: string) => [...found.values()].some((each) => isInSubnetOf(each, address));
-  const all = [...networks.values()];
-  const assigned = all.flatMap(({ permanent }) => permanent.map(({ address }) => address));
-  const deployed = [...new Set(all.flatMap(({ lines }) => lines))].filter(
-    (line) => /^[\d.]+$/.test(line) && isInSubnet(line) && !assigned.includes(line),
-  );
+  const deployed = otherPeers(networks).filter(isInSubnet);
   const missing = proxies.map(({ name }) => name).filter((name) => !found.has(name));
   return (proxy) => {
     const own = found.get(proxy.name);

@@ -187,7 +187,7 @@ describe('the cluster address of a host', () => {
       return warnings;
     };
     for (const vip of ['10.9.0.200/24', '10.9.0.200'])
-      assertMatches(await warned(vip), /^a .* outside the cluster network 10.0.0.0\/24/, /^b /);
+      assertMatches(await warned(vip), /in no subnet of a,/, /in no subnet of b,/);
     for (const vip of ['10.9.0.200/32', '10.0.0.200/28', '10.0.0.200']) assertMatches(await warned(vip));
     assertMatches(await warned('10.9.0.200/24', { keepalived_interface: 'eth1' }));
     // Each side of a blue-green pair may have its own part of the subnet.

@@ -5,6 +5,7 @@ import { HostViews } from '../../../lib/run/prepare/vars/host-views.ts';
 import { leftoversSettings, type Vars } from '../../../roles/domain/settings/leftovers.ts';
 import { varsOf } from '../../../roles/domain/vars-of.ts';
 import { formerProxiesCanStop, stopFormerProxies } from '../../../roles/keepalived-build/former-proxies.ts';
+import { askSites } from '../../../roles/keepalived-build/site.ts';
 import { onHosts } from '../../../roles/rabbit-leftovers/hosts.ts';
 import { keepalivedWith } from '../keepalived-build/hosts.ts';
 import { context } from './rabbitmq/nodes.ts';
@@ -83,6 +84,38 @@ describe('a host that has left the group of proxies', () => {
       (await stopped({ a: proxy(['a', 'd', 'e']) })).warnings,
       /proxy e is no longer in the inventory.*proxy d cannot be reached/s,
     );
+  });
+
+  describe('and was a unicast peer', () => {
+    const addresses = '2: eth0 inet 192.0.2.11/24 scope global eth0';
+    const withPeer = (recorded: string, greetings = ''): Output => ({
+      ...proxy(['a', recorded]),
+      'IPv4 addresses': addresses,
+      network: addresses,
+      'recorded cluster addresses': '192.0.2.11 192.0.2.0/24 a',
+      'VRRP settings in keepalived.conf': 'unicast_src_ip 192.0.2.11\n192.0.2.14\n192.0.2.200/24 dev eth0',
+      'AMQP greetings': greetings,
+    });
+
+    it('stops the run if it is deleted from the inventory while its HAProxy answers', async () => {
+      const reasons = async (a: Output) => {
+        const { context: made } = remaining({ a });
+        const gate = { ...made, moment: 'preflight', roles: [], next: made.hosts } as const;
+        return (await formerProxiesCanStop.check(gate)).join();
+      };
+      assert.match(await reasons(withPeer('e')), /^the proxy at 192.0.2.14 is no longer in the inventory/);
+      assert.equal(await reasons(withPeer('e', 'failed 0 Connection refused')), '');
+    });
+
+    it('stays a peer while it is unreachable', async () => {
+      const peers = async (outputs: Readonly<Record<string, Output>>) => {
+        const { context: made } = remaining(outputs);
+        return made.hosts.map(await askSites(made)).flatMap(({ unicast }) => unicast?.peers);
+      };
+      assert.deepEqual(await peers({ a: withPeer('d') }), ['192.0.2.14']);
+      assert.deepEqual(await peers({ a: withPeer('d'), d: proxy() }), []);
+      assert.deepEqual(await peers({ a: withPeer('e') }), []);
+    });
   });
 
   it('keeps running while no other proxy can take over', async () => {

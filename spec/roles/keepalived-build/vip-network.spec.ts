@@ -5,7 +5,11 @@ import { splitBrainAdvice } from '../../../roles/domain/keepalived/vip.ts';
 import { needsElection, vrrpLines } from '../../../roles/domain/keepalived/vrrp-lines.ts';
 import { unicastSource, usesVipInterface } from '../../../roles/domain/shared-settings/sides/keepalived.ts';
 import { keepalivedConfig } from '../../../roles/keepalived-build/config.ts';
-import { sameVrrpNetwork, warnOfMisplacedVip } from '../../../roles/keepalived-build/misplaced-vip.ts';
+import {
+  reachableVips,
+  sameVrrpNetwork,
+  warnOfMisplacedVip,
+} from '../../../roles/keepalived-build/misplaced-vip.ts';
 import { askSites } from '../../../roles/keepalived-build/site.ts';
 import { expressKeepalived } from '../../../roles/rabbit-adopt/proxies/keepalived.ts';
 import { vrrpOf } from '../../../roles/rabbit-status/keepalived.ts';
@@ -194,6 +198,32 @@ describe('the network of VRRP', () => {
   it('is recognized by adopt.ts', async () => {
     const { vars } = expressKeepalived('a', new Map([['a', await configOf()]]));
     assert.deepEqual(vars['keepalived_interface'], undefined);
+  });
+});
+
+describe('a virtual IP in no subnet of the proxies', () => {
+  const STRAY = '198.51.100.200';
+  const reasonsFor = (vars: object, deployed = '') =>
+    reachableVips.check(cluster({ rabbit_cluster_network: undefined, ...vars }, { deployed }).gate);
+
+  it('is refused before any change, also in a further group', async () => {
+    for (const vars of [
+      { keepalived_vips: [STRAY] },
+      { keepalived_vips: [VIP, `${STRAY}/24`] },
+      { keepalived_instances: [{ name: 'second', virtual_router_id: 52, vips: [`${STRAY}/24`] }] },
+    ])
+      assertMatches(
+        await reasonsFor(vars),
+        /100\.200\S* is in no subnet of a,.* write 198.51.100.200\/32/,
+        /of b,/,
+      );
+  });
+
+  it('is accepted if it is declared as routed, or deployed', async () => {
+    assertMatches(await reasonsFor({}));
+    assertMatches(await reasonsFor({ keepalived_vips: [`${STRAY}/32`] }));
+    assertMatches(await reasonsFor({ keepalived_vips: [STRAY], keepalived_interface: 'eth2' }));
+    assertMatches(await reasonsFor({ keepalived_vips: [STRAY] }, `${STRAY}/32 dev eth1`));
   });
 });
 

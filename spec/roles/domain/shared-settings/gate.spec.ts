@@ -7,7 +7,7 @@ import { sharedSettings } from '../../../../roles/domain/shared-settings/gate.ts
 import { inventoryOf, loadSite, type Values } from '../../rabbit-leftovers/site.ts';
 import { BASE } from './inventories.ts';
 import { Preflight } from './preflight.ts';
-import { BROKERS, type Options, transitionsOf } from './world.ts';
+import { type Options, transitionsOf } from './world.ts';
 
 describe('shared settings @ci', () => {
   let playbook: Playbook;
@@ -33,13 +33,10 @@ describe('shared settings @ci', () => {
   const PASSWORD = { keepalived_auth_pass: 'another' };
 
   describe('the gate', () => {
-    it('reads only the state of the brokers in a converged full run', async () => {
+    it('reads nothing in a converged full run', async () => {
       const run = await preflight({}, {});
       assert.equal(await run.rejection(), '');
-      assert.deepEqual(
-        [...run.queries],
-        BROKERS.map((host) => `${host}: state of the broker`),
-      );
+      assert.deepEqual([...run.queries], []);
     });
 
     it('does not contact the other proxy if nothing shared changes', async () => {
