@@ -36,6 +36,8 @@ import { keepsCertificate, keepsNodeName } from './certificates.ts';
 import { isConfManaged } from './conf.ts';
 import { diskLimitFits, fittedReserve } from './disk-limit.ts';
 import { isAdvancedEmptied } from './emptied.ts';
+import { together } from '../domain/together.ts';
+import { migrateEarlierState } from './earlier-releases/migrate.ts';
 import { detectorTasks } from './failover/detector.ts';
 import { oneTickTime, recoversFromStalls } from './failover/gate.ts';
 import { failoverTasks } from './failover/tasks.ts';
@@ -198,7 +200,7 @@ export const rabbitConfig = defineRole({
   steps: [
     // Before the files are written: a broker that starts later reads them anyway and needs no restart.
     step('clear empty brokers for peer discovery', formationStep(blank)),
-    step('write the configuration', writeConfiguration),
+    step('write the configuration', together(migrateEarlierState, writeConfiguration)),
     ...restartSteps<Vars>(async (host, context) => {
       const [found, ports] = await Promise.all([
         context.query([host], askPartitionFiles),
@@ -222,7 +224,7 @@ export const rabbitPartitions = defineRole({
   name: 'rabbit-partitions',
   description: 'Sets how brokers handle network partitions, depending on their number.',
   steps: [
-    step('set the partition handling', async (context) => {
+    step('set the partition handling', together(migrateEarlierState, async (context) => {
       const { playHosts, query } = context;
       const [nodes, files, proxies] = await Promise.all([
         brokersOf(context),
@@ -246,7 +248,7 @@ export const rabbitPartitions = defineRole({
           ...(failover.get(host.name) ?? []),
         ];
       };
-    }),
+    })),
   ],
 });
 

@@ -48,8 +48,6 @@ from=$work/root${home}`;
   const script = sh`(
 umask 022
 mkdir -p /var/cache/ts-play/builds
-# Earlier releases compiled here.
-find /var/tmp/ts-play-build-???????? -maxdepth 0 -type d -user "$(id -u)" -mmin +120 -exec rm -rf -- {} + 2>/dev/null || :
 work= next=
 trap 'code=$?; cd /; rm -rf -- \${work:+"$work"} \${next:+"$next"}; exit "$code"' EXIT
 trap 'exit 143' HUP INT TERM

@@ -20,7 +20,7 @@ start(#{<<"version">> := Version} = Options, IsBoot) ->
 
 %% A restart of the broker that a job has begun continues.
 stop() ->
-    prelude:kill_registered(ts_play_watchdog) or former_watchdogs:stop() andalso
+    prelude:kill_registered(ts_play_watchdog) andalso
         [consumer_timeout(3001, 60000), logger:remove_primary_filter(ts_play_dead_letters),
          catch isolation:reopen(), catch silent_peers:restore()].
 
@@ -31,7 +31,6 @@ consumer_timeout(From, To) ->
 
 %% Chooses the jobs, and again only if a feature flag or a join changes the metadata store.
 supervise(Options, Series, Before) ->
-    former_watchdogs:is_running() andalso exit(watchdog_log:handle({log, <<"an earlier release has replaced this watchdog">>})),
     Store = store(Series, Before),
     Store =:= Before orelse begin
         [{erase(Key), unlink(Pid), exit(Pid, kill)} || {{job, _} = Key, Pid} <- get()],

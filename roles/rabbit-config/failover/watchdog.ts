@@ -16,7 +16,7 @@ import { askBroker, type Snapshot } from '../../domain/rabbitmq/facts/snapshot.t
 import { configFolder } from '../../domain/rabbitmq/install/tarball.ts';
 import { FIRST_START } from '../../domain/rabbitmq/tasks/restarted.ts';
 import { hasResource, resource } from '../../domain/resources.ts';
-import { CLIENT_WATCHDOG, FAST, hasFastFailover } from '../../domain/settings/failover.ts';
+import { FAST, hasFastFailover } from '../../domain/settings/failover.ts';
 import type { Vars } from '../../domain/settings/rabbitmq/config.ts';
 import { joinSettings } from '../../domain/settings/rabbitmq/join.ts';
 import {
@@ -28,7 +28,7 @@ import {
 import { keptLast } from '../env-order.ts';
 import type { InitialMembers } from '../initial-members.ts';
 import type { PartitionFiles } from '../partition-files.ts';
-import { ENV, REJOIN } from '../paths.ts';
+import { ENV } from '../paths.ts';
 import { foundInDropIn } from './wanted.ts';
 
 /** Operators mostly set SERVER_ADDITIONAL_ERL_ARGS, which cannot replace this variable. */
@@ -60,7 +60,7 @@ export const watchdogType: TaskType<{ readonly options?: WatchdogOptions }, Snap
   fact: () => askBroker,
   diff({ live }, { options }, pending) {
     if (live === undefined || pending.some((each) => hasResource(each, FIRST_START))) return [];
-    const from = live.clientWatchdog ?? live.watchdog ?? live.rejoinLoop ?? 'none';
+    const from = live.watchdog ?? 'none';
     const to = options ? versioned(options).version : 'none';
     // On a side that was left out, it would discard messages that can still be moved.
     const isSplit = options?.partitions && live.partitions.length > 0;
@@ -78,7 +78,7 @@ export function watchedProxies(context: StepContext<Vars>): Promise<readonly Hos
 }
 
 /**
- * The boot script, its line in rabbitmq-env.conf, and the running watchdog. Scripts are removed last, so that the next run finishes
+ * The boot script, its line in rabbitmq-env.conf, and the running watchdog. The script is removed last, so that the next run finishes
  * an interrupted removal.
  * @param pauses whether the broker has `pause_minority` after this run; undefined if its partition handling is not managed
  * @param members further arguments for that line
@@ -105,15 +105,11 @@ export function watchdogTasks(
   };
   const running = watchdog(isAllowed ? { options } : {});
   const hasMembers = members.tasks.length > 0 || files?.members;
-  if (!isAllowed && !hasMembers && !files?.hasClientWatchdog && !files?.watchdog && !isFast && !wasFast) {
+  if (!isAllowed && !hasMembers && !files?.watchdog && !isFast && !wasFast) {
     // A broker that does not read our rabbitmq-env.conf gets no files.
     if (files?.env !== undefined) return [running];
     if (!hadPartitions) return [];
   }
-  const former = [
-    ...(files?.hasRejoin ? [REJOIN] : []),
-    ...(files?.hasClientWatchdog ? [CLIENT_WATCHDOG] : []),
-  ];
   const added = [
     isFast ? ` -kernel net_setuptime ${FAST.setupTime}` : '',
     members.args,
@@ -138,8 +134,7 @@ ${callWith(versioned(options))}\n`;
     ...(added
       ? [line({ ...OURS, line: text, create: true }), keptLast(NAME, OURS.match)]
       : [line({ ...OURS, state: 'absent' })]),
-    ...former.map((path) => line({ path: ENV, match: `^RABBITMQ_\\w+=.*${path}`, state: 'absent' })),
     running,
-    ...[...former, ...(isAllowed ? [] : [WATCHDOG])].map((path) => file({ path, state: 'absent' })),
+    ...(isAllowed ? [] : [file({ path: WATCHDOG, state: 'absent' })]),
   ];
 }

@@ -8,7 +8,8 @@ import { BROKERS, FRONT_PORT, PROXIES, untilBackendsUp, VIP, waitForBoot } from 
 import { command, LAB, lab, on, play, tasksWith, tsPlay } from '../support/lab.ts';
 import { underLoad } from '../support/load/load.ts';
 import { assertUnchanged, succeeded } from '../support/outcomes.ts';
-import { publicPorts, starts } from './support.ts';
+import { addClusterNetwork } from '../support/two-networks.ts';
+import { onBrokers, publicPorts, starts } from './support.ts';
 
 const { buildRelease } = await import(join(packageRoot, 'spec/compat/release.mjs'));
 
@@ -51,8 +52,21 @@ async function declarations(prefix: string): Promise<Readonly<Record<string, unk
   return results;
 }
 
-for (const image of ['bookworm', 'trixie'])
-  for (const origin of ['minimal', 'init'])
+/** The brokers of `init` have today's settings already, and need no restart. */
+const CLUSTERS = [
+  { image: 'trixie', origin: 'minimal', networks: 1, restarts: 1, asked: ['queue_outage'] },
+  { image: 'trixie', origin: 'init', networks: 1, restarts: 0, asked: [] },
+  { image: 'bookworm', origin: 'minimal', networks: 2, restarts: 1, asked: ['closing_ports', 'queue_outage'] },
+  { image: 'bookworm', origin: 'init', networks: 1, restarts: 0, asked: [] },
+] as const;
+
+/** Makes the brokers reach each other in another network than that of SSH and the virtual IP. */
+async function separateReplication(): Promise<void> {
+  await addClusterNetwork(BROKERS);
+  await onBrokers(`text=$(sed 's/^192.0.2.1/198.51.100.1/' /etc/hosts); echo "$text" >/etc/hosts`);
+}
+
+for (const { image, origin, networks, restarts, asked } of CLUSTERS)
     describe(`the upgrade of a cluster that 0.5.0 built on ${image} from the ${origin} inventory @full`, function () {
       this.timeout('20m');
       this.bail(true);
@@ -75,6 +89,7 @@ for (const image of ['bookworm', 'trixie'])
         await lab('down');
         await lab('up', '--hosts', '3', '--image', image, '--profile', PROFILE);
         await waitForBoot(BROKERS);
+        if (networks === 2) await separateReplication();
         const hosts = `--brokers ${ADDRESSES.map((each) => each.join('='))} --proxies ${PROXIES} --vip ${VIP}/24`;
         const init = `init ${folder} --template rabbitmq --install package --no-host-keys --user root ${hosts}`;
         if (origin === 'init') await released(...init.split(' '));
@@ -99,8 +114,6 @@ for (const image of ['bookworm', 'trixie'])
         await lab('down');
       });
 
-      /** The brokers of `init` have today's settings already, and need no restart. */
-      const restarts = origin === 'minimal' ? 1 : 0;
       let answers: readonly string[];
 
       it('loses no message, and keeps no client waiting for more than 5 s', async () => {
@@ -124,8 +137,8 @@ for (const image of ['bookworm', 'trixie'])
         );
       });
 
-      it('has stopped only for the restart of unreplicated queues', () =>
-        assert.deepEqual(answers, Array(restarts).fill('rabbit_allow_queue_outage')));
+      it('has asked once, and only for what it interrupts', () =>
+assert.deepEqual(answers, asked.map((name) => `rabbit_allow_${name}`)));
 
       it('lets every declaration succeed that succeeded before', async () => {
         assert.ok(working.length > 16, working.join());
@@ -138,7 +151,9 @@ for (const image of ['bookworm', 'trixie'])
         }
       });
 
-      it('leaves no administrative port on all addresses', async () => {
+      it('binds the administrative ports to the addresses at which the brokers have reached each other', async () => {
+ const subnet = networks === 2 ? '198.51.100' : '192.0.2';
+ assert.deepEqual(await onBrokers("ss -Hltn 'sport = :25672' | awk '{ print $4 }'"), BROKERS.map((_, at) => `${subnet}.${11 + at}:25672`));
         for (const host of BROKERS) assert.equal(await publicPorts(host), '', host);
       });
 

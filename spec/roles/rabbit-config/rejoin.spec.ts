@@ -75,7 +75,7 @@ describe('the rejoin loop @ci', () => {
   it('is removed by rabbit_watchdog: false, whatever else is set', async () => {
     const off = { rabbit_watchdog: false };
     assert.equal(await loopOf({ vars: off }), undefined);
-    for (const files of [installed, 'client-watchdog', 'watchdog=yes partitions'])
+    for (const files of [installed, 'watchdog=yes partitions'])
       for (const more of [{}, handling('keep'), { rabbit_failover: 'fast' }])
         assert.equal(await loopOf({ vars: { ...off, ...more }, files }), 'removed');
   });
@@ -85,13 +85,11 @@ describe('the rejoin loop @ci', () => {
       .diff(running('a', live), runs ? { options: { ...OPTIONS, silent } } : {}, [])
       .map(({ from, to }) => `${from} ${to}`);
 
-  it('replaces the watchdogs of an earlier release, or with other options, in a running broker', () => {
+  it('replaces a watchdog with another version or other options in a running broker', () => {
     const version = /^none (\w{12})$/.exec(changes({}, true).join())?.[1] ?? assert.fail();
-    for (const name of ['rejoinLoop', 'clientWatchdog', 'watchdog']) {
-      assert.deepEqual(changes({ [name]: 'first' }, true), [`first ${version}`]);
-      assert.deepEqual(changes({ [name]: 'first' }, false), ['first none']);
-      assert.deepEqual(changes({ [name]: null }, false), []);
-    }
+    assert.deepEqual(changes({ watchdog: 'first' }, true), [`first ${version}`]);
+    assert.deepEqual(changes({ watchdog: 'first' }, false), ['first none']);
+    assert.deepEqual(changes({ watchdog: null }, false), []);
     assert.deepEqual(changes({ watchdog: version }, true), []);
     assert.equal(changes({ watchdog: version }, true, 9).length, 1);
     assert.deepEqual(watchdogType.diff(down('a'), { options: OPTIONS }, []), []);

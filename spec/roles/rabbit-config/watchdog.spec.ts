@@ -67,14 +67,11 @@ receive {stack_size, Words} -> {[element(1, Event) || Event <- element(2, proces
       '{[],true}',
     ));
 
-  it('ends the watchdog of an earlier release, and yields if that release starts it again', () => {
-    const former = 'register(ts_play_rejoin, spawn(timer, sleep, [infinity]))';
-    const body = `${former}, Watchdog@start(#{<<"version">> => 1, <<"partitions">> => false, <<"peers">> => [], <<"silent">> => 8, <<"exclusive">> => 2}, false),
-Replaced = whereis(ts_play_rejoin), monitor(process, ts_play_watchdog), ${former},
-receive {'DOWN', _, _, _, Reason} -> {Replaced, Reason} after 20000 -> running end`;
-    const stubs =
-      '({rabbit_misc, version}, _) -> "4.3.6"; ({M, _}, _) when M =:= logger; M =:= file; M =:= rabbit_json -> ok';
-    assert.equal(withStubs(['watchdog:start'], stubs, body), '{undefined,ok}');
+  it('finds those of earlier releases ended by the migration', () => {
+    const names = '[ts_play_rejoin, ts_play_clients]';
+    const body = `[register(Name, spawn(timer, sleep, [infinity])) || Name <- ${names}],
+${variableOf('former_watchdogs:stop')}(), [whereis(Name) || Name <- ${names}]`;
+    assert.equal(withStubs(['former_watchdogs:stop'], '({rabbit, is_running}, _) -> false', body), '[undefined,undefined]');
   });
 
   it('expects errors while the broker stops', () =>

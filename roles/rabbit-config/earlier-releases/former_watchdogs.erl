@@ -1,19 +1,15 @@
 %% Ends the two watchdogs of the releases before 0.3.0 in a running broker, and reverts what they have left.
 -module(former_watchdogs).
--export([stop/0, is_running/0]).
+-export([stop/0]).
 
-%% After a downgrade, which does not know the new watchdog.
-is_running() -> is_pid(whereis(ts_play_rejoin)) orelse is_pid(whereis(ts_play_clients)).
-
-%% Returns whether the client watchdog ran.
 stop() ->
     prelude:kill_registered(ts_play_rejoin),
     prelude:kill_registered(ts_play_clients) andalso begin
         catch persistent_term:get(ts_play_closed) andalso persistent_term:erase(ts_play_closed)
             andalso persistent_term:put(ts_play_suspended, [Ref || {Ref, _} <- ranch_server:get_listener_sups()]),
         catch rabbit:is_running() andalso clients:untrack(node(), fun(Pid) -> node(Pid) =:= node() andalso not is_process_alive(Pid) end),
-        catch reset_timeout(dead_letter_worker_publisher_confirm_timeout),
-        true
+        catch isolation:reopen(),
+        catch reset_timeout(dead_letter_worker_publisher_confirm_timeout)
     end.
 
 %% Each dead-letter worker has a copy of the timeout, and a restart of the worker could duplicate messages.
