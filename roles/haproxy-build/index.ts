@@ -2,6 +2,7 @@ import { defineRole, step } from '../../lib/index.ts';
 import { packagesAvailable } from '../domain/build/available.ts';
 import { keepingInstallation } from '../domain/build/kept.ts';
 import { ownClusterAddress } from '../domain/cluster-address/gate.ts';
+import { recordOnProxies } from '../domain/cluster-address/record-step.ts';
 import { clusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { proxyConsent } from '../domain/consent/gate.ts';
 import { switchedTo } from '../domain/haproxy/tasks/held.ts';
@@ -58,7 +59,7 @@ export const haproxyBuild = defineRole({
     step('install, configure and start', rolling.changeStandby),
     step('change the active proxies', rolling.changeActive),
     // After the handlers, so these see the reloaded HAProxy.
-    step('send clients to the ready brokers', together(rolling.resume, admitClients)),
+    step('send clients to the ready brokers', together(rolling.resume, admitClients, recordOnProxies)),
     step('watch the virtual IPs', rolling.commit),
     step('check the health port', checkAnswers),
   ].map(kept),

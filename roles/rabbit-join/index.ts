@@ -1,5 +1,6 @@
 import { defineRole, step } from '../../lib/index.ts';
 import { ownClusterAddress } from '../domain/cluster-address/gate.ts';
+import { recordAddresses } from '../domain/cluster-address/record-step.ts';
 import { managesFirewall } from '../domain/firewall/step.ts';
 import { formerEntries } from '../domain/host-names/former-entries.ts';
 import { writesTemplate } from '../domain/host-names/hosts-file.ts';
@@ -28,7 +29,6 @@ import {
   join,
   nameAndUsers,
   openPorts,
-  recordAddresses,
   start,
 } from './steps.ts';
 import { validate } from './validate.ts';

@@ -1,8 +1,4 @@
 import { type Step, type StepBody, service } from '../../lib/index.ts';
-import { givenAddress } from '../domain/cluster-address/choose.ts';
-import { findAddresses } from '../domain/cluster-address/find.ts';
-import { wholeCluster } from '../domain/cluster-address/hosts.ts';
-import { addressesRecorded } from '../domain/cluster-address/record.ts';
 import { brokerNeeds } from '../domain/firewall/broker.ts';
 import { protectionTasks } from '../domain/firewall/step.ts';
 import { servicePlugins } from '../domain/haproxy/services.ts';
@@ -204,17 +200,3 @@ export const nameAndUsers = clusterStep<Vars>(
     ),
   },
 );
-
-/** Every broker records the cluster addresses, for later runs in which a host is unreachable or has gained a network. */
-export const recordAddresses: Step<Vars> = async (context) => {
-  const hosts = wholeCluster(context, context.playHosts);
-  const found = await findAddresses(context, hosts);
-  const entries = hosts.flatMap((host) => {
-    const given = givenAddress(host);
-    const { address, network } = given
-      ? { address: given, network: `${given}/32` }
-      : (found.get(host.name) ?? {});
-    return address === undefined || network === undefined ? [] : { host: host.name, address, network };
-  });
-  return () => (entries.length === 0 ? [] : [addressesRecorded({ entries })]);
-};

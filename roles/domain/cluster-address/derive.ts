@@ -57,6 +57,7 @@ export function recorded(host: HostView, survey: Survey): Found | undefined {
 /** Applies all rules. Returns a function that gives the address of a host without `rabbit_cluster_address`. */
 export function derive(survey: ClusterSurvey): (host: HostView) => Found | undefined {
   const { seen, cluster, brokers, reached } = survey;
+  const isBroker = (host: HostView) => brokers.some(({ name }) => name === host.name);
   const inNetworks = (host: HostView, networks: readonly string[]) => {
     const own = usableAddresses(host, seen.get(host.name) ?? []);
     return among(
@@ -94,7 +95,7 @@ export function derive(survey: ClusterSurvey): (host: HostView) => Found | undef
       return candidates.includes(host.address) ? { address: host.address, network } : undefined;
     }
     // A broker without a record is a new machine. Any other host must not fall back to another network, which may be public.
-    const isNew = brokers.some(({ name }) => name === host.name) && !survey.records.get(host.name)?.length;
+    const isNew = isBroker(host) && !survey.records.get(host.name)?.length;
     if (last && !isNew) return inNetworks(host, [last.network]) ?? movedWithSsh(host) ?? last;
     const isDisputed = all.some(({ address }) => reached.get(host.name)?.includes(address));
     if (isDisputed) return undefined;
@@ -108,7 +109,10 @@ export function derive(survey: ClusterSurvey): (host: HostView) => Found | undef
   /** Without a record, the SSH address counts if it is in the cluster network, or if all other hosts use theirs. */
   function ofSilent(host: HostView): Found | undefined {
     const last = agreed(entriesOf(host, survey));
-    if (last || networkOf(host) !== undefined || !isIPv4(host.address)) return last;
+    if (last || networkOf(host) !== undefined) return last;
+    // The proxies may serve brokers to which ts-play has no access.
+    if (isBroker(host) && !brokers.some(({ name }) => seen.has(name))) return { address: host.address };
+    if (!isIPv4(host.address)) return undefined;
     const others = cluster
       .filter(({ name }) => seen.has(name))
       .map((each) => [each, ofAnswering(each)] as const);

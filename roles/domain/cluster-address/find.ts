@@ -25,7 +25,8 @@ export async function findAddresses(
   const isAvailable = ({ name }: HostView) =>
     near.seen.has(name) || hosts.every((host) => host.name !== name);
   const brokers = brokersAmong(context, cluster);
-  const wide = await survey(context, uniqueHosts([...hosts, ...brokers]).filter(isAvailable));
+  const witnesses = hosts.every(isAvailable) ? uniqueHosts([...hosts, ...brokers]) : cluster;
+  const wide = await survey(context, witnesses.filter(isAvailable));
   const answering = brokers.filter(({ name }) => wide.seen.has(name));
   const open = answering.filter(
     (host) =>

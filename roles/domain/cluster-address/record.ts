@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { defineFact, defineTask, sh } from '../../../lib/index.ts';
 
-/** On each broker: a line `ADDRESS NETWORK HOST` for each broker and proxy. 1 is the version of this format. */
+/** On each broker and proxy: a line `ADDRESS NETWORK HOST` for each broker and proxy. 1 is the version of this format. */
 const RECORD = '/var/lib/ts-play/addresses.1';
 
 /** The address that a host had in a network. */

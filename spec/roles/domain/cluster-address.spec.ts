@@ -10,7 +10,7 @@ import { keepalivedConfig } from '../../../roles/keepalived-build/config.ts';
 import { warnOfMisplacedVip } from '../../../roles/keepalived-build/misplaced-vip.ts';
 import { askSites } from '../../../roles/keepalived-build/site.ts';
 import { clusterTemplate } from '../../../roles/program/cluster-template.ts';
-import { recordAddresses } from '../../../roles/rabbit-join/steps.ts';
+import { recordAddresses } from '../../../roles/domain/cluster-address/record-step.ts';
 import { keepalivedHosts } from '../proxy-scene.ts';
 import { assertMatches, type Facts, first, reply, scene, titlesOf, UNREACHABLE } from '../scene.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { ownClusterAddress } from '../../../roles/domain/cluster-address/gate.ts';
 import { withClusterAddresses } from '../../../roles/domain/cluster-address/resolve.ts';
 import { joinSettings } from '../../../roles/domain/settings/rabbitmq/join.ts';
-import { recordAddresses } from '../../../roles/rabbit-join/steps.ts';
+import { recordAddresses, recordOnProxies } from '../../../roles/domain/cluster-address/record-step.ts';
 import { assertMatches, type Facts, first, hostsWith, reply, scene, UNREACHABLE } from '../scene.ts';
 
 const PUBLIC = ['192.0.2.11', '192.0.2.12', '192.0.2.13'];
@@ -138,6 +138,21 @@ describe('a derived cluster address', () => {
     const { context } = cluster([TWO, null, TWO], vip('10.0.0.200/24'));
     const [, host] = await withClusterAddresses(context, context.hosts);
     assert.throws(() => host?.address, /the cluster address of b is unknown/);
+  });
+
+  it('is recorded on a separate proxy, which keeps it while no broker answers', async () => {
+    const separate = (...given: Given) => {
+      const { context } = cluster(...given);
+      const [brokers, proxies] = [context.hosts.slice(0, 2), context.hosts.slice(2)];
+      const group = (name: string) => (name === 'proxies' ? proxies : brokers);
+      return { ...context, hosts: proxies, playHosts: proxies, group };
+    };
+    const built = separate(TWO, vip('10.0.0.200/24'));
+    const task = first((await recordOnProxies(built))(first(built.hosts)));
+    assert.deepEqual(task.assess(reply(''), []).changes.map(({ to }) => to).sort(), PRIVATE);
+    const down = separate([null, null, TWO], {}, { [RECORD]: (host) => (host === 'c' ? RECORDED : UNREACHABLE) });
+    const backends = await withClusterAddresses(down, down.group('brokers'));
+    assert.deepEqual(backends.map(({ address }) => address), PRIVATE.slice(0, 2));
   });
 
   it('is recorded with its subnet, unless its host has never answered', async () => {
