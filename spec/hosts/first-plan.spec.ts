@@ -10,19 +10,26 @@ const ENTITIES = `rabbit_entities_vhosts: [{ name: shop }]
 rabbit_entities_queues: [{ name: orders, vhost: shop, type: quorum }]
 `;
 
+const file = () => join(dirname(inventoryPath()), 'plan.json');
+async function ended(expected: number, ...args: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await tsPlay(args);
+  assert.equal(code, expected, stdout + stderr);
+  return stdout + stderr;
+}
+const site = join(packageRoot, 'playbooks/site.ts');
+const plan = () => ended(0, 'plan', site, '-i', inventoryPath(), '-e', `lab_name=${LAB}`, '-o', file());
+
+async function assertBuilt(): Promise<void> {
+  await ended(0, 'apply', file());
+  await untilBackendsUp();
+  assert.match(await on('hadoop003', 'rabbitmqctl -q list_queues -p shop name'), /orders/);
+  assertUnchanged(await succeeds('site.ts'));
+}
+
 for (const image of ['trixie', 'bookworm'])
   describe(`plan and apply of site.ts on empty hosts with ${image} @full`, function () {
     this.timeout('15m');
     this.bail(true);
-
-    const file = () => join(dirname(inventoryPath()), 'plan.json');
-    async function ended(expected: number, ...args: readonly string[]): Promise<string> {
-      const { code, stdout, stderr } = await tsPlay(args);
-      assert.equal(code, expected, stdout + stderr);
-      return stdout + stderr;
-    }
-    const site = join(packageRoot, 'playbooks/site.ts');
-    const plan = () => ended(0, 'plan', site, '-i', inventoryPath(), '-e', `lab_name=${LAB}`, '-o', file());
 
     before(async () => {
       await describeHosts(image, BROKERS);
@@ -41,14 +48,26 @@ for (const image of ['trixie', 'bookworm'])
       await setInventory(ENTITIES);
     });
 
-    it('builds the whole cluster', async () => {
-      await ended(0, 'apply', file());
-      await untilBackendsUp();
-      assert.match(await on('hadoop003', 'rabbitmqctl -q list_queues -p shop name'), /orders/);
-      assertUnchanged(await succeeds('site.ts'));
-    });
+    it('builds the whole cluster', assertBuilt);
 
     it('lists all tasks from then on', async () => {
       assert.doesNotMatch(await plan(), /^unknown: /m);
     });
   });
+
+describe('plan and apply of site.ts on standalone brokers that run, without proxies yet @full', function () {
+  this.timeout('15m');
+
+  before(async () => {
+    await describeHosts('bookworm', BROKERS);
+    await setInventory(ENTITIES);
+    const install = 'apt-get -q update && DEBIAN_FRONTEND=noninteractive apt-get -qy install rabbitmq-server';
+    await Promise.all(BROKERS.map((host) => on(host, install)));
+  });
+  after(remove);
+
+  it('builds the whole cluster', async () => {
+    await plan();
+    await assertBuilt();
+  });
+});
