@@ -6,7 +6,6 @@ import {
   step,
   type Task,
 } from '../../lib/index.ts';
-import { keepsClientAuthorities } from '../domain/certificates/removed-authorities.ts';
 import { brokerConsent } from '../domain/consent/gate.ts';
 import { brokerNeeds } from '../domain/firewall/broker.ts';
 import { askProtection } from '../domain/firewall/facts.ts';
@@ -33,6 +32,7 @@ import { withFormerPrefix } from '../domain/settings/removed.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { advancedTasks, isAdvancedManaged } from './advanced.ts';
 import { keepsCertificate, keepsNodeName } from './certificates.ts';
+import { keepsClientAuthorities } from './client-authorities.ts';
 import { isConfManaged } from './conf.ts';
 import { diskLimitFits, fittedReserve } from './disk-limit.ts';
 import { isAdvancedEmptied } from './emptied.ts';

@@ -1,13 +1,13 @@
 import { X509Certificate } from 'node:crypto';
-import type { Gate, GateContext, HostView } from '../../../lib/index.ts';
-import { few } from '../few.ts';
-import { brokerReader } from '../rabbitmq/erlang/reader.ts';
-import { BROKER_CONFIG, mayRun } from '../role-parts.ts';
-import { authoritiesOf } from '../routes/client-ports.ts';
-import { configSettings } from '../settings/rabbitmq/config.ts';
-import { hasSigned, isSelfSigned } from './chain.ts';
-import { readableCertificates, subjectOf } from './pem.ts';
-import { askCertificates, BROKER_AUTHORITIES } from './renewal.ts';
+import type { Gate, GateContext, HostView } from '../../lib/index.ts';
+import { hasSigned, isSelfSigned } from '../domain/certificates/chain.ts';
+import { readableCertificates, subjectOf } from '../domain/certificates/pem.ts';
+import { askCertificates, BROKER_AUTHORITIES } from '../domain/certificates/renewal.ts';
+import { few } from '../domain/few.ts';
+import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
+import { BROKER_CONFIG, mayRun } from '../domain/role-parts.ts';
+import { authoritiesOf } from '../domain/routes/client-ports.ts';
+import { configSettings } from '../domain/settings/rabbitmq/config.ts';
 
 type Certificates = readonly X509Certificate[];
 

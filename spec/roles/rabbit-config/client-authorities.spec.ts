@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { keepsClientAuthorities } from '../../../../roles/domain/certificates/removed-authorities.ts';
-import { configSettings } from '../../../../roles/domain/settings/rabbitmq/config.ts';
-import { rabbitConfig } from '../../../../roles/rabbit-config/index.ts';
-import { type Facts, hostsWith, scene } from '../../scene.ts';
-import { type Issued, issue } from './issue.ts';
+import { configSettings } from '../../../roles/domain/settings/rabbitmq/config.ts';
+import { keepsClientAuthorities } from '../../../roles/rabbit-config/client-authorities.ts';
+import { rabbitConfig } from '../../../roles/rabbit-config/index.ts';
+import { type Issued, issue } from '../domain/certificates/issue.ts';
+import { type Facts, hostsWith, scene } from '../scene.ts';
 
 type Certificates = readonly Issued[];
 
