@@ -114,7 +114,7 @@ groups:
           summary: The proxy {{ $labels.instance }} has no broker for the clients of {{ $labels.proxy }}.
 
       - alert: HAProxyBrokerDown
-        expr: haproxy_server_status{job="haproxy", proxy=~"rabbitmq_cluster.*", state="DOWN"} == 1
+        expr: haproxy_server_status{job="haproxy", proxy=~"rabbitmq_cluster.*", state=~"DOWN|NOLB"} == 1
         for: 5m
         labels: { severity: warning }
         annotations:

@@ -70,6 +70,22 @@ describe('proxies from the sources of other versions, on an awkward host @full',
   });
   after(() => lab('down'));
 
+  const varsFor = (haproxy: Archive | undefined) => ({
+    // Without optimisation they compile in a third of the time.
+    haproxy_flags: [
+      ...installVars.haproxy_flags.default,
+      `${haproxy?.version.startsWith('2') ? 'CPU' : 'OPT'}_CFLAGS=-O0`,
+    ],
+    keepalived_configure_flags: ['CFLAGS=-O0 -g0'],
+    haproxy_tls_port: 5671,
+    haproxy_tls_pem_file: pem,
+    haproxy_metrics_port: 8405,
+    haproxy_health_grace: 2,
+    haproxy_check_timeout: '2s',
+    rabbit_plugins: [],
+    ansible_user: 'ops',
+  });
+
   const [proxies, routers] = [archivesOf('haproxy'), archivesOf('keepalived')];
   for (let i = 0; i < Math.max(proxies.length, routers.length); i += 1) {
     const [haproxy, keepalived] = [proxies[i] ?? proxies.at(-1), routers[i] ?? routers.at(-1)];
@@ -77,19 +93,7 @@ describe('proxies from the sources of other versions, on an awkward host @full',
       const vars = {
         ...haproxy?.vars,
         ...keepalived?.vars,
-        // Without optimisation they compile in a third of the time.
-        haproxy_flags: [
-          ...installVars.haproxy_flags.default,
-          `${haproxy?.version.startsWith('2') ? 'CPU' : 'OPT'}_CFLAGS=-O0`,
-        ],
-        keepalived_configure_flags: ['CFLAGS=-O0 -g0'],
-        haproxy_tls_port: 5671,
-        haproxy_tls_pem_file: pem,
-        haproxy_metrics_port: 8405,
-        haproxy_health_grace: 2,
-        haproxy_check_timeout: '2s',
-        rabbit_plugins: [],
-        ansible_user: 'ops',
+        ...varsFor(haproxy),
       };
       const inventory = inventoryWithout('23');
       // Without the sums of the lab's versions.
@@ -119,4 +123,20 @@ describe('proxies from the sources of other versions, on an awkward host @full',
       }
     });
   }
+
+  it('keep their builds when the inventory no longer names them', async () => {
+    const haproxy = proxies.at(-1);
+    const inventory = inventoryWithout('23');
+    const site = async (vars: object) =>
+      succeeded(await play(SITE, ['-e', JSON.stringify({ ...varsFor(haproxy), ...vars })], { inventory }));
+    const drop = (lines: RegExp) =>
+      writeFileSync(inventory, readFileSync(inventory, 'utf8').replaceAll(lines, ''));
+    // The inventory's Keepalived is older than the default.
+    drop(/^.*haproxy_sha256:.*\n/gm);
+    await site({ ...haproxy?.vars });
+    drop(/^.*(haproxy|keepalived)_(install|version|source|sha256):.*\n/gm);
+    assertUnchanged(await site({ ...(SOURCES !== undefined && haproxy?.vars) }));
+    assert.match(await on(HOST, '/proc/$(pgrep -nx keepalived)/exe -v 2>&1'), /Keepalived v2\.2\.7/);
+    assert.match(await on(HOST, 'rabbitmqctl -q list_permissions'), /^ts-play-haproxy\s/m);
+  });
 });
