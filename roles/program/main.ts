@@ -99,7 +99,7 @@ export const shipped: Shipped = {
           name: 'install',
           value: 'source|package',
           description:
-            "HAProxy and Keepalived: compiled from upstream's source (default), or the distribution's",
+            "HAProxy and Keepalived: the distribution's packages (default), or compiled from upstream's source",
           example: 'package',
         },
         {
