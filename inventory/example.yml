@@ -38,8 +38,6 @@ all:
     # With several networks, name the one in which the hosts reach each other. The administrative ports listen only there.
     # rabbit_cluster_network: 192.0.2.0/24
     rabbit_cluster_name: production
-    ha_policy_delivery_limit: -1
-    ha_policy_dead_letter_strategy: at-least-once
     # Needed only before RabbitMQ 4, as on Debian 12. Mirrored queues can lose messages in a network partition.
     # ha_policy_replication: mirrored
     # Passwords from the environment. docs/guide/secrets.md has other ways, such as a vault.

@@ -6,8 +6,6 @@ all:
     lab_name: lab
     ansible_user: root
     # The values that `ts-play init --template rabbitmq` writes.
-    ha_policy_delivery_limit: -1
-    ha_policy_dead_letter_strategy: at-least-once
     # The three brokers share the memory and the disk of one machine.
     rabbit_config_settings:
       vm_memory_high_watermark.absolute: 1GB

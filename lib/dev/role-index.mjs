@@ -13,6 +13,7 @@ const GUIDES = {
   'rabbit-clients': 'site',
   'proxy-leave': 'proxies',
   'rabbit-backup': 'backups',
+  'rabbit-resend': 'queues',
   'rabbit-restore': 'backups',
   'rabbit-drain': 'maintenance',
   'rabbit-reboot': 'maintenance',

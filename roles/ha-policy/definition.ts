@@ -1,14 +1,17 @@
-import { can, reaches, takesKey } from '../domain/rabbitmq/capabilities.ts';
-import { CONFIRMED, canConfirm, companionName } from '../domain/rabbitmq/dead-letters/strategy.ts';
+import { can, reaches } from '../domain/rabbitmq/capabilities.ts';
+import { CONFIRMED, companionName } from '../domain/rabbitmq/dead-letters/strategy.ts';
 import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
-import { deliveryLimitOf } from '../domain/rabbitmq/rules/delivery-limit.ts';
-import { mirrorCopies, quorumMembers } from '../domain/rabbitmq/rules/intent.ts';
+import { DELIVERY_LIMIT } from '../domain/rabbitmq/rules/delivery-limit.ts';
+import { copyPriority, mirrorCopies, priorityOf, quorumMembers } from '../domain/rabbitmq/rules/intent.ts';
+import { queueKeys, unasked } from '../domain/rabbitmq/rules/queue-keys.ts';
 import { copyName, type Vars } from '../domain/settings/rabbitmq/policy.ts';
 
 /** The policies and settings that the variables result in on one version of RabbitMQ. */
 export interface Compiled {
   readonly kind: 'mirrors' | 'quorum';
   readonly policy: Policy;
+  /** Its keys that the inventory has not asked for. */
+  readonly added: Policy['definition'];
   readonly operator: Policy | undefined;
   /** The type of queues that are declared without one; undefined means no change. */
   readonly defaultQueueType: 'quorum' | undefined;
@@ -17,13 +20,14 @@ export interface Compiled {
 }
 
 /** Converts the variables to policies for a cluster of `nodes` nodes with this version. */
-export function compile(vars: Vars, nodes: number, version: string): Compiled {
+export function compile(vars: Vars, nodes: number, version: string, hasParking = true): Compiled {
   const quorum = isQuorum(vars, version);
+  const keys = quorum ? quorumKeys(vars, nodes, version, hasParking) : {};
   const identity = {
     vhost: vars.ha_policy_vhost,
     name: vars.ha_policy_name,
     pattern: vars.ha_policy_pattern,
-    priority: vars.ha_policy_priority,
+    priority: priorityOf(vars, quorum),
   };
   const typed = quorum && vars.ha_policy_apply_to === 'queues' && can(version, 'applyToTypes');
   const limits = Object.keys(vars.ha_policy_operator).length > 0;
@@ -32,10 +36,16 @@ export function compile(vars: Vars, nodes: number, version: string): Compiled {
     policy: {
       ...identity,
       applyTo: typed ? 'quorum_queues' : vars.ha_policy_apply_to,
-      definition: quorum ? quorumDefinition(vars, nodes, version) : mirrorDefinition(vars, nodes),
+      definition: quorum ? quorumDefinition(vars, version, keys) : mirrorDefinition(vars, nodes),
     },
+    added: unasked(keys, vars),
     operator: limits
-      ? { ...identity, applyTo: vars.ha_policy_apply_to, definition: vars.ha_policy_operator }
+      ? {
+          ...identity,
+          priority: vars.ha_policy_priority ?? 0,
+          applyTo: vars.ha_policy_apply_to,
+          definition: vars.ha_policy_operator,
+        }
       : undefined,
     defaultQueueType:
       quorum && vars.ha_policy_default_queue_type === 'quorum' && can(version, 'defaultQueueType')
@@ -45,27 +55,19 @@ export function compile(vars: Vars, nodes: number, version: string): Compiled {
   };
 }
 
-/** Only one policy applies to a queue. A copy has a priority that is so much lower that it replaces no policy of an application. */
-const LOWER = 100;
-
 /** The policy for another virtual host. */
 export function copyOf(policy: Policy, vhost: string): Policy {
-  return { ...policy, vhost, name: copyName(policy.name), priority: policy.priority - LOWER };
+  return { ...policy, vhost, name: copyName(policy.name), priority: copyPriority(policy.priority) };
 }
 
-/** Whether at-least-once dead-lettering is configured, and this version supports it. */
-export function hasConfirms(vars: Vars, version: string): boolean {
-  return vars.ha_policy_dead_letter_strategy === 'at-least-once' && takesKey(version, 'dead-letter-strategy');
-}
-
-/** At-least-once dead-lettering for a virtual host in which neither the policy nor its copy applies to quorum queues. */
+/** At-least-once dead-lettering for a virtual host whose policy mirrors, and so applies to no quorum queue. */
 export function companionOf({ name, pattern, priority }: Policy, vhost: string): Policy {
   return {
     vhost,
     name: companionName(name),
     pattern,
     applyTo: 'queues',
-    priority: priority - LOWER - 1,
+    priority: copyPriority(priority) - 1,
     definition: CONFIRMED,
   };
 }
@@ -91,6 +93,17 @@ export function asMigrated(vars: Vars, live: Live | undefined, vhost = vars.ha_p
   return isDone ? forQuorumQueues(vars) : vars;
 }
 
+/** The variables with the limit that a policy before 4.0 has from an earlier release. Consumers may depend on it. */
+export function withExistingLimit(vars: Vars, live: Live | undefined, vhost = vars.ha_policy_vhost): Vars {
+  if (vars.ha_policy_delivery_limit !== undefined || can(live?.version ?? '', 'noDeliveryLimit')) return vars;
+  if (!isQuorum(vars, live?.version ?? '')) return vars;
+  const name = vhost === vars.ha_policy_vhost ? vars.ha_policy_name : copyName(vars.ha_policy_name);
+  const current = live?.policies?.find((each) => each.vhost === vhost && each.name === name);
+  return current?.definition['delivery-limit'] === DELIVERY_LIMIT
+    ? { ...vars, ha_policy_delivery_limit: DELIVERY_LIMIT }
+    : vars;
+}
+
 /** Whether this version replicates with quorum queues. */
 export function isQuorum(vars: Vars, version: string): boolean {
   return vars.ha_policy_replication === 'quorum' || !can(version, 'mirrors');
@@ -113,18 +126,28 @@ function mirrorDefinition(vars: Vars, nodes: number): Policy['definition'] {
   };
 }
 
-function quorumDefinition(vars: Vars, nodes: number, version: string): Policy['definition'] {
+function quorumKeys(vars: Vars, brokers: number, version: string, hasParking: boolean): Policy['definition'] {
+  const { 'queue-master-locator': _, ...more } = vars.ha_policy_definition;
+  const { overflow } = vars.ha_policy_operator;
+  const vhost = vars.ha_policy_vhost;
+  // The mode of the operator policy wins, and only one mode allows confirms.
+  const definition = {
+    ...more,
+    ...(overflow !== undefined && overflow !== CONFIRMED.overflow && { overflow }),
+  };
+  const parking = hasParking ? [vhost] : [];
+  return queueKeys({ vhost, apply_to: 'queues', definition }, { vars, version, brokers, parking });
+}
+
+function quorumDefinition(vars: Vars, version: string, keys: Policy['definition']): Policy['definition'] {
   const { 'queue-master-locator': locator, ...more } = vars.ha_policy_definition;
   // This key is for classic queues. With it the policy would apply to no quorum queue.
   const translated = locator === undefined ? undefined : locator === 'client-local' ? locator : 'balanced';
-  const limit = deliveryLimitOf(vars, version);
   return {
     ...(reaches(version, 'queue-leader-locator', 'quorum') && {
       'queue-leader-locator': leaders(vars) ?? translated ?? 'balanced',
     }),
-    ...(takesKey(version, 'target-group-size') && { 'target-group-size': quorumMembers(vars, nodes) }),
-    ...(limit !== undefined && { 'delivery-limit': limit }),
-    ...(hasConfirms(vars, version) && canConfirm(more) && CONFIRMED),
+    ...keys,
     ...more,
   };
 }

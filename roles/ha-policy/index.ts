@@ -1,6 +1,8 @@
 import { defineRole, step } from '../../lib/index.ts';
 import { noMigrationInPlace } from '../domain/migration/progress/unfinished.ts';
+import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { clusterStep, firstHostOr } from '../domain/rabbitmq/cluster-step.ts';
+import { askProtectionEarly } from '../domain/rabbitmq/facts/protection.ts';
 import { completeCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
 import { keepsAll } from '../domain/rabbitmq/rules/intent.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
@@ -28,12 +30,15 @@ export const haPolicy = defineRole({
   gates: [noMigrationInPlace, possiblePolicy, wantedMirrors, ...completeCluster],
   steps: [
     clusterStep('set the policy', unlessUnwanted(setPolicy), {
-      among: ({ hosts }) => (keepsAll(hosts) ? [] : hosts),
+      async among(context) {
+        const { hosts, query } = context;
+        if (keepsAll(hosts)) return [];
+        await Promise.all([brokersOf(context), query(hosts.slice(0, 1), askProtectionEarly)]);
+        return hosts;
+      },
       ifNoneRuns: firstHostOr('no member of the cluster runs, so its policies are unknown in check mode'),
     }),
-    clusterStep('add missing members to queues', completeMembers, {
-      among: ({ hosts }) => (hosts.some(({ vars }) => vars.ha_policy_members === 'keep') ? [] : hosts),
-    }),
+    clusterStep('add missing members to queues', completeMembers),
     clusterStep('check that queues are replicated', reportUnreplicated, {
       among: ({ hosts }) => (keepsAll(hosts) ? [] : hosts),
     }),

@@ -1,7 +1,7 @@
 import type { RoleHost, Task } from '../../lib/index.ts';
 import type { Named } from '../domain/rabbitmq/facts/entities.ts';
 import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
-import { copyNames } from '../domain/rabbitmq/rules/policy-copies.ts';
+import { derivedFrom } from '../domain/rabbitmq/rules/policy-copies.ts';
 import { queueKeys } from '../domain/rabbitmq/rules/queue-keys.ts';
 import { ENTITIES, statusOf } from '../domain/role-parts.ts';
 import { entitiesSettings } from '../domain/settings/rabbitmq/entities.ts';
@@ -16,11 +16,11 @@ export function inheritedSizes(
   { version, migrated }: Live,
   brokers: number,
 ): readonly (Named & { readonly size: number })[] {
-  if (!vars.ha_policy_inherit || !version) return [];
+  if (!version) return [];
   return setting(entitiesSettings, 'rabbit_entities_policies').flatMap((each) => {
     const size = queueKeys(each, { vars, version, brokers, migrated })[KEY];
     if (typeof size !== 'number') return [];
-    return [each, ...copyNames(each)].map(({ vhost, name }) => ({ vhost, name, size }));
+    return [each, ...derivedFrom(each)].map(({ vhost, name }) => ({ vhost, name, size }));
   });
 }
 

@@ -1,4 +1,6 @@
 import type { Finding, LintUse, RoleHost } from '../../lib/index.ts';
+import { hasConfirms } from '../domain/rabbitmq/dead-letters/strategy.ts';
+import { covers } from '../domain/rabbitmq/policy-pattern.ts';
 import { keepsAll } from '../domain/rabbitmq/rules/intent.ts';
 import { MIRRORED, selectedVersion, unconfirmedDeadLetters } from '../domain/rabbitmq/rules/promise.ts';
 import type { Vars } from '../domain/settings/rabbitmq/policy.ts';
@@ -36,7 +38,7 @@ function limitsOf({ use, host }: Wanted): readonly Finding[] {
     ...unconfirmedDeadLetters(
       `the policy ${host.vars.ha_policy_name}`,
       host.vars.ha_policy_definition,
-      host.vars.ha_policy_dead_letter_strategy === 'at-least-once' && isQuorum(host.vars, version),
+      hasConfirms(host.vars, version) && isQuorum(host.vars, version),
     ).map((limit) => ({ ...at('ha_policy_definition'), ...limit })),
   ];
 }
@@ -64,6 +66,8 @@ function differsByHost(use: LintUse<Vars>): readonly Finding[] {
   });
 }
 
+const priority = ({ host }: Wanted): number => host.vars.ha_policy_priority ?? 0;
+
 function checkPair(one: Wanted, other: Wanted): readonly Finding[] {
   const [a, b] = [one.host.vars, other.host.vars];
   if (a.ha_policy_vhost !== b.ha_policy_vhost) return [];
@@ -84,20 +88,20 @@ function checkPair(one: Wanted, other: Wanted): readonly Finding[] {
   }
   if (!canOverlap(a, b)) return [];
   const [pa, pb] = [a.ha_policy_pattern, b.ha_policy_pattern];
-  if (a.ha_policy_priority === b.ha_policy_priority) {
+  if (priority(one) === priority(other)) {
     if (!covers(pa, pb) && !covers(pb, pa)) return [];
     return [
       {
         ...at(other, 'ha_policy_priority'),
         severity: 'error',
         rule: 'policy-overlap',
-        what: `the policies ${a.ha_policy_name} and ${b.ha_policy_name} match the same queues with the same priority ${a.ha_policy_priority}`,
+        what: `the policies ${a.ha_policy_name} and ${b.ha_policy_name} match the same queues with the same priority ${priority(one)}`,
         why: `"${pa}" and "${pb}": only one of them applies to such a queue, and RabbitMQ does not define which`,
         next: 'set a higher ha_policy_priority for the more specific one, or remove one',
       },
     ];
   }
-  const [high, low] = a.ha_policy_priority > b.ha_policy_priority ? [one, other] : [other, one];
+  const [high, low] = priority(one) > priority(other) ? [one, other] : [other, one];
   if (!covers(high.host.vars.ha_policy_pattern, low.host.vars.ha_policy_pattern)) return [];
   return [
     {
@@ -105,7 +109,7 @@ function checkPair(one: Wanted, other: Wanted): readonly Finding[] {
       severity: 'warning',
       rule: 'policy-hidden',
       what: `the policy ${low.host.vars.ha_policy_name} never applies: ${high.host.vars.ha_policy_name} matches all of its queues with a higher priority`,
-      why: `"${high.host.vars.ha_policy_pattern}" (priority ${high.host.vars.ha_policy_priority}) over "${low.host.vars.ha_policy_pattern}" (${low.host.vars.ha_policy_priority})`,
+      why: `"${high.host.vars.ha_policy_pattern}" (priority ${priority(high)}) over "${low.host.vars.ha_policy_pattern}" (${priority(low)})`,
       next: 'give the more specific pattern the higher priority',
     },
   ];
@@ -118,26 +122,4 @@ function canOverlap({ ha_policy_apply_to: a }: Vars, { ha_policy_apply_to: b }: 
 /** `queues` means `classic_queues`, `quorum_queues` and `streams`. */
 function isQueues(applyTo: string): boolean {
   return applyTo !== 'exchanges' && applyTo !== 'all';
-}
-
-/** Whether one pattern certainly matches everything that the other matches. Detects only simple cases. */
-export function covers(wide: string, narrow: string): boolean {
-  if (wide === narrow || /^(\^?\.\*\$?|[$^]?)$/.test(wide)) return true;
-  if (wide === '^(?!amq\\.).*' || wide === '^(?!amq\\.)') return !/^\^?(amq|\.\*|\(|\[|$)/.test(narrow);
-  const prefix = literalPrefix(wide);
-  return prefix !== undefined && startOf(narrow)?.startsWith(prefix) === true;
-}
-
-/** The prefix in patterns that match only a prefix, such as `^orders\.` and `^orders\..*`. */
-function literalPrefix(pattern: string): string | undefined {
-  return /^\^((?:[A-Za-z0-9_:-]|\\\.)+)(\.\*\$?)?$/.exec(pattern)?.[1];
-}
-
-/** The literal prefix of all names that a pattern matches. */
-function startOf(pattern: string): string | undefined {
-  const found = /^\^((?:[A-Za-z0-9_:-]|\\\.)+)(.?)/.exec(pattern);
-  const [, text = '', next = ''] = found ?? [];
-  if (pattern.includes('|')) return undefined;
-  // A quantifier belongs to the last character.
-  return /[*?{]/.test(next) ? text.slice(0, -1) : text;
 }

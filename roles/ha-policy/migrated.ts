@@ -3,7 +3,10 @@ import { type RoleUse, type Step, step } from '../../lib/index.ts';
 import { relaxedChecks } from '../domain/migration/move/relaxed-checks.ts';
 import { ownedPolicies } from '../domain/migration/progress/owned-policies.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
+import { clusterOf } from '../domain/rabbitmq/cluster-step.ts';
+import { protectionOf, type SpecialQueue } from '../domain/rabbitmq/facts/protection.ts';
 import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
+import { withExemptions } from '../domain/rabbitmq/rules/exemptions.ts';
 import { keepsAll } from '../domain/rabbitmq/rules/intent.ts';
 import { selfContainedSteps } from '../domain/self-contained-steps.ts';
 import { policySettings, type Vars } from '../domain/settings/rabbitmq/policy.ts';
@@ -18,18 +21,29 @@ export const relaxChecks: Step<Vars> = async (context) => {
 };
 
 /** The policies of this role as they will be. A policy of the same name with other values is the operator's. */
-function ownedAfter(vars: Vars, nodes: number, live: Live): readonly Policy[] {
+function ownedAfter(
+  vars: Vars,
+  nodes: number,
+  live: Live,
+  queues: readonly SpecialQueue[],
+): readonly Policy[] {
   const { version, policies, vhosts } = live;
   if (!version) return [];
-  const on = (vhost: string, own: Vars) => {
-    const { policy } = compile(own, nodes, version);
-    return vhost === policy.vhost ? policy : copyOf(policy, vhost);
+  const on = (vhost: string, own: Vars, exempted: readonly SpecialQueue[]) => {
+    const { policy, added } = compile(own, nodes, version);
+    return withExemptions(vhost === policy.vhost ? policy : copyOf(policy, vhost), added, exempted);
   };
+  // An earlier run may have exempted other queues.
+  const isPresent = (own: Policy) =>
+    policies?.some(
+      (each) =>
+        isDeepStrictEqual(each, own) ||
+        (isDeepStrictEqual(each, { ...own, pattern: each.pattern }) &&
+          each.pattern.endsWith(`(?:${vars.ha_policy_pattern})`)),
+    );
   return (vhosts ?? [])
-    .filter((vhost) =>
-      policies?.some((each) => isDeepStrictEqual(each, on(vhost, asMigrated(vars, live, vhost)))),
-    )
-    .map((vhost) => on(vhost, forQuorumQueues(vars)));
+    .filter((vhost) => on(vhost, asMigrated(vars, live, vhost), []).some(isPresent))
+    .flatMap((vhost) => on(vhost, forQuorumQueues(vars), queues));
 }
 
 /**
@@ -40,12 +54,11 @@ export function policiesAfterMigration(): RoleUse {
   return selfContainedSteps('policies of the inventory', [
     step('read the policies', async (context) => {
       const hosts = context.hosts.map((host) => ({ vars: varsOf<Vars>(host, policySettings) }));
-      const live = [...(await brokersOf(context)).values()].find((node) => node.live?.running)?.live;
+      const { host, live } = (await clusterOf(context, context.hosts)) ?? {};
       const [first] = keepsAll(hosts) ? [] : hosts;
-      context.handOff(
-        ownedPolicies,
-        first && live ? ownedAfter(first.vars, context.playHosts.length, live) : [],
-      );
+      if (!first || !host || !live) return context.handOff(ownedPolicies, []);
+      const { queues } = await protectionOf(context, host, true);
+      context.handOff(ownedPolicies, ownedAfter(first.vars, context.playHosts.length, live, queues));
     }),
   ]);
 }

@@ -1,6 +1,7 @@
 import { type Gate, PlayError, type Trouble } from '../../lib/index.ts';
 import { can, reaches, takesKey, takesOperatorKey } from '../domain/rabbitmq/capabilities.ts';
 import { clusterOf } from '../domain/rabbitmq/cluster-step.ts';
+import { hasConfirms } from '../domain/rabbitmq/dead-letters/strategy.ts';
 import { keepsAll } from '../domain/rabbitmq/rules/intent.ts';
 import { policySettings, type Vars } from '../domain/settings/rabbitmq/policy.ts';
 import { varsOf } from '../domain/vars-of.ts';
@@ -17,6 +18,7 @@ export function refuse(vars: Vars, nodes: number, version: string): void {
     mirrorKeys(vars, version) ??
     definitionKeys(vars, version) ??
     operatorKeys(vars, version) ??
+    strategy(vars, version) ??
     tooFewNodes(vars, nodes, version) ??
     applyTo(vars, version);
   if (refusal !== undefined) throw new PlayError({ kind: 'failed', ...refusal });
@@ -62,6 +64,15 @@ function operatorKeys(vars: Vars, version: string): Refusal | undefined {
     what: `RabbitMQ ${version} does not support ${key} in an operator policy`,
     why: 'the broker rejects a policy with an unknown key',
     next: `remove ${key} from ha_policy_operator`,
+  };
+}
+
+function strategy(vars: Vars, version: string): Refusal | undefined {
+  if (vars.ha_policy_dead_letter_strategy !== 'at-least-once' || hasConfirms(vars, version)) return undefined;
+  return {
+    what: `RabbitMQ ${version} has no at-least-once dead-lettering`,
+    why: 'this needs 3.10 or later',
+    next: 'remove ha_policy_dead_letter_strategy',
   };
 }
 

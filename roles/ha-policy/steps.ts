@@ -1,25 +1,22 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Change, HostView, StepContext, Task } from '../../lib/index.ts';
+import type { Change, HostView, Task } from '../../lib/index.ts';
 import { madeInCluster } from '../domain/ownership/in-cluster.ts';
-import { can } from '../domain/rabbitmq/capabilities.ts';
 import { type ClusterBody, runningMembers } from '../domain/rabbitmq/cluster-step.ts';
-import { canConfirm } from '../domain/rabbitmq/dead-letters/strategy.ts';
 import { type PolicyChange, warnOfLostMirrors } from '../domain/rabbitmq/entities/lost-mirrors.ts';
-import type { Live, Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { DELIVERY_LIMIT } from '../domain/rabbitmq/rules/delivery-limit.ts';
+import type { Live, Policy, Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { missingLosses } from '../domain/rabbitmq/rules/intent.ts';
 import { competing, overlapping } from '../domain/rabbitmq/rules/overlap.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
-import { copyName, type Vars } from '../domain/settings/rabbitmq/policy.ts';
+import type { Vars } from '../domain/settings/rabbitmq/policy.ts';
 import { advise } from './advice.ts';
 import { askKept, defaultQueueType } from './default-queue-type.ts';
-import { asMigrated, type Compiled, compile, copyOf, hasConfirms, isQuorum } from './definition.ts';
+import { asMigrated, type Compiled, compile, copyOf, withExistingLimit } from './definition.ts';
 import { resizedPolicies } from './inheriting.ts';
-import { withOtherVhosts } from './other-vhosts.ts';
 import { operatorPolicy, policy } from './policy.ts';
 import { unreplicatedQueues } from './queues.ts';
 import { refuse } from './refuse.ts';
 import { startsToSynchronise, synchronisation, synchronisationWarning } from './synchronisation.ts';
+import { inAllVhosts } from './vhosts.ts';
 
 /** Stands for an unknown version. Nothing is set on such a broker. */
 const UNKNOWN_VERSION = '3.8';
@@ -28,7 +25,7 @@ const UNKNOWN_VERSION = '3.8';
 export const setPolicy: ClusterBody<Vars> = async (cluster, context) => {
   const { host, live, nodes } = cluster;
   const { playHosts, query, warn } = context;
-  const own = withExistingLimit(asMigrated(host.vars, live), live, context);
+  const own = withExistingLimit(asMigrated(host.vars, live), live);
   if (live?.version) refuse(own, playHosts.length, live.version);
   const wanted = compile(own, playHosts.length, live?.version ?? UNKNOWN_VERSION);
   const other = differentVersion(own, playHosts, nodes, wanted);
@@ -37,43 +34,32 @@ export const setPolicy: ClusterBody<Vars> = async (cluster, context) => {
       `the policy ${own.ha_policy_name} is not changed: the brokers run ${live?.version} and ${other}, which need different policies`,
     );
   for (const text of warningsFor(own, playHosts.length, wanted, live)) warn(text);
-  if (live?.running && startsToSynchronise(wanted, live.policies ?? [])) {
-    const copied = (await query([host], synchronisation(wanted))).get(host.name);
-    const text = synchronisationWarning(wanted, copied);
+  const changes = policyChanges(own, wanted, live);
+  const copying = live?.running
+    ? changes.filter(isSet).filter((each) => startsToSynchronise(each, live.policies ?? []))
+    : [];
+  for (const text of await Promise.all(
+    copying.map(async (each) =>
+      synchronisationWarning(each, (await query([host], synchronisation(each))).get(host.name)),
+    ),
+  ))
     if (text !== undefined) warn(text);
-  }
-  await warnOfLostMirrors(context, cluster, policyChanges(own, wanted, live));
+  await warnOfLostMirrors(context, cluster, changes);
   const saved =
     live?.running && removesPolicy(own, live)
       ? definitionsFirst(context, runningMembers(cluster, context.hosts))
       : [];
+  const main = (policy: Policy) => tasks(host, own, { ...wanted, policy });
   return [
     ...saved,
-    ...(await withOtherVhosts(context, host, live, tasks(host, own, wanted))),
+    ...(live?.running && live.version
+      ? await inAllVhosts(context, host, { ...live, version: live.version }, main)
+      : main(wanted.policy)),
     ...resizedPolicies(host, live, playHosts.length),
   ];
 };
 
-/**
- * The variables, with the limit that earlier releases set by default if the policy has it. Consumers may depend on it to get rid of
- * bad messages, so it stays until the inventory decides.
- */
-export function withExistingLimit(
-  own: Vars,
-  live: Live | undefined,
-  { warn }: Pick<StepContext<Vars>, 'warn'>,
-): Vars {
-  if (own.ha_policy_delivery_limit !== undefined || !live?.version) return own;
-  if (can(live.version, 'noDeliveryLimit') || !isQuorum(own, live.version)) return own;
-  const current = live.policies?.find(
-    ({ vhost, name }) => vhost === own.ha_policy_vhost && name === own.ha_policy_name,
-  );
-  if (current?.definition['delivery-limit'] !== DELIVERY_LIMIT) return own;
-  warn(
-    `the policy ${own.ha_policy_name} keeps delivery-limit ${DELIVERY_LIMIT}, so a queue without a dead-letter exchange drops messages that are returned more often: set ha_policy_delivery_limit to -1 for no limit, or to ${DELIVERY_LIMIT}`,
-  );
-  return { ...own, ha_policy_delivery_limit: DELIVERY_LIMIT };
-}
+const isSet = (change: PolicyChange): change is Policy => 'definition' in change;
 
 /** Reports the queues that the policy does not replicate. */
 export const reportUnreplicated: ClusterBody<Vars> = async ({ host, live, nodes }, context) => {
@@ -91,26 +77,25 @@ export const reportUnreplicated: ClusterBody<Vars> = async ({ host, live, nodes 
   if (why !== undefined) warn(why);
   const found = unreplicated.get(host.name);
   // In check mode the previous step has not added the missing members.
-  const added = check && host.vars.ha_policy_members === 'complete';
-  const advice = found && advise(found, added ? { ...wanted, members: 0 } : wanted, live.policies ?? []);
+  const advice = found && advise(found, check ? { ...wanted, members: 0 } : wanted, live.policies ?? []);
   for (const { name, queue } of found?.rivals ?? [])
     if (!host.vars.ha_policy_absent.includes(name)) warn(competing(wanted.policy.name, name, queue));
   if (advice) report(advice);
 };
 
-/** The policies that the role removes and sets, including the existing copies in other virtual hosts. */
+/** The policies that the role removes and sets, including the copies in other virtual hosts. */
 function policyChanges(
   own: Vars,
   { policy: main }: Compiled,
   live: Live | undefined,
 ): readonly PolicyChange[] {
-  const copies = (live?.policies ?? []).filter(
-    ({ name }) => name === copyName(main.name) && own.ha_policy_other_vhosts !== 'none',
+  const others = (live?.vhosts ?? []).filter(
+    (vhost) => vhost !== main.vhost && !live?.migrated?.includes(vhost),
   );
   return [
     ...own.ha_policy_absent.map((name) => ({ vhost: main.vhost, name })),
     main,
-    ...copies.map(({ vhost }) => copyOf(main, vhost)),
+    ...others.map((vhost) => copyOf(main, vhost)),
   ];
 }
 
@@ -172,7 +157,6 @@ function warningsFor(own: Vars, nodes: number, wanted: Compiled, live: Live | un
     ...overlapping(live?.policies ?? [], ours, own.ha_policy_absent).map((other) =>
       competing(ours.name, other),
     ),
-    ...strategyWarnings(own, wanted, live?.version),
     ...(short > 0
       ? [
           `${own.ha_policy_count} mirrors would survive the loss of ${(own.ha_policy_count ?? 1) - 1} nodes, but a quorum queue on ${nodes} nodes survives only ${(wanted.members ?? 1) >> 1}`,
@@ -183,17 +167,5 @@ function warningsFor(own: Vars, nodes: number, wanted: Compiled, live: Live | un
           `RabbitMQ ${live?.version} can't change the default queue type of a virtual host: clients must declare queues with x-queue-type: quorum`,
         ]
       : []),
-  ];
-}
-
-function strategyWarnings(own: Vars, { kind }: Compiled, version?: string | null): readonly string[] {
-  if (own.ha_policy_dead_letter_strategy !== 'at-least-once' || !version) return [];
-  const what = 'ha_policy_dead_letter_strategy has no effect';
-  if (!hasConfirms(own, version)) return [`${what} on RabbitMQ ${version}: upgrade to 3.10 or later`];
-  if ((own.ha_policy_operator.overflow ?? 'reject-publish') !== 'reject-publish')
-    return [`${what} on ${own.ha_policy_vhost}: set overflow: reject-publish in ha_policy_operator`];
-  if (kind === 'mirrors' || canConfirm(own.ha_policy_definition)) return [];
-  return [
-    `${what} on the policy ${own.ha_policy_name}: in ha_policy_definition, set overflow: reject-publish and no other dead-letter-strategy`,
   ];
 }

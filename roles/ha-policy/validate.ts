@@ -6,11 +6,18 @@ import {
   OPERATOR_KEYS,
   takesOperatorKey,
 } from '../domain/rabbitmq/capabilities.ts';
+import { dropsUnasked, OVERFLOW_CHOICE } from '../domain/rabbitmq/dead-letters/strategy.ts';
 import type { Vars } from '../domain/settings/rabbitmq/policy.ts';
 
 /** Refuses settings that are wrong for every version of RabbitMQ. Runs before any host is contacted. */
 export function validate(vars: Vars, nodes: number): void {
-  const problems = [contradiction(vars), tooMany(vars, nodes), wrongValue(vars), unknownKeys(vars)];
+  const problems = [
+    contradiction(vars),
+    tooMany(vars, nodes),
+    wrongValue(vars),
+    unknownKeys(vars),
+    silentDrop(vars),
+  ];
   validateAll(
     problems.map((problem) => () => {
       if (problem !== undefined) throw new Error(problem);
@@ -97,5 +104,16 @@ function unknownKeys(vars: Vars): string | undefined {
   if (vars.ha_policy_replication === 'quorum' && kept !== undefined) {
     return `ha_policy_definition contains ${kept}, with which a policy applies to no quorum queue: remove it`;
   }
+  return undefined;
+}
+
+function silentDrop({
+  ha_policy_definition: definition,
+  ha_policy_operator: operator,
+}: Vars): string | undefined {
+  if (dropsUnasked(definition))
+    return `ha_policy_definition has a length limit and no overflow: ${OVERFLOW_CHOICE}`;
+  if (dropsUnasked({ ...definition, ...operator }))
+    return `ha_policy_operator has a length limit and no overflow: ${OVERFLOW_CHOICE}; before RabbitMQ 3.12.7, add it to ha_policy_definition`;
   return undefined;
 }

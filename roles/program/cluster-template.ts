@@ -149,7 +149,5 @@ all:${addresses.size === 0 ? '' : `\n  hosts:${[...addresses].join('')}`}
     ${user === undefined ? '# ansible_user: ops' : `ansible_user: ${scalar(user)}`} # the SSH login: root, or a user with sudo
     ${rabbitmq === 'distribution' ? '# ' : ''}rabbit_source: { upstream: true, series: '${series}' } # the default is the distribution's package; Red Hat systems have none, so they need this line
     rabbit_leftovers_owner: project-${randomBytes(4).toString('hex')} # marks the resources that this inventory creates; do not change it${optional.join('')}
-    ha_policy_delivery_limit: -1 # a requeued message is never dropped, even if it always crashes its consumer
-    ha_policy_dead_letter_strategy: at-least-once # quorum queues keep a dead letter until its target has it
 `;
 }

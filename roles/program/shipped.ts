@@ -11,6 +11,7 @@ import * as rabbitGrow from '../operations/rabbit-grow/index.ts';
 import * as rabbitLeave from '../operations/rabbit-leave/index.ts';
 import * as rabbitMigrate from '../operations/rabbit-migrate/index.ts';
 import * as rabbitReboot from '../operations/rabbit-reboot/index.ts';
+import * as rabbitResend from '../operations/rabbit-resend/index.ts';
 import * as rabbitRestart from '../operations/rabbit-restart/index.ts';
 import * as rabbitRestore from '../operations/rabbit-restore/index.ts';
 import * as rabbitStart from '../operations/rabbit-start/index.ts';
@@ -47,6 +48,7 @@ export const shippedModules: Readonly<Record<string, object>> = {
   'ts-play/operations/rabbit-leave': rabbitLeave,
   'ts-play/operations/rabbit-migrate': rabbitMigrate,
   'ts-play/operations/rabbit-reboot': rabbitReboot,
+  'ts-play/operations/rabbit-resend': rabbitResend,
   'ts-play/operations/rabbit-restart': rabbitRestart,
   'ts-play/operations/rabbit-restore': rabbitRestore,
   'ts-play/operations/rabbit-start': rabbitStart,

@@ -1,4 +1,5 @@
 import { withHosts } from '../domain/per-host.ts';
+import { isOfParking } from '../domain/rabbitmq/dead-letters/names.ts';
 import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
 import { unpackagedText } from '../domain/rabbitmq/facts/unpackaged.ts';
 import type { Cluster } from '../domain/rabbitmq/rules/clusters.ts';
@@ -75,9 +76,10 @@ function shadowed({ installations, contents }: Seen, { hosts }: Cluster, live: L
     const installation = installations.get(host);
     return installation ? shadowedSettings(installation).map((text) => [host, text] as const) : [];
   });
+  const own = (all: Live['policies']) => (all ?? []).filter(({ name }) => !isOfParking(name));
   return [
-    ...shadowedPolicies(live.policies ?? [], queues),
-    ...operatedPolicies(live.policies ?? [], live.operatorPolicies ?? [], queues),
+    ...shadowedPolicies(own(live.policies), queues),
+    ...operatedPolicies(own(live.policies), own(live.operatorPolicies), queues),
     ...withHosts(settings),
   ];
 }

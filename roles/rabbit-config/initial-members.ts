@@ -47,8 +47,7 @@ export function initialMembersOf(
   if (files?.hasOwnMembers || lineOf(host, 'quorum_queue.initial_cluster_size'))
     return { args: '', tasks: [] };
   const wanted = wantedMembers(playHosts);
-  const managed = host.vars.rabbit_config_replicate_new_queues ? wanted : 0;
-  const count = Math.max((wanted === undefined ? files?.members : managed) ?? 0, USUAL_MEMBERS);
+  const count = Math.max(wanted ?? files?.members ?? 0, USUAL_MEMBERS);
   const args = count > USUAL_MEMBERS ? ` -rabbit quorum_cluster_size ${count}` : '';
   return { args, tasks: args || files?.members ? [initialMembers({ count })] : [] };
 }

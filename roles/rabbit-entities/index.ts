@@ -82,7 +82,7 @@ function entitiesStep(name: string, wanted: typeof wantedEntities): Step<Vars> {
     const byJoin = takenByJoin(host);
     const isTaken = (item: string) => managed.has(item) || byJoin(item);
     const mirrored = await withMirroring(context, host, live);
-    const own = wanted === wantedEntities ? withInheritedKeys(context, cluster, mirrored) : mirrored;
+    const own = wanted === wantedEntities ? await withInheritedKeys(context, cluster, mirrored) : mirrored;
     const flags = own.rabbit_entities_feature_flags;
     // A flag can't be disabled again, so a cluster in use gets only those that the inventory names.
     const stable = (await isNew(context)) && !flags.includes('all') ? ['all'] : [];

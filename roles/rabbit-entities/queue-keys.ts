@@ -3,37 +3,46 @@ import { entriesIn } from '../domain/ownership/in-cluster.ts';
 import { listedBy } from '../domain/ownership/listed.ts';
 import { entryOf, ownerOf } from '../domain/ownership/recording.ts';
 import type { Cluster } from '../domain/rabbitmq/cluster-step.ts';
-import { readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
+import { PARKED } from '../domain/rabbitmq/dead-letters/names.ts';
+import { entityName } from '../domain/rabbitmq/entities/entity-name.ts';
+import { replication } from '../domain/rabbitmq/entities/replication.ts';
+import { protectionOf } from '../domain/rabbitmq/facts/protection.ts';
 import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import { tiedPolicies } from '../domain/rabbitmq/rules/overlap.ts';
 import { withQueueKeys } from '../domain/rabbitmq/rules/policy-copies.ts';
-import { missingKeyWarnings, queueDefaults } from '../domain/rabbitmq/rules/queue-keys.ts';
+import { queueDefaults } from '../domain/rabbitmq/rules/queue-keys.ts';
 import type { Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { compareVersions } from '../domain/versions.ts';
 
-/** The variables with the inventory's queue keys in their policies. Warns about the keys that the policies do not get. */
-export function withInheritedKeys(
-  { warn, playHosts }: Pick<StepContext<unknown>, 'warn' | 'playHosts'>,
+/** The variables with the keys that protect quorum queues in their policies. */
+export async function withInheritedKeys(
+  context: Pick<StepContext<unknown>, 'warn' | 'playHosts' | 'query' | 'received'>,
   { host, live, nodes }: Cluster<HostView>,
   vars: Vars,
-): Vars {
+): Promise<Vars> {
+  const { warn, playHosts } = context;
   for (const text of tiedPolicies(vars)) warn(text);
-  if (!live?.version) return vars;
+  const own = [...vars.rabbit_entities_policies, ...vars.rabbit_entities_policies_absent];
+  if (!live?.version || own.length === 0) return vars;
   // During an upgrade, every broker must understand the keys: before 4.0, the limit -1 drops each requeued message.
   const [version = live.version] = [...nodes.values()]
     .flatMap((node) => node.live?.version ?? [])
     .sort(compareVersions);
-  const defaults = queueDefaults(host, { version, brokers: playHosts.length, migrated: live.migrated });
-  const own = [...vars.rabbit_entities_policies, ...vars.rabbit_entities_policies_absent];
-  const isManaged = (vhost: string, name: string) =>
-    name === defaults.vars.ha_policy_name || own.some((each) => each.vhost === vhost && each.name === name);
-  const imported = vars.rabbit_entities_definitions
-    .flatMap(readDefinitions)
-    .flatMap(({ policy }) => policy ?? [])
-    .filter(({ vhost, name }) => !isManaged(vhost, name));
-  for (const text of missingKeyWarnings(host, defaults, imported)) warn(text);
-  const kept = defaults.vars.ha_policy_inherit ? staying(host, live) : (live.policies ?? []);
-  return { ...vars, ...withQueueKeys(vars, defaults, live.policies ?? [], warn, kept) };
+  const found = await protectionOf(context, host);
+  // Check mode has not created the parking queues.
+  const managed = (await context.received(replication, () => undefined))?.managed ?? [];
+  const coming = own
+    .map(({ vhost }) => vhost)
+    .filter((vhost) => managed.includes(entityName('queue', vhost, PARKED)));
+  const parking = [...found.parking, ...coming];
+  const defaults = queueDefaults(host, {
+    version,
+    brokers: playHosts.length,
+    migrated: live.migrated,
+    parking,
+  });
+  const existing = { policies: live.policies ?? [], staying: staying(host, live), queues: found.queues };
+  return { ...vars, ...withQueueKeys(vars, defaults, existing) };
 }
 
 /** The policies that the role rabbit-leftovers does not remove. */

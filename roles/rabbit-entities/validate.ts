@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { RoleHost, ValidateContext } from '../../lib/index.ts';
 import { hasDefinitionsFile, readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
 import type { Entity } from '../domain/rabbitmq/entities/entity.ts';
+import { faultOf } from '../domain/rabbitmq/rules/policy-faults.ts';
 import { resourceName } from '../domain/resources.ts';
 import type { Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { listedEntities } from './wanted.ts';
@@ -11,7 +12,8 @@ export function validate(
   hosts: readonly RoleHost<Vars>[],
   { designOnly = false, warn }: Pick<ValidateContext, 'designOnly' | 'warn'> = {},
 ): void {
-  for (const [index, { vars }] of hosts.entries()) {
+  for (const [index, host] of hosts.entries()) {
+    const { vars } = host;
     // Brokers usually share their variables, which can have thousands of items.
     if (isDeepStrictEqual(vars, hosts[index - 1]?.vars)) continue;
     refuseTwice(listedEntities(vars));
@@ -25,6 +27,11 @@ export function validate(
       vars.rabbit_entities_definitions.filter((path) => !missing.includes(path)).flatMap(readDefinitions),
     );
     refuseInAbsent(vars);
+    for (const policy of vars.rabbit_entities_policies) {
+      const fault = faultOf(policy, vars.rabbit_entities_policies, host);
+      if (fault !== undefined)
+        throw new Error(`the policy ${policy.name} on ${policy.vhost} in rabbit_entities_policies ${fault}`);
+    }
   }
 }
 

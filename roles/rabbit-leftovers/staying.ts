@@ -139,7 +139,6 @@ async function mirroringPolicies(
 ): Promise<readonly Leftover[]> {
   const main = host.setting(policySettings, 'ha_policy_name');
   const mainVhost = host.setting(policySettings, 'ha_policy_vhost');
-  const hasNoCopies = host.setting(policySettings, 'ha_policy_other_vhosts') === 'none';
   const policy = (vhost: string, name: string) =>
     policies.find((each) => each.vhost === vhost && each.name === name);
   const last = present.flatMap((each) => {
@@ -148,7 +147,7 @@ async function mirroringPolicies(
     const { vhost, name } = item;
     if (!('ha-mode' in Object(policy(vhost, name)?.definition))) return [];
     const heir = vhost === mainVhost ? main : copyName(main);
-    if (heir === name) return hasNoCopies ? [] : { each, vhost };
+    if (heir === name) return { each, vhost };
     const isComing = pending(host.name).some((each) => hasResource(each, entityName('policy', vhost, heir)));
     return policy(vhost, heir) || isComing ? [] : { each, vhost };
   });

@@ -22,9 +22,7 @@ import { peersOf } from '../domain/rabbitmq/rules/peers.ts';
 import { statesFrom } from '../domain/rabbitmq/states/read.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { hasFastFailover } from '../domain/settings/failover.ts';
-import { policySettings } from '../domain/settings/rabbitmq/policy.ts';
 import { withFormerPrefix } from '../domain/settings/removed.ts';
-import { varsOf } from '../domain/vars-of.ts';
 import { verdict } from '../domain/verdict.ts';
 import { askAdmission } from './admission.ts';
 import { askUnready } from './boot.ts';
@@ -181,7 +179,7 @@ export const rabbitStatus = defineRole({
         clients: logins,
         migration,
         isFast: playHosts.some(hasFastFailover),
-        policyVars: playHosts[0] && varsOf(playHosts[0], policySettings),
+        broker: playHosts[0],
         wantedMembers: wantedMembers(playHosts),
         accepted: own?.rabbit_status_accept ?? [],
         wantsLimits: own?.rabbit_status_queue_limits ?? false,

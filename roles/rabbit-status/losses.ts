@@ -1,5 +1,6 @@
 import { few } from '../domain/few.ts';
 import { can } from '../domain/rabbitmq/capabilities.ts';
+import { isOfParking } from '../domain/rabbitmq/dead-letters/names.ts';
 import { type Health, type QueueHealth, queueTitle } from '../domain/rabbitmq/facts/health.ts';
 import { type Group, groupTitle } from '../domain/rabbitmq/rules/raft.ts';
 import type { Problem } from './causes.ts';
@@ -72,7 +73,8 @@ function queueCost({ node, queues }: Health, quorum: Quorum): readonly Cost[] {
   // Clients declare the other queues again on another node.
   const held = (queues ?? [])
     .map(quorum.merged)
-    .filter(({ durable, exclusive, online }) => durable && !exclusive && online.includes(node));
+    .filter(({ durable, exclusive, online }) => durable && !exclusive && online.includes(node))
+    .filter(({ name }) => !isOfParking(name));
   const cost = (what: string, lost: readonly QueueHealth[]): readonly Cost[] => {
     const count = `${lost.length} ${lost.length === 1 ? 'queue' : 'queues'}`;
     return lost.length === 0

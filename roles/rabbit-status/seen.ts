@@ -11,7 +11,6 @@ import type { Health } from '../domain/rabbitmq/facts/health.ts';
 import type { PrivatePorts } from '../domain/rabbitmq/facts/private-ports.ts';
 import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import type { Brokers } from '../domain/rabbitmq/states/state.ts';
-import type { Vars as PolicyVars } from '../domain/settings/rabbitmq/policy.ts';
 import type { Admission } from './admission.ts';
 import type { Unready } from './boot.ts';
 import type { Problem } from './causes.ts';
@@ -88,9 +87,9 @@ export interface Seen {
   readonly isFast?: boolean;
   /** The members that the inventory asks of a quorum queue. */
   readonly wantedMembers?: number | undefined;
-  /** The variables of the role ha-policy, so that no advice repeats them. */
-  readonly policyVars?: PolicyVars | undefined;
+  /** Any broker, for the policies of the inventory. */
+  readonly broker?: HostView | undefined;
   readonly migration?: Underway;
   /** Risks that are no problem. */
-  readonly accepted: readonly Risk[];
+  readonly accepted: readonly (Risk | 'messages')[];
 }

@@ -4,7 +4,6 @@ import { few } from '../domain/few.ts';
 import { describeUnderway } from '../domain/migration/progress/unfinished.ts';
 import { canApply } from '../domain/migration/report/policies.ts';
 import { NEWEST_KNOWN, unknownSeriesWarnings } from '../domain/rabbitmq/capabilities.ts';
-import { deadLetterNotes } from '../domain/rabbitmq/dead-letters/losses.ts';
 import { type QueueHealth, queueTitle, type RaftGroup } from '../domain/rabbitmq/facts/health.ts';
 import type { Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import { patternMatches } from '../domain/rabbitmq/policy-pattern.ts';
@@ -17,9 +16,9 @@ import { alarmsOf } from './alarms.ts';
 import { disconnected, divergent, memberProblems, unknownMembers } from './brokers.ts';
 import { type Cause, causesOf, type Problem } from './causes.ts';
 import { clientFindings } from './clients.ts';
-import { droppingNotes, expiryNotes, unlimitedNotes, waitingNotes } from './details.ts';
 import { clocks, cookies, fileSystems } from './hosts.ts';
 import { type Loss, lossesOf, lossProblems } from './losses.ts';
+import { messageProblems, unlimitedNotes } from './messages.ts';
 import { mqttNotes } from './mqtt.ts';
 import { drainedHosts, outOfServiceProblems } from './out-of-service.ts';
 import { outageProblems } from './outage.ts';
@@ -158,6 +157,7 @@ export function statusOf(seen: Seen): Status {
     ...pathProblems(seen),
     ...clients.wrong,
     ...lossProblems(losses, seen),
+    ...messageProblems(seen),
     ...(seen.watchdogs?.problems ?? []),
     ...(seen.foreignSettings ?? []),
   ];
@@ -182,12 +182,9 @@ export function statusOf(seen: Seen): Status {
     wrong: problems.map(({ text }) => text),
     causes: causesOf(problems),
     remarks: [
-      ...droppingNotes(seen.details, seen.policyVars),
-      ...expiryNotes(seen.details),
       ...unlimitedNotes(
         seen.details,
         nodes.flatMap(({ rabbitmq }) => rabbitmq ?? []),
-        seen.policyVars,
       ),
       ...smallStreamNotes(queues, seen.wantedMembers, nodeCount),
       ...mqttNotes(view),
@@ -207,11 +204,6 @@ export function statusOf(seen: Seen): Status {
       ...partitionRisks(seen, queues),
       ...(seen.watchdogs?.notes ?? []),
       ...(seen.proxyChecks ?? []),
-      ...waitingNotes(seen.details),
-      ...deadLetterNotes(
-        seen.deadLetters,
-        seen.policyVars?.ha_policy_dead_letter_strategy === 'at-least-once',
-      ),
       ...checklistNotes(seen.checklists, nodeCount),
       ...clocks(seen.hosts, seen.took),
       ...fileSystems(seen.hosts),

@@ -5,7 +5,8 @@
 read() ->
     case cluster:state() of
         running -> #{drained => drained(), expiring => expiring(), stranded => stranded(), waiting => waiting(),
-                     dropping => dropping(), unlimited => unlimited()};
+                     dropping => dropping(), unlimited => unlimited(), parked => protection:parked(),
+                     special => maps:get(queues, protection:read(false))};
         _ -> null
     end.
 
@@ -37,7 +38,8 @@ dropping() ->
     [#{vhost => Vhost, name => Name}
      || Queue <- rabbit_amqqueue:list(), amqqueue:get_type(Queue) =:= rabbit_quorum_queue,
         case values(<<"delivery-limit">>, Queue) of [] -> HasDefault; Limits -> [N || N <- Limits, N >= 0, N < 1000000000] =/= [] end,
-        values(<<"dead-letter-exchange">>, Queue) =:= [], {resource, Vhost, _, Name} <- [amqqueue:get_name(Queue)]].
+        values(<<"dead-letter-exchange">>, Queue) =:= [], {resource, Vhost, _, Name} <- [amqqueue:get_name(Queue)],
+        Name =/= <<"ts-play.discarded">>].
 
 unlimited() ->
     [#{vhost => Vhost, name => Name}
@@ -50,11 +52,16 @@ values(Key, Queue) ->
         ++ [rabbit_policy:get(Key, Queue)] -- [undefined].
 
 expiring() ->
-    [#{vhost => Vhost, name => Name, consumers => consumers(Queue)}
+    [#{vhost => Vhost, name => Name, consumers => consumers(Queue), messages => messages(Queue),
+       isDelay => delay_queues:expiry(Queue) =/= none, isRenewed => is_renewed(replicas:leader(Queue))}
      || Queue <- rabbit_amqqueue:list(), amqqueue:get_type(Queue) =:= rabbit_quorum_queue,
-        lists:keymember(<<"x-expires">>, 1, amqqueue:get_arguments(Queue))
-            orelse is_integer(rabbit_policy:get(<<"expires">>, Queue)),
-        {resource, Vhost, _, Name} <- [amqqueue:get_name(Queue)]].
+        values(<<"expires">>, Queue) =/= [], {resource, Vhost, _, Name} <- [amqqueue:get_name(Queue)]].
+
+is_renewed(Node) ->
+    lists:member(Node, [node() | nodes()]) andalso is_pid(rpc:call(Node, erlang, whereis, [ts_play_delay_queues], 1000)).
+
+messages(Queue) ->
+    case replicas:messages(Queue, 1000) of unknown -> 0; Count -> Count end.
 
 %% From the leader's metrics, so that a queue without a majority blocks nothing. A new queue has no metrics yet.
 consumers(Queue) ->

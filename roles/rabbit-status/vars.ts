@@ -21,9 +21,10 @@ export const vars = {
     },
     rabbit_status_accept: {
       type: 'array',
-      items: { type: 'string', enum: ['cluster', 'queues', 'address'] },
+      items: { type: 'string', enum: ['cluster', 'queues', 'address', 'messages'] },
       default: [],
-      description: 'Single points of failure that `status.ts` should not report as problems.',
+      description:
+        'Single points of failure that `status.ts` should not report as problems, and `messages` for queues whose settings can lose or hold up messages.',
     },
   },
 } as const satisfies VarsSchema;

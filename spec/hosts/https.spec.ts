@@ -55,7 +55,9 @@ describe('a single broker with TLS and HTTPS, on a real host @full', function ()
   });
 
   it('serves the management API with an encrypted key', async () => {
-    const policies = [{ name: 'limit', pattern: '^limit$', definition: { 'max-length': 5 } }];
+    const policies = [
+      { name: 'limit', pattern: '^limit$', definition: { 'max-length': 5, overflow: 'drop-head' } },
+    ];
     await succeeds('site', '-e', JSON.stringify({ rabbit_entities_policies: policies }));
     assert.match(await api('whoami'), /"name":"admin"/);
     const status = reports(await run('status'));

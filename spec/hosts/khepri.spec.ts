@@ -67,7 +67,11 @@ describe('a cluster on Khepri, on real hosts @full', function () {
     assert.equal(again.code, 0, troubles(again));
     const { running_nodes } = await rabbit<ClusterStatus>('hadoop003', 'cluster_status');
     assert.equal(running_nodes.length, 3);
-    assert.deepEqual(await rabbit('hadoop003', 'list_queues name messages'), [{ name: 'kept', messages: 1 }]);
+    const queues = await rabbit<readonly { name: string }[]>('hadoop003', 'list_queues name messages');
+    assert.deepEqual(
+      queues.filter(({ name }) => !name.startsWith('ts-play.')),
+      [{ name: 'kept', messages: 1 }],
+    );
   });
 
   it('names the missing nodes at once when only a minority runs', async () => {

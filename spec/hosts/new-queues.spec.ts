@@ -20,7 +20,6 @@ const entries = (...numbers: readonly number[]) =>
   numbers.map((n) => `\n    hadoop00${n}: { ansible_host: 192.0.2.1${n} }`).join('');
 const api = (path: string, options = '') =>
   on(FIRST, `curl -sf -u admin:${PASSWORD} ${options} http://192.0.2.11:15672/api/${path}`);
-const WITHOUT_WORKAROUND = ['-e', '{"ha_policy_unlimited_workaround": false}'];
 const notes = async (...args: readonly string[]) =>
   reports(await run('status', ...args)).replaceAll(/\s+/g, ' ');
 
@@ -95,32 +94,31 @@ spares:
     );
     await lab('down');
     await boot();
-    await succeeds('site', ...WITHOUT_WORKAROUND);
+    await succeeds('site');
   });
   after(async () => {
     rmSync(INVENTORY);
     await lab('down');
   });
 
-  it('expire without a delivery limit, but only with the workaround, which status.ts names', async () => {
+  it('expire without a delivery limit, unless their own policy has the value -1, which status.ts names', async () => {
     const body = JSON.stringify({
       durable: true,
-      arguments: { 'x-queue-type': 'quorum', 'x-expires': 10_000 },
+      arguments: { 'x-queue-type': 'quorum', 'x-expires': 60_000 },
     });
     const exists = async () => (await api('queues?columns=name')).includes('expiring');
+    const own = JSON.stringify({ pattern: '^expiring$', definition: { 'delivery-limit': -1 } });
+    await api('policies/%2F/own', `-X PUT -H content-type:application/json -d '${own}'`);
     await api('queues/%2F/expiring', `-X PUT -H content-type:application/json -d '${body}'`);
-    await sleep(30_000);
-    assert.ok(await exists());
-    assert.match(
-      await notes(...WITHOUT_WORKAROUND),
-      /never expire.*expiring.*ha_policy_unlimited_workaround: true/,
-    );
-    // The inventory has the workaround, so the advice names no variable.
-    assert.match(await notes(), /never expire[^;]*expiring; set \d+ instead [^.]*run site\.ts/);
     await succeeds('site', '--role', 'ha-policy');
-    await until(exists, (is) => !is, 60);
+    await sleep(75_000);
+    assert.ok(await exists());
+    assert.match(await notes(), /never expire[^;]*expiring; set \d+ instead of -1/);
+    await api('policies/%2F/own', '-X DELETE');
+    await succeeds('site', '--role', 'ha-policy');
+    await until(exists, (is) => !is, 120);
     await publish(1, 'old');
-    assert.doesNotMatch(await notes(), /never expire|with a delivery limit/);
+    assert.doesNotMatch(await notes(), /never expire|drop a message/);
   });
 
   it('get five members after a scale-out without a restart, and status.ts names an older stream', async () => {

@@ -137,12 +137,9 @@ describe('site.ts on real hosts @ci', function () {
     );
     assert.deepEqual(users, [{ user: 'admin', tags: ['administrator'] }]);
     await on('hadoop003', 'printf "%s" lab-admin-password | rabbitmqctl -q authenticate_user admin');
-    const [policy, ...others] = await rabbit<readonly Record<string, unknown>[]>(
-      'hadoop003',
-      'list_policies',
-    );
-    assert.deepEqual(others, []);
-    assert.equal(policy?.name, 'ha-all');
+    const policies = await rabbit<readonly Record<string, unknown>[]>('hadoop003', 'list_policies');
+    assert.deepEqual(policies.map(({ name }) => name).sort(), ['ha-all', 'ha-all-dead-letters']);
+    const policy = policies.find(({ name }) => name === 'ha-all');
     assert.deepEqual(JSON.parse(String(policy?.definition)), {
       'ha-mode': 'all',
       'ha-sync-mode': 'automatic',

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { lines, sh } from '../../lib/index.ts';
+import { isOfParking } from '../../roles/domain/rabbitmq/dead-letters/names.ts';
 import { defineDiskMembers } from '../../roles/domain/rabbitmq/scripts/data-folder.ts';
 import { findBroker } from '../../roles/domain/rabbitmq/scripts/process.ts';
 import { until } from '../support/polling.ts';
@@ -20,7 +21,14 @@ interface QueueInfo {
 const POLICY = 'hadoop001 | ha-policy | policy ha-all on /';
 const QUEUE_TYPE = 'hadoop001 | ha-policy | default queue type quorum on /';
 const MEMBERS = 'hadoop001 | ha-policy | quorum queues and streams have their members';
-const DEFINITION = { 'queue-leader-locator': 'balanced', 'target-group-size': 3, 'delivery-limit': 20 };
+const DEFINITION = {
+  'queue-leader-locator': 'balanced',
+  'target-group-size': 3,
+  'delivery-limit': 20,
+  'dead-letter-exchange': 'ts-play.dead-letters',
+  'dead-letter-strategy': 'at-least-once',
+  overflow: 'reject-publish',
+};
 
 describe('site.ts on RabbitMQ 4.0 with the same inventory @full', function () {
   this.timeout('25m');
@@ -177,10 +185,12 @@ describe('site.ts on RabbitMQ 4.0 with the same inventory @full', function () {
   });
 });
 
-/** Name, apply-to and definition of every policy, from the broker. */
+/** Name, apply-to and definition of every policy but those of the parking queue, from the broker. */
 async function policies(): Promise<readonly unknown[]> {
   const listed = await rabbit<readonly Record<string, unknown>[]>('hadoop003', 'list_policies');
-  return listed.map((policy) => [policy.name, policy['apply-to'], JSON.parse(String(policy.definition))]);
+  return listed
+    .filter(({ name }) => !isOfParking(name))
+    .map((policy) => [policy.name, policy['apply-to'], JSON.parse(String(policy.definition))]);
 }
 
 async function defaultQueueType(): Promise<unknown> {
@@ -194,7 +204,10 @@ async function defaultQueueType(): Promise<unknown> {
 /** RabbitMQ 4.0 lists a new member twice if the queue's tick has recorded it first. The next tick repairs that. */
 function queues(): Promise<readonly QueueInfo[]> {
   return until(
-    () => rabbit<readonly QueueInfo[]>('hadoop002', 'list_queues name type members'),
+    async () =>
+      (await rabbit<readonly QueueInfo[]>('hadoop002', 'list_queues name type members')).filter(
+        ({ name }) => !isOfParking(name),
+      ),
     (all) => all.every(({ type, members }) => type !== 'quorum' || new Set(members).size === members.length),
     30,
   );

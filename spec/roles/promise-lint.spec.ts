@@ -40,35 +40,21 @@ describe('the linter’s check of what RabbitMQ cannot promise', () => {
       queue('classic', safeArguments),
       { ...queue('quorum'), ...policy(SAFE, '^mail$') },
     ])
-      assert.deepEqual(await rules(vars), UNCONFIRMED, JSON.stringify(vars));
+      assert.deepEqual(
+        await rules({ ...vars, ha_policy_dead_letter_strategy: 'at-most-once' }),
+        UNCONFIRMED,
+        JSON.stringify(vars),
+      );
+    assert.deepEqual(await rules(queue('classic')), UNCONFIRMED);
     for (const vars of [
       { ha_policy_definition: { ...DEAD, ...SAFE } },
       policy({ ...DEAD, ...SAFE }),
+      policy(DEAD),
+      queue('quorum'),
       queue('quorum', safeArguments),
       { ...queue('quorum'), ...policy(SAFE) },
     ])
       assert.deepEqual(await rules(vars), [], JSON.stringify(vars));
-  });
-
-  it('names quorum queues with a delivery limit and no dead-letter exchange', async () => {
-    const drops = async (vars: object, given: object = {}) =>
-      (await rules({ rabbit_entities_queues: [{ name: 'jobs', ...given }], ...vars })).includes(
-        'hint delivery-limit-drops',
-      );
-    const unlimited = { ha_policy_delivery_limit: -1 };
-    const own = {
-      rabbit_entities_policies: [{ name: 'p', pattern: '^jobs$', priority: 9, definition: SAFE }],
-    };
-    assert.ok(await drops({}));
-    assert.ok(await drops(unlimited, { arguments: { 'x-delivery-limit': 0 } }));
-    assert.ok(await drops({ ...unlimited, ...own }));
-    assert.ok(await drops({ ...unlimited, ha_policy_operator: { 'delivery-limit': 5 } }));
-    assert.ok(!(await drops(unlimited)));
-    assert.ok(!(await drops({ ...unlimited, ...own, ha_policy_inherit: true })));
-    assert.ok(!(await drops({ ha_policy_delivery_limit: 1_000_000_000 })));
-    assert.ok(!(await drops({}, { type: 'classic' })));
-    assert.ok(!(await drops({ ha_policy_definition: DEAD })));
-    assert.ok(!(await drops({ rabbit_version: '3.10.8' }, { type: 'quorum' })));
   });
 
   it('names a partition handling with which a broker that was left out goes on confirming', async () => {

@@ -1,13 +1,19 @@
 import type { HostView } from '../../../lib/index.ts';
 import { can, NEWEST_KNOWN } from '../rabbitmq/capabilities.ts';
-import { companionName, isAtLeastOnce } from '../rabbitmq/dead-letters/strategy.ts';
+import { isOfParking, PARKING_POLICY } from '../rabbitmq/dead-letters/names.ts';
+import { companionName, hasConfirms } from '../rabbitmq/dead-letters/strategy.ts';
 import type { ManagedItem } from '../rabbitmq/entities/managed-item.ts';
 import type { Live } from '../rabbitmq/facts/snapshot.ts';
-import { withQueueKeys } from '../rabbitmq/rules/policy-copies.ts';
+import { declaredKeys, withQueueKeys } from '../rabbitmq/rules/policy-copies.ts';
 import { queueDefaults } from '../rabbitmq/rules/queue-keys.ts';
 import { entitiesSettings, type Vars } from '../settings/rabbitmq/entities.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
-import { copyName, policySettings } from '../settings/rabbitmq/policy.ts';
+import {
+  copyName,
+  noLimitName,
+  type Vars as PolicyVars,
+  policySettings,
+} from '../settings/rabbitmq/policy.ts';
 import { varsOf } from '../vars-of.ts';
 import { entityItems } from './listed-entities.ts';
 import { entryOf } from './recording.ts';
@@ -15,8 +21,7 @@ import { entryOf } from './recording.ts';
 /** All that the variables of a broker want in its cluster, as entries of the record. */
 export function listedBy(host: HostView, live: Live): ReadonlySet<string> {
   const ofEntities = entityItems(host);
-  const vhosts = ofEntities.flatMap((item) => (item.what === 'vhost' ? item.name : []));
-  return new Set([...ofEntities, ...joinItems(host, live), ...policyItems(host, vhosts, live)].map(entryOf));
+  return new Set([...ofEntities, ...joinItems(host, live), ...policyItems(host, live)].map(entryOf));
 }
 
 function joinItems({ setting }: HostView, { vhosts }: Live): readonly ManagedItem[] {
@@ -30,16 +35,15 @@ function joinItems({ setting }: HostView, { vhosts }: Live): readonly ManagedIte
   ];
 }
 
-/** @param declared the virtual hosts of the inventory */
-function policyItems(host: HostView, declared: readonly string[], live: Live): readonly ManagedItem[] {
+function policyItems(host: HostView, live: Live): readonly ManagedItem[] {
   const { setting } = host;
   const [name, main] = [
     setting(policySettings, 'ha_policy_name'),
     setting(policySettings, 'ha_policy_vhost'),
   ];
   const keeps = setting(policySettings, 'ha_policy_mode') === 'keep';
-  const hasCopies = setting(policySettings, 'ha_policy_other_vhosts') !== 'none';
-  const others = keeps ? (live.vhosts ?? []) : declared.filter((vhost) => hasCopies && vhost !== main);
+  const vhosts = live.vhosts ?? [];
+  const others = vhosts.filter((vhost) => keeps || vhost !== main);
   const hasOperator = keeps || Object.keys(setting(policySettings, 'ha_policy_operator')).length > 0;
   const hasTypes =
     keeps ||
@@ -47,17 +51,39 @@ function policyItems(host: HostView, declared: readonly string[], live: Live): r
     setting(policySettings, 'ha_policy_replication') === 'quorum' ||
     !can(live.version ?? '', 'mirrors') ||
     live.migrated?.includes(main);
-  const accompanied = keeps || isAtLeastOnce(host) ? [main, ...others] : [];
+  const listed = setting(entitiesSettings, 'rabbit_entities_policies');
+  // The roles remove a derived policy as soon as no queue needs it.
+  const derived = (live.policies ?? []).filter(
+    (each) =>
+      isOfParking(each.name) ||
+      (keeps && each.name.startsWith(`${name}-`)) ||
+      (declaredKeys(host, each) &&
+        (each.name !== name || each.vhost === main) &&
+        each.name !== copyName(name)),
+  );
   const cluster = { version: live.version ?? NEWEST_KNOWN, brokers: 1, migrated: live.migrated };
   const withCopies =
-    setting(entitiesSettings, 'rabbit_entities_policies').length === 0
+    listed.length === 0
       ? []
-      : withQueueKeys(varsOf<Vars>(host, entitiesSettings), queueDefaults(host, cluster), [])
+      : withQueueKeys(varsOf<Vars>(host, entitiesSettings), queueDefaults(host, cluster), { policies: [] })
           .rabbit_entities_policies;
+  const vars = varsOf<PolicyVars>(host, policySettings);
+  const accompanied =
+    hasTypes || !hasConfirms(vars, cluster.version)
+      ? []
+      : vhosts.filter((vhost) => !live.migrated?.includes(vhost));
+  const operators = vhosts.flatMap((vhost) =>
+    [noLimitName(name), PARKING_POLICY].map(
+      (each) => ({ what: 'parameter', vhost, component: 'operator_policy', name: each }) as const,
+    ),
+  );
   return [
     { what: 'policy', vhost: main, name },
     ...accompanied.map((vhost) => ({ what: 'policy', vhost, name: companionName(name) }) as const),
-    ...withCopies.map((each) => ({ what: 'policy', vhost: each.vhost, name: each.name }) as const),
+    ...[...withCopies, ...derived].map(
+      (each) => ({ what: 'policy', vhost: each.vhost, name: each.name }) as const,
+    ),
+    ...operators,
     ...others.map((vhost) => ({ what: 'policy', vhost, name: copyName(name) }) as const),
     ...(hasOperator ? [{ what: 'parameter', vhost: main, component: 'operator_policy', name } as const] : []),
     ...[...(hasTypes ? [main, ...others] : []), ...(live.migrated ?? [])].map(

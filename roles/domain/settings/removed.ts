@@ -32,6 +32,15 @@ export const REMOVED_VARIABLES: Readonly<Record<string, string>> = {
   keepalived_networkd_keep_addresses: 'remove it: systemd-networkd always keeps the virtual IPs',
   keepalived_reset_connections:
     'remove it: a proxy always resets the connections to a virtual IP that it releases',
+  ha_policy_inherit:
+    'remove it: the policies of the inventory always get the keys that protect quorum queues',
+  ha_policy_members: 'remove it: site.ts always restores the missing members of quorum queues and streams',
+  ha_policy_other_vhosts:
+    'remove it: every virtual host gets a copy of the policy. To replace the copy, give rabbit_entities_policies a policy named ha-all-fallback there',
+  ha_policy_unlimited_workaround:
+    'remove it: on RabbitMQ 4.0.4 to 4.1.4, a delivery limit of -1 is always written as 1000000000',
+  rabbit_config_replicate_new_queues:
+    'remove it: a new quorum queue always starts with the members that ha_policy_survive asks for',
 };
 
 /** The same, and the names that a role's variables once had. Their prefix is common, so it is an error only in a playbook with that role. */

@@ -1,10 +1,14 @@
 // What an earlier attempt has copied to the new cluster, and was removed from the old one since.
+
 import { PlayError, sh } from '../../../lib/index.ts';
 import { CHECK_USER } from '../../domain/haproxy/check-user.ts';
 import type { ClusterState } from '../../domain/migration/report/cluster-state.ts';
 import { type Evaluation, hasNamesake, idOfQueue, type Target } from '../../domain/migration/report/model.ts';
+import { isOfParking } from '../../domain/rabbitmq/dead-letters/names.ts';
 import type { Entities } from '../../domain/rabbitmq/facts/entities.ts';
 import type { Policy } from '../../domain/rabbitmq/facts/snapshot.ts';
+import { derivedFrom } from '../../domain/rabbitmq/rules/policy-copies.ts';
+import { noLimitName } from '../../domain/settings/rabbitmq/policy.ts';
 import { MOVER } from './definitions.ts';
 import { CONTINUE_OR_BACK } from './stage.ts';
 
@@ -27,10 +31,15 @@ export function leftovers(fresh: Cluster, old: Cluster): readonly string[] {
     ...entities.topicPermissions.map(
       ({ user, vhost, exchange }) => `permissions of ${user} for ${exchange} on ${vhost}`,
     ),
-    ...clusterState.queues.map((queue) => `queue ${idOfQueue(queue)}`),
-    ...clusterState.bindings.map(
-      (each) => `binding of ${each.destination} to ${each.source} by "${each.routing_key}" on ${each.vhost}`,
-    ),
+    ...clusterState.queues
+      .filter(({ name }) => !isOfParking(name))
+      .map((queue) => `queue ${idOfQueue(queue)}`),
+    ...clusterState.bindings
+      .filter(({ source }) => !isOfParking(source))
+      .map(
+        (each) =>
+          `binding of ${each.destination} to ${each.source} by "${each.routing_key}" on ${each.vhost}`,
+      ),
   ];
   const known = new Set(titles(old));
   return titles(fresh).filter((title) => !known.has(title));
@@ -46,10 +55,17 @@ export function refuseStalePolicies(
   { policies, operatorPolicies, defaultTypes }: Evaluation,
   target: Pick<Target, 'policies'>,
 ): void {
+  const own = target.policies ?? [];
+  const derived = [...policies.final, ...own].flatMap(derivedFrom);
+  // The roles set these again, or remove them, before any message moves.
+  const isOfRoles = ({ vhost, name }: Policy) =>
+    isOfParking(name) ||
+    own.some((each) => noLimitName(each.name) === name) ||
+    derived.some((each) => each.vhost === vhost && each.name === name);
   const stale = (all: readonly Policy[], wanted: readonly Policy[], command: string) =>
     all
       .filter(({ vhost }) => defaultTypes.some((each) => each.vhost === vhost))
-      .filter((policy) => !hasNamesake(wanted, policy))
+      .filter((policy) => !hasNamesake(wanted, policy) && !isOfRoles(policy))
       .filter(({ definition }) => Object.keys(definition).some((key) => !PLACING.includes(key)))
       .map(({ vhost, name }) => String(sh`rabbitmqctl ${command} -p ${vhost} ${name}`));
   const commands = [

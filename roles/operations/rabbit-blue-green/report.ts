@@ -7,6 +7,7 @@ import { askClusterState, type ClusterState } from '../../domain/migration/repor
 import { keptDefaultTypes } from '../../domain/migration/report/default-type.ts';
 import { showReport } from '../../domain/migration/report/gate.ts';
 import type { Target } from '../../domain/migration/report/model.ts';
+import { DEAD_LETTERS } from '../../domain/rabbitmq/dead-letters/names.ts';
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
 import type { Policy } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { obstacles } from '../../domain/rabbitmq/gates/cluster.ts';
@@ -14,11 +15,12 @@ import { noDrainedHosts } from '../../domain/rabbitmq/gates/drained.ts';
 import { askInstalled } from '../../domain/rabbitmq/install/installed.ts';
 import { wantedBroker } from '../../domain/rabbitmq/install/source.ts';
 import { deliveryLimitOf } from '../../domain/rabbitmq/rules/delivery-limit.ts';
+import { copyPriority, priorityOf } from '../../domain/rabbitmq/rules/intent.ts';
 import { OLDEST_MOVABLE } from '../../domain/rabbitmq/rules/upgrade-path.ts';
 import { PARTIAL_CLUSTER, selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { haproxySettings, managesHaproxy } from '../../domain/settings/haproxy.ts';
 import { configSettings } from '../../domain/settings/rabbitmq/config.ts';
-import { policySettings, type Vars } from '../../domain/settings/rabbitmq/policy.ts';
+import { copyName, policySettings, type Vars } from '../../domain/settings/rabbitmq/policy.ts';
 import { varsOf } from '../../domain/vars-of.ts';
 import { compareVersions, plainVersion } from '../../domain/versions.ts';
 import { NEW, OLD, PROXIES } from './inventory.ts';
@@ -196,7 +198,7 @@ export async function targetOf(context: Context, old: ClusterState, params: Para
   };
 }
 
-/** What the role ha-policy sets on RabbitMQ 4, as far as it decides about messages: its policy, and the copies that exist. */
+/** What the role ha-policy sets on RabbitMQ 4, as far as it decides about messages: its policy, and its copies. */
 function ownPolicies(vars: Vars, old: ClusterState, version: string): readonly Policy[] {
   if (vars.ha_policy_mode === 'keep') return [];
   const more = Object.fromEntries(
@@ -204,19 +206,21 @@ function ownPolicies(vars: Vars, old: ClusterState, version: string): readonly P
       ([key]) => !/^(ha-|queue-(mode|version|master))/.test(key),
     ),
   );
-  const limit = vars.ha_policy_delivery_limit === undefined ? undefined : deliveryLimitOf(vars, version);
+  const limit = deliveryLimitOf(vars, version);
   const main: Policy = {
     vhost: vars.ha_policy_vhost,
     name: vars.ha_policy_name,
     pattern: vars.ha_policy_pattern,
-    priority: vars.ha_policy_priority,
+    priority: priorityOf(vars, true),
     applyTo: vars.ha_policy_apply_to === 'queues' ? 'quorum_queues' : vars.ha_policy_apply_to,
     definition: {
       'queue-leader-locator': 'balanced',
       ...(limit !== undefined && { 'delivery-limit': limit }),
+      'dead-letter-exchange': DEAD_LETTERS,
       ...more,
     },
   };
-  const copies = old.policies.filter(({ name }) => name === `${main.name}-fallback`);
-  return [main, ...copies.map(({ vhost, name, priority }) => ({ ...main, vhost, name, priority }))];
+  const others = old.vhosts.filter(({ name }) => name !== main.vhost);
+  const copy = { ...main, name: copyName(main.name), priority: copyPriority(main.priority) };
+  return [main, ...others.map(({ name }) => ({ ...copy, vhost: name }))];
 }

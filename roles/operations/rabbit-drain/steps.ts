@@ -50,7 +50,6 @@ import {
   returnToService,
 } from '../../domain/rolling/sequence.ts';
 import { managesHaproxy } from '../../domain/settings/haproxy.ts';
-import { policySettings } from '../../domain/settings/rabbitmq/policy.ts';
 import { handOver, isFaulty, withoutRecords } from './faulty.ts';
 
 /** The first half of the rolling sequence. */
@@ -107,7 +106,6 @@ async function repairMembers(
   host: HostView,
   { query, check }: Pick<StepContext<unknown>, 'query' | 'check'>,
 ): Promise<readonly Task[]> {
-  if (host.setting(policySettings, 'ha_policy_members') === 'keep') return [];
   const health = (await query([host], askHealth)).get(host.name);
   if (!health?.running) return [];
   if (!memberFaults(health).some(({ node, fault }) => node === health.node && fault === 'stopped')) return [];

@@ -1,7 +1,7 @@
 import type { Gate, GateContext, StepContext } from '../../../lib/index.ts';
 import {
   deadLettersAtRisk,
-  keepDeadLetters,
+  KEEP_DEAD_LETTERS,
   keepsDeadLetters,
 } from '../../domain/rabbitmq/dead-letters/gate.ts';
 import type { Health } from '../../domain/rabbitmq/facts/health.ts';
@@ -46,7 +46,7 @@ export function leavesDeadLetters(host: string): Gate {
     async check({ group, query }) {
       const leaving = group('all').filter(({ name }) => name === host);
       const reasons = await deadLettersAtRisk(query, leaving, ({ type }) => type === 'stream');
-      return reasons.length === 0 ? [] : [...reasons, keepDeadLetters(leaving)];
+      return reasons.length === 0 ? [] : [...reasons, KEEP_DEAD_LETTERS];
     },
   };
 }

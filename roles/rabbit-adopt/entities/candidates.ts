@@ -1,3 +1,4 @@
+import { isOfParking } from '../../domain/rabbitmq/dead-letters/names.ts';
 import type { Entity } from '../../domain/rabbitmq/entities/entity.ts';
 import { isRecordPart } from '../../domain/rabbitmq/entities/managed-item.ts';
 import {
@@ -50,9 +51,9 @@ export function candidatesOf(state: Entities, managed: readonly string[]): reado
   ): Kind => ({
     variable: `rabbit_entities_${name}`,
     from: `rabbitmqctl ${from}`,
-    candidates: all.map((each) => {
+    candidates: all.flatMap((each) => {
       const [item, ...entities] = make(each);
-      return { item: filled(item), entities };
+      return isOfParking(Object(item).name) ? [] : { item: filled(item), entities };
     }),
   });
   return [

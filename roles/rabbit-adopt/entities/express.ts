@@ -2,6 +2,7 @@ import type { Value } from '../../../lib/index.ts';
 import { shown } from '../../domain/rabbitmq/entities/compare.ts';
 import { withExactIntegers } from '../../domain/rabbitmq/erlang/large-integers.ts';
 import type { Entities } from '../../domain/rabbitmq/facts/entities.ts';
+import { faultOf } from '../../domain/rabbitmq/rules/policy-faults.ts';
 import { vars } from '../../domain/settings/rabbitmq/entities.ts';
 import { few, type Line } from '../render.ts';
 import { type Candidate, candidatesOf, type Kind } from './candidates.ts';
@@ -68,6 +69,13 @@ function obstacle({ item, entities }: Candidate, schema: ItemSchema, state: Enti
   // Also passwords in the options of a URI, as in `amqp://host?password=…`.
   if (shown(item) !== text || /:\/\/[^"]*[?@]|"encrypted:/.test(text)) return 'it may contain a password';
   if (!isAccepted(item, schema)) return 'the variable does not accept its type';
+  const listed = state.policies.map((each) => ({
+    ...each,
+    apply_to: each['apply-to'],
+    definition: Object(each.definition),
+  }));
+  const fault = entities.flatMap(({ policy }) => (policy && faultOf(policy, listed)) ?? []).at(0);
+  if (fault !== undefined) return `it ${fault}`;
   const isSame = entities.every(
     (each) => each.refusal?.(state) === undefined && each.differences(state).length === 0,
   );

@@ -29,4 +29,5 @@ named({{resource, Vhost, _, Source}, {resource, _, Kind, Name}}) ->
 lasts(Arguments) ->
     not (lists:keymember(<<"x-expires">>, 1, Arguments) orelse lists:keymember(<<"x-internal-purpose">>, 1, Arguments)).
 
-is_free({resource, _, _, Name}) -> Name =/= <<>> andalso not prelude:has_prefix(Name, <<"amq.">>).
+is_free({resource, _, _, Name}) ->
+    Name =/= <<>> andalso not prelude:has_prefix(Name, <<"amq.">>) andalso not prelude:has_prefix(Name, <<"ts-play.">>).

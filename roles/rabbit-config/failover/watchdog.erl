@@ -58,6 +58,8 @@ jobs(#{<<"partitions">> := Partitions, <<"peers">> := Peers, <<"exclusive">> := 
         {not IsMnesia, {isolation, 500, running, fun isolation:step/1, 0}},
         {not IsMnesia, {stranded, 1000, running, fun(Counts) -> stranded:step(Patience, Counts) end, #{}}},
         {Series >= [3, 10], {dead_letter_workers, 1000, running, fun dead_letter_workers:step/1, {[], [], 0}}},
+        {Series >= [3, 10], {delay_queues, 10, running, fun delay_queues:step/1, #{}}},
+        {Series >= [4], {new_vhosts, 5000, running, fun new_vhosts:step/1, []}},
         {Peers =/= [], {silent_peers, 1000, running, fun(Round) -> silent_peers:step(Peers, Silence, Round) end, 0}}]].
 
 %% An error is expected only if the broker has stopped during the round.

@@ -18,6 +18,7 @@ import { describeMembership } from './membership.ts';
 import { assertMembers, project, succeeds, useProject } from './project.ts';
 
 const [FIRST, , LAST] = BROKERS;
+const PEEK = { count: 9, ackmode: 'ack_requeue_true', encoding: 'auto' };
 
 // Each playbook runs once here. Other specs have the kills, refusals and variants, and the migrations to RabbitMQ 4.
 describe('a cluster from the inventory of ts-play init @ci', function () {
@@ -44,6 +45,22 @@ describe('a cluster from the inventory of ts-play init @ci', function () {
   });
 
   itRepairsDriftByRole((args) => project.play('site.ts', args));
+
+  it('parks a dead letter that matches no binding, until resend.ts sends it again', async () => {
+    const length = async (name: string): Promise<number> =>
+      JSON.parse(await api(FIRST, 'POST', 'queues', `${name}/get`, PEEK)).length;
+    const expiring = { ...QUORUM, 'x-dead-letter-exchange': 'amq.direct', 'x-message-ttl': 1 };
+    await api(FIRST, 'PUT', 'queues', 'source', { durable: true, arguments: expiring });
+    await succeeds('site.ts', '--role', 'ha-policy');
+    const message = { properties: {}, routing_key: 'source', payload: 'x', payload_encoding: 'string' };
+    await api(FIRST, 'POST', 'exchanges', 'amq.default/publish', message);
+    await until(() => length('ts-play.parked'), Boolean, 30);
+    await api(FIRST, 'PUT', 'queues', 'target', { durable: true, arguments: QUORUM });
+    await api(FIRST, 'POST', 'bindings', 'e/amq.direct/q/target', { routing_key: 'source' });
+    await succeeds('resend.ts');
+    assert.deepEqual([await length('ts-play.parked'), await length('target')], [0, 1]);
+    for (const name of ['source', 'target']) await api(FIRST, 'DELETE', 'queues', name);
+  });
 
   it('is described by adopt.ts with an inventory that would change nothing', async () => {
     const { code, stdout, stderr } = await project.tsPlay(['adopt.ts', '-i', BROKERS.join(), '-u', 'ops']);

@@ -20,12 +20,13 @@ import { starts, warningsOf } from './support.ts';
 
 const CLIENT = new URL('./requeuing-client.js', import.meta.url).pathname;
 const LOGIN = 'admin:lab-admin-password';
+const UNLIMITED = { ha_policy_delivery_limit: -1 };
 const VHOSTS = ['/', 'orders'];
 const DEFINITIONS = [
   { 'max-length': 1000, overflow: 'reject-publish' },
-  { 'max-length': 1000 },
+  { 'max-length': 1000, overflow: 'drop-head' },
   { 'delivery-limit': 3 },
-  { 'max-length-bytes': 1_000_000 },
+  { 'max-length-bytes': 1_000_000, overflow: 'reject-publish' },
   { 'message-ttl': 600_000 },
 ];
 
@@ -81,10 +82,10 @@ for (const [image, count] of [
         definition,
       })),
     );
-    const write = (defaults: string, listed: readonly object[] = generated) =>
+    const write = (vars: object = UNLIMITED, listed: readonly object[] = generated) =>
       setInventory(
         JSON.stringify({
-          rabbit_defaults: defaults,
+          ...vars,
           rabbit_entities_vhosts: [{ name: 'orders' }],
           rabbit_entities_policies: listed,
         }),
@@ -110,10 +111,9 @@ for (const [image, count] of [
     );
     after(remove);
 
-    it('cancel the delivery limit with the defaults of 0.4, and site.ts prints the key to add', async () => {
-      await write('0.4');
-      const warnings = warningsOf(await succeeds('site.ts')).join('\n');
-      assert.equal(/p0 on \/.* add delivery-limit: (-1|1000000000) /.test(warnings), isFour, warnings);
+    it('have the default delivery limit, unless they set another one', async () => {
+      await write({});
+      await succeeds('site.ts');
       for (const { vhost, name } of generated) {
         const route = { 'x-dead-letter-exchange': '', 'x-dead-letter-routing-key': `${name}.quorum.dead` };
         await declare(vhost, `${name}.quorum`, 'quorum', { ...route, 'x-quorum-initial-group-size': 3 });
@@ -126,9 +126,9 @@ for (const [image, count] of [
       original = await policies();
     });
 
-    it('keep it with those of 0.5, which restart no broker and lose no message', async () => {
+    it('get the limit of the inventory, which restarts no broker and loses no message', async () => {
       const before = { starts: await starts(), queues: await Promise.all(VHOSTS.map(queuesOf)) };
-      await write('0.5');
+      await write();
       await underLoad(() => succeeds('site.ts'), { parked: ['quorum'] });
       assert.deepEqual(await starts(), before.starts);
       for (const [index, vhost] of VHOSTS.entries()) {
@@ -145,15 +145,17 @@ for (const [image, count] of [
       assert.doesNotMatch(warningsOf(again).join(), /delivery-limit|priority/);
     });
 
-    it('leave no copy when they are renamed or removed, or when the defaults are lowered', async () => {
-      await write('0.5', [{ ...generated[0], name: 'renamed' }]);
+    it('leave no copy when they are renamed or removed, and return to the default limit', async () => {
+      await write(UNLIMITED, [{ ...generated[0], name: 'renamed' }]);
       await succeeds('site.ts');
-      const names = (await policies()).map(({ name }) => name).filter((name) => !name.startsWith('ha-all'));
+      const names = (await policies())
+        .map(({ name }) => name)
+        .filter((name) => !/^(ha-all|ts-play-)/.test(name));
       assert.deepEqual(names.sort(), ['renamed', 'renamed-dead-letters']);
       assert.deepEqual(await deliveries('/'), [31, 31, 31, 31, 31]);
-      await write('0.5');
+      await write();
       await succeeds('site.ts');
-      await write('0.4');
+      await write({});
       await succeeds('site.ts');
       assert.deepEqual(await policies(), original);
       const { stdout } = await play('status.ts');
@@ -161,7 +163,6 @@ for (const [image, count] of [
         stdout,
         /have been deleted|ha_policy_delivery_limit|ha_policy_dead_letter_strategy/,
       );
-      assert.match(stdout.replaceAll(/\s+/g, ' '), /policy p0 on orders lose/);
     });
 
     it('are restored with queues whose leaders are spread over the brokers', async () => {
@@ -215,7 +216,7 @@ for (const [image, count] of [
 
     if (count > BROKERS.length)
       it('get the new group size in a scale-in', async () => {
-        await write('0.5');
+        await write();
         await succeeds('site.ts');
         for (const vhost of VHOSTS)
           for (const name of (await queuesOf(vhost)).keys())

@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { progressStored } from '../../../roles/domain/migration/progress/progress.ts';
-import { CONFIRMED } from '../../../roles/domain/rabbitmq/dead-letters/strategy.ts';
 import { leftOut } from '../../support/left-out.ts';
 import { until } from '../../support/polling.ts';
 import { BROKERS, brokerVersions, labWithoutBrokers } from '../support/cluster.ts';
@@ -61,7 +60,6 @@ describe('migrate-queues.ts on real brokers @full', function () {
     const { brokers } = all.children;
     Object.assign(brokers.vars, {
       rabbit_source: await brokerRelease(version, folder),
-      ha_policy_dead_letter_strategy: 'at-least-once',
       rabbit_entities_plugins: [ESTATE_PLUGIN],
       rabbit_entities_queues: [{ name: 'declared', type: 'classic', arguments: { 'x-queue-mode': 'lazy' } }],
       rabbit_entities_policies: [
@@ -78,12 +76,6 @@ describe('migrate-queues.ts on real brokers @full', function () {
 
   async function upgradeWithClients(): Promise<void> {
     const vhosts = SCALE === LARGE ? SCALE.vhosts : ['/'];
-    // ha_policy_dead_letter_strategy does not reach virtual hosts outside the inventory.
-    for (const vhost of vhosts.filter((name) => name !== '/'))
-      await on(
-        FIRST,
-        `rabbitmqctl set_policy -p '${vhost}' --priority 9 jobs '^jobs$' '${JSON.stringify(CONFIRMED)}'`,
-      );
     // RabbitMQ resends a dead letter within six minutes if its target had no leader.
     const workload = { ...WORKLOAD, vhosts, withoutTtl: true, maxDelay: 360_000 };
     const ledger = await underWorkload(workload, async () => void (await succeeds('upgrade-rolling')));

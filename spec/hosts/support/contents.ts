@@ -29,7 +29,9 @@ const UNUSUAL = {
     { name: 's', value: 'é' },
     { name: 'l', value: [1, 2] },
   ],
-  rabbit_entities_policies: [{ name: '-p ü', vhost: 'a', pattern: '^ü', definition: { 'max-length': 5 } }],
+  rabbit_entities_policies: [
+    { name: '-p ü', vhost: 'a', pattern: '^ü', definition: { 'max-length': 5, overflow: 'drop-head' } },
+  ],
   rabbit_entities_exchanges: [
     { name: 'h', vhost: 'a', type: 'headers' },
     { name: 'amq.topic', vhost: 'a', type: 'topic' },

@@ -7,7 +7,7 @@ import { erlang } from './sabotages.ts';
 const MORE = {
   erlang_cookie_root: true,
   ha_policy_name: 'renamed',
-  ha_policy_definition: { 'max-length': 100000 },
+  ha_policy_definition: { 'max-length': 100000, overflow: 'reject-publish' },
   ha_policy_operator: { expires: 86400000 },
   rabbit_entities_plugins: [
     'rabbitmq_shovel_management',
@@ -28,7 +28,7 @@ const MORE = {
     name,
     pattern: `^${name}`,
     priority: 5,
-    definition: { 'max-length': 5 },
+    definition: { 'max-length': 5, overflow: 'drop-head' },
   })),
   rabbit_entities_exchanges: [
     { name: 'left' },

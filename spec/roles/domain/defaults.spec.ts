@@ -45,9 +45,6 @@ const DEFAULTS = {
   keepalived_check_interval: 1,
   rabbit_watchdog_silent_seconds: 8,
   rabbit_watchdog_exclusive_seconds: 2,
-  rabbit_config_replicate_new_queues: true,
-  ha_policy_unlimited_workaround: true,
-  ha_policy_inherit: true,
   rabbit_tls_new_root: 'reject',
 };
 

@@ -5,6 +5,13 @@ import { given } from './given.ts';
 
 const MIRRORED = ['3.8.35', '3.9.29', '3.10.8', '3.11.28', '3.12.14', '3.13.7'] as const;
 const QUORUM = ['4.0.5', '4.1.8', '4.2.0', '4.3.1', '5.0.0'] as const;
+const CONFIRMED = { 'dead-letter-strategy': 'at-least-once', overflow: 'reject-publish' };
+const ADDED = {
+  ...CONFIRMED,
+  'target-group-size': 3,
+  'delivery-limit': 20,
+  'dead-letter-exchange': 'ts-play.dead-letters',
+};
 
 describe('ha_policy_survive', () => {
   const intent = given({ ha_policy_survive: 1 });
@@ -13,6 +20,7 @@ describe('ha_policy_survive', () => {
     it(`means F+1 mirrors on ${version}, with the leader key of classic queues`, () => {
       assert.deepEqual(compile(intent, 3, version), {
         kind: 'mirrors',
+        added: {},
         policy: {
           vhost: '/',
           name: 'ha-all',
@@ -37,13 +45,14 @@ describe('ha_policy_survive', () => {
     it(`means quorum queues with 2F+1 members on ${version}`, () => {
       assert.deepEqual(compile(intent, 3, version), {
         kind: 'quorum',
+        added: ADDED,
         policy: {
           vhost: '/',
           name: 'ha-all',
           pattern: '^(?!amq\\.).*',
-          priority: 0,
+          priority: -1,
           applyTo: 'quorum_queues',
-          definition: { 'queue-leader-locator': 'balanced', 'target-group-size': 3, 'delivery-limit': 20 },
+          definition: { 'queue-leader-locator': 'balanced', ...ADDED },
         },
         operator: undefined,
         defaultQueueType: 'quorum',
@@ -55,10 +64,15 @@ describe('ha_policy_survive', () => {
   const earlyQuorum: readonly (readonly [string, object, string, 'quorum' | undefined])[] = [
     ['3.8.35', {}, 'queues', undefined],
     ['3.9.29', {}, 'queues', undefined],
-    ['3.10.8', { 'queue-leader-locator': 'balanced' }, 'queues', undefined],
-    ['3.11.28', { 'queue-leader-locator': 'balanced' }, 'queues', undefined],
-    ['3.12.14', { 'queue-leader-locator': 'balanced' }, 'quorum_queues', 'quorum'],
-    ['3.13.7', { 'queue-leader-locator': 'balanced', 'target-group-size': 3 }, 'quorum_queues', 'quorum'],
+    ['3.10.8', { ...CONFIRMED, 'queue-leader-locator': 'balanced' }, 'queues', undefined],
+    ['3.11.28', { ...CONFIRMED, 'queue-leader-locator': 'balanced' }, 'queues', undefined],
+    ['3.12.14', { ...CONFIRMED, 'queue-leader-locator': 'balanced' }, 'quorum_queues', 'quorum'],
+    [
+      '3.13.7',
+      { ...CONFIRMED, 'queue-leader-locator': 'balanced', 'target-group-size': 3 },
+      'quorum_queues',
+      'quorum',
+    ],
   ];
   for (const [version, definition, applyTo, type] of earlyQuorum) {
     it(`means quorum queues on ${version} with ha_policy_replication: quorum, with the keys that it supports`, () => {
@@ -145,8 +159,7 @@ describe('the conversion of variables to a policy', () => {
       assert.equal(definition('3.10.8', raw)['queue-master-locator'], master);
       assert.deepEqual(definition('4.0.5', raw), {
         'queue-leader-locator': leader,
-        'target-group-size': 3,
-        'delivery-limit': 20,
+        ...ADDED,
       });
     }
   });
@@ -160,10 +173,8 @@ describe('the conversion of variables to a policy', () => {
   it('replaces the limit -1 only on the versions on which it keeps queues from expiring', () => {
     const limits = (vars: Parameters<typeof given>[0]) =>
       ['4.0.3', '4.0.4', '4.1.4', '4.1.5'].map((version) => definition(version, vars)['delivery-limit']);
-    const workaround = { ha_policy_unlimited_workaround: true };
-    assert.deepEqual(limits({ ha_policy_delivery_limit: -1 }), [-1, -1, -1, -1]);
-    assert.deepEqual(limits({ ha_policy_delivery_limit: -1, ...workaround }), [-1, 1e9, 1e9, -1]);
-    assert.deepEqual(limits(workaround), [20, 20, 20, 20]);
+    assert.deepEqual(limits({ ha_policy_delivery_limit: -1 }), [-1, 1e9, 1e9, -1]);
+    assert.deepEqual(limits({}), [20, 20, 20, 20]);
   });
 
   it('keeps the default queue type with ha_policy_default_queue_type: keep', () => {

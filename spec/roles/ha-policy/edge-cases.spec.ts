@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import type { Live } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import { covers } from '../../../roles/domain/rabbitmq/policy-pattern.ts';
 import { keepsAll, missingLosses } from '../../../roles/domain/rabbitmq/rules/intent.ts';
 import { policySettings, type Vars } from '../../../roles/domain/settings/rabbitmq/policy.ts';
 import { advise } from '../../../roles/ha-policy/advice.ts';
 import { classicLimitWarning, limitsOnlyQuorumQueues } from '../../../roles/ha-policy/classic-limits.ts';
-import { compile, forQuorumQueues } from '../../../roles/ha-policy/definition.ts';
-import { covers, lintPolicies } from '../../../roles/ha-policy/lint.ts';
+import { compile, forQuorumQueues, withExistingLimit } from '../../../roles/ha-policy/definition.ts';
+import { lintPolicies } from '../../../roles/ha-policy/lint.ts';
 import { unreplicatedQueues } from '../../../roles/ha-policy/queues.ts';
 import { refuse } from '../../../roles/ha-policy/refuse.ts';
-import { withExistingLimit } from '../../../roles/ha-policy/steps.ts';
 import {
   startsToSynchronise,
   synchronisation,
@@ -80,12 +80,13 @@ describe('the limits of the variables of ha-policy', () => {
       { ha_policy_operator_absent: ['ha-all'] },
       { ha_policy_operator: { expires: 1 } },
       { ha_policy_apply_to: 'exchanges' },
-      { ha_policy_definition: { 'max-length': 0, 'ha-params': ['rabbit@a'] } },
+      { ha_policy_definition: { 'max-length': 0, overflow: 'drop-head', 'ha-params': ['rabbit@a'] } },
       {
         ha_policy_replication: 'quorum',
         ha_policy_definition: {
           'queue-master-locator': 'random',
           'max-length': 1,
+          overflow: 'reject-publish',
           'dead-letter-strategy': 'at-least-once',
         },
       },
@@ -116,7 +117,7 @@ describe('the limits of the variables of ha-policy', () => {
       compile(given({ ha_policy_replication: 'quorum', ha_policy_delivery_limit }), 3, version).policy
         .definition['delivery-limit'];
     assert.deepEqual(
-      [limit(1, '3.13.7'), limit(0, '3.13.7'), limit(-1, '3.13.7'), limit(-1, '4.0.5')],
+      [limit(1, '3.13.7'), limit(0, '3.13.7'), limit(-1, '3.13.7'), limit(-1, '4.3.6')],
       [1, 0, undefined, -1],
     );
   });
@@ -125,8 +126,7 @@ describe('the limits of the variables of ha-policy', () => {
     const vars = given({ ha_policy_replication: 'quorum' });
     const old = compile(vars, 3, '4.0.5').policy;
     const limit = (own: Vars, state?: Partial<Live>) =>
-      withExistingLimit(own, state && live('a', { policies: [old], ...state }), { warn() {} })
-        .ha_policy_delivery_limit;
+      withExistingLimit(own, state && live('a', { policies: [old], ...state })).ha_policy_delivery_limit;
     assert.equal(limit(vars, {}), 20);
     assert.equal(limit(given(), {}), undefined);
     for (const state of [
@@ -185,7 +185,7 @@ describe('the advice of ha-policy', () => {
     const text = (policy: object, more = {}) =>
       advise({ total: 1, queues: [{ ...queue, ...more }] }, quorum, [{ ...quorum.policy, ...policy }])
         ?.text ?? '';
-    assert.match(text({ name: 'x' }), /^q: the policy x of priority 0.*patterns$/);
+    assert.match(text({ name: 'x' }), /^q: the policy x of priority -1.*patterns$/);
     assert.deepEqual(
       [
         text({ name: 'x', vhost: 'v' }),
@@ -218,7 +218,9 @@ describe('the advice of ha-policy', () => {
   });
 
   it('asks the broker for the configured number of copies', () => {
-    const facts = [mirrors, compile(given({ ha_policy_survive: 1 }), 3, '3.10.8')].map(synchronisation);
+    const facts = [mirrors, compile(given({ ha_policy_survive: 1 }), 3, '3.10.8')].map(({ policy }) =>
+      synchronisation(policy),
+    );
     assert.deepEqual(
       facts.map(({ script }) => first(callsIn(script)).at(-1)),
       [null, 2],
@@ -232,11 +234,11 @@ describe('the advice of ha-policy', () => {
   it('finds its policy among others, and warns about a single message', () => {
     const { policy } = mirrors;
     assert.equal(
-      startsToSynchronise(mirrors, [{ ...policy, vhost: 'v' }, { ...policy, name: 'x' }, policy]),
+      startsToSynchronise(policy, [{ ...policy, vhost: 'v' }, { ...policy, name: 'x' }, policy]),
       false,
     );
     assert.match(
-      synchronisationWarning(mirrors, { queues: 1, messages: 1, bytes: 1 }) ?? '',
+      synchronisationWarning(policy, { queues: 1, messages: 1, bytes: 1 }) ?? '',
       /copy 1 queue with/,
     );
   });

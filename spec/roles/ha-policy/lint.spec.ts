@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { covers } from '../../../roles/domain/rabbitmq/policy-pattern.ts';
 import { haPolicy } from '../../../roles/ha-policy/index.ts';
-import { covers } from '../../../roles/ha-policy/lint.ts';
 import { lintPlays } from '../../lint/support.ts';
 
 type Given = NonNullable<Parameters<typeof haPolicy>[0]>;

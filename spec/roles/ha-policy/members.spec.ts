@@ -54,9 +54,8 @@ describe('the missing members of queues', () => {
     });
   });
 
-  it('cost no task if there are none, or if they should stay as they are', async () => {
+  it('cost no task if there are none', async () => {
     assert.deepEqual((await resultOf(health({ queues: [queue()] }))).titles, []);
-    assert.deepEqual((await resultOf(health({ queues: [thin] }), { ha_policy_members: 'keep' })).titles, []);
     assert.deepEqual((await resultOf(health({ queues: null }))).titles, []);
   });
 
@@ -80,12 +79,12 @@ describe('the missing members of queues', () => {
   });
 
   it('are added before a policy of the inventory has inherited the group size', async () => {
-    const added = async (policy: string, ha_policy_inherit: boolean) => {
+    const added = async (policy: string) => {
       const view = health({ queues: [queue({ members: [a], online: [a], policy, target: 1 })] });
-      return (await resultOf(view, { ha_policy_inherit })).changes.length;
+      return (await resultOf(view)).changes.length;
     };
-    assert.deepEqual([await added('own', true), await added('own-dead-letters', true)], [2, 2]);
-    assert.deepEqual([await added('own', false), await added('foreign', true)], [0, 0]);
+    assert.deepEqual([await added('own'), await added('own-dead-letters')], [2, 2]);
+    assert.equal(await added('foreign'), 0);
   });
 
   it('are predicted for a larger cluster, whose policy has a larger target', async () => {
@@ -97,7 +96,7 @@ describe('the missing members of queues', () => {
 
 describe('the inherited group size', () => {
   it('is updated in a playbook without rabbit-entities, in the policies that have it', () => {
-    const host = { ...known('a', 'a', INVENTORY), vars: given({ ha_policy_inherit: true }) };
+    const host = { ...known('a', 'a', INVENTORY), vars: given() };
     const base = { ...own, applyTo: 'queues' };
     const policies = [base, { ...base, name: 'own-dead-letters', definition: { 'target-group-size': 5 } }];
     const titles = (brokers: number) =>

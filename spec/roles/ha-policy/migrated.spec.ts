@@ -40,7 +40,16 @@ describe('the policy after a migration', () => {
     ).policy;
     assert.deepEqual(
       [applyTo, Object.keys(definition)],
-      ['quorum_queues', ['queue-leader-locator', 'target-group-size', 'dead-letter-exchange']],
+      [
+        'quorum_queues',
+        [
+          'queue-leader-locator',
+          'target-group-size',
+          'dead-letter-strategy',
+          'overflow',
+          'dead-letter-exchange',
+        ],
+      ],
     );
   });
 

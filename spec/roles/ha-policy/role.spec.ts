@@ -7,6 +7,7 @@ import { context, defaultsOf, down, known, running } from '../domain/rabbitmq/no
 import { packed } from '../domain/rabbitmq/packed.ts';
 
 const { definition } = haPolicy;
+const COMPANION = 'policy ha-all-dead-letters on /';
 const host = (name: string, vars: Partial<Vars> = {}): RoleHost<Vars> => ({
   ...known(name, '192.0.2.11'),
   vars: {
@@ -33,9 +34,9 @@ async function run(
 describe('the role ha-policy', () => {
   it('sets the policy through one running member, after it has removed the absent ones', async () => {
     const { titles } = await run(both, { ha_policy_absent: ['old'] });
-    assert.deepEqual(titles, [['policy old on / absent', 'policy ha-all on /'], []]);
+    assert.deepEqual(titles, [[COMPANION, 'policy old on / absent', 'policy ha-all on /'], []]);
     const other = await run({ ...both, a: down('a', members.members) });
-    assert.deepEqual(other.titles, [[], ['policy ha-all on /']]);
+    assert.deepEqual(other.titles, [[], [COMPANION, 'policy ha-all on /']]);
   });
 
   it('saves the definitions before it removes a policy, and only then', async () => {
@@ -51,12 +52,13 @@ describe('the role ha-policy', () => {
     const operator = { ha_policy_operator_absent: ['old'] };
     assert.equal(await first(holding({ operatorPolicies: [old] }), operator), 'definitions saved');
     const elsewhere = holding({ policies: [{ ...old, vhost: 'v' }] });
-    assert.equal(await first(elsewhere, { ha_policy_absent: ['old'] }), 'policy old on / absent');
+    assert.equal(await first(elsewhere, { ha_policy_absent: ['old'] }), COMPANION);
   });
 
-  it('changes nothing in the mode keep, on all versions', async () => {
-    for (const step of definition.steps) {
-      const made = context([host('a', { ha_policy_mode: 'keep', ha_policy_members: 'keep' })], modern);
+  it('changes no policy in the mode keep, on all versions', async () => {
+    // The second step restores members, in every mode.
+    for (const step of definition.steps.toSpliced(1, 1)) {
+      const made = context([host('a', { ha_policy_mode: 'keep' })], modern);
       const layout = await step(made.context);
       assert.deepEqual(layout(host('a')), []);
       assert.deepEqual(made.warnings, []);
@@ -71,7 +73,13 @@ describe('the role ha-policy', () => {
   it('uses quorum queues with the same variables on a broker without mirrored queues', async () => {
     const { titles, warnings } = await run(modern, { ha_policy_operator: { expires: 9 } });
     assert.deepEqual(titles, [
-      ['policy ha-all on /', 'operator policy ha-all on /', 'default queue type quorum on /'],
+      [
+        'parking queue on /',
+        'operator policy ha-all-no-limit on /',
+        'policy ha-all on /',
+        'operator policy ha-all on /',
+        'default queue type quorum on /',
+      ],
       [],
     ]);
     assert.deepEqual(warnings, []);
@@ -91,7 +99,7 @@ describe('the role ha-policy', () => {
     assert.deepEqual(titles, [[], []]);
     assert.match(warnings[0] ?? '', /is not changed: the brokers run 4\.0\.5 and 3\.10\.8/);
     const patched = { ...both, b: running('b', { ...members, version: '3.10.9' }) };
-    assert.deepEqual((await run(patched)).titles, [['policy ha-all on /'], []]);
+    assert.deepEqual((await run(patched)).titles, [[COMPANION, 'policy ha-all on /'], []]);
   });
 
   it('warns about a count that survives more losses than quorum queues can', async () => {

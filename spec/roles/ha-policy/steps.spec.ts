@@ -14,17 +14,7 @@ import { assessed } from '../../support/decisions.ts';
 import { callsIn } from '../domain/rabbitmq/calls.ts';
 import { answer, down, running } from '../domain/rabbitmq/nodes.ts';
 import { a, b, c, health, queue } from '../domain/rabbitmq/views.ts';
-import {
-  assertMatches,
-  type Facts,
-  first,
-  hostsWith,
-  reply,
-  scene,
-  taskNamed,
-  titlesOf,
-  UNREACHABLE,
-} from '../scene.ts';
+import { assertMatches, type Facts, first, hostsWith, reply, scene, taskNamed, titlesOf } from '../scene.ts';
 import { given } from './given.ts';
 
 const [setPolicy, addMembers, reportQueues] = haPolicy.definition.steps;
@@ -73,27 +63,22 @@ describe('the step that sets the policy', () => {
       copyOf(MIRRORS, 'v'),
       { ...MIRRORS, vhost: 'w' },
     ].map((each) => ({ ...each, pattern: 'before' }));
-    for (const [mode, copy] of [
-      ['all', 'v after'],
-      ['none', 'v before'],
-    ]) {
-      let after: { vhost: string; pattern: string }[] = [];
-      const { tasks } = await outcome(
-        { ha_policy_pattern: 'after', ha_policy_absent: ['old'], ha_policy_other_vhosts: mode },
-        { policies },
-        {
-          'queues that would lose their mirrors'(_, { script }) {
-            after = first(callsIn(script))[2] as typeof after;
-            return { total: 0 };
-          },
+    let after: { vhost: string; pattern: string }[] = [];
+    const { tasks } = await outcome(
+      { ha_policy_pattern: 'after', ha_policy_absent: ['old'] },
+      { policies, vhosts: ['/', 'v'] },
+      {
+        'queues that would lose their mirrors'(_, { script }) {
+          after = first(callsIn(script))[2] as typeof after;
+          return { total: 0 };
         },
-      );
-      assert.deepEqual(
-        after.map(({ vhost, pattern }) => `${vhost} ${pattern}`),
-        ['/ after', 'w before', copy],
-      );
-      assert.equal(first(tasks).title, 'definitions saved');
-    }
+      },
+    );
+    assert.deepEqual(
+      after.map(({ vhost, pattern }) => `${vhost} ${pattern}`),
+      ['/ after', 'w before', 'v after'],
+    );
+    assert.equal(first(tasks).title, 'definitions saved');
   });
 
   it('records what it creates, but not a replaced default of streams', async () => {
@@ -109,7 +94,7 @@ describe('the step that sets the policy', () => {
         .filter(([name]) => name === 'made:change')
         .join();
     assertMatches(
-      tasks.map((task) => recorded(task)),
+      tasks.slice(-3).map((task) => recorded(task)),
       /"policy"/,
       /(?=.*"parameter").*"operator_policy"/,
       /"default_queue_type"/,
@@ -141,37 +126,15 @@ describe('the step that sets the policy', () => {
 describe('the copies of the policy in other virtual hosts', () => {
   const LISTED = { rabbit_entities_vhosts: [{ name: 'v' }, { name: 'w' }] };
   const vhosts = ['/', 'v', 'w'];
-  const occupied = (...used: string[]) => ({ 'virtual hosts with queues': { used, unreplicated: [] } });
   const copiesIn = ({ tasks }: { tasks: readonly Task[] }) =>
     titlesOf(tasks).flatMap((title) => /fallback on (\w)/.exec(title)?.[1] ?? []);
-
-  it('stay after queues were declared', async () => {
-    const result = await outcome(
-      LISTED,
-      { vhosts, policies: [copyOf(MIRRORS, 'v'), { ...MIRRORS, vhost: 'w' }, MIRRORS] },
-      occupied('v', 'w'),
-    );
-    assert.deepEqual([copiesIn(result), result.warnings], [['v'], []]);
-  });
-
-  it('are not added if the lookup of queues fails, with a warning unless the broker is alone', async () => {
-    const facts = { 'virtual hosts with queues': UNREACHABLE };
-    const result = await outcome(LISTED, { vhosts }, facts);
-    assert.deepEqual([copiesIn(result), result.warnings.length], [[], 1]);
-    assertMatches(
-      (await outcome(LISTED, { vhosts }, facts, { playHosts: result.context.hosts.slice(0, 1) })).warnings,
-    );
-  });
 
   it("do not replace the inventory's policy of the same name", async () => {
     const rabbit_entities_policies = [
       ['ha-all-fallback', 'v'],
       ['other', 'w'],
     ].map(([name, vhost]) => ({ name, vhost, pattern: 'x', definition: { expires: 9 } }));
-    assert.deepEqual(
-      copiesIn(await outcome({ ...LISTED, rabbit_entities_policies }, { vhosts }, occupied())),
-      ['w'],
-    );
+    assert.deepEqual(copiesIn(await outcome({ ...LISTED, rabbit_entities_policies }, { vhosts }, {})), ['w']);
   });
 
   it('are predicted only for a virtual host that an earlier task creates', async () => {
@@ -180,24 +143,22 @@ describe('the copies of the policy in other virtual hosts', () => {
         task: name,
         resources: resourcesOf({ [entityName('virtual host', name)]: 'x' }),
       }));
-    assert.deepEqual(copiesIn(await outcome(LISTED, {}, occupied(), { pending })), ['w']);
+    assert.deepEqual(copiesIn(await outcome(LISTED, {}, {}, { pending })), ['w']);
   });
 
   it('are announced to later roles, and are not made by a second use of the role', async () => {
     const { context } = await outcome(
       { ...LISTED, ha_policy_operator: { expires: 9 }, ha_policy_operator_absent: ['old'] },
       { vhosts, ...MODERN },
-      occupied('w'),
+      {},
     );
     const { handOff, received } = context;
     assert.deepEqual(
-      copiesIn(
-        await outcome({ ...LISTED, ha_policy_vhost: 'w' }, { vhosts }, occupied(), { handOff, received }),
-      ),
+      copiesIn(await outcome({ ...LISTED, ha_policy_vhost: 'w' }, { vhosts }, {}, { handOff, received })),
       [],
     );
     const { main, others, managed } = (await received(replication)) ?? assert.fail();
-    assert.deepEqual([main, others], ['/', ['v']]);
+    assert.deepEqual([main, others], ['/', ['v', 'w']]);
     for (const claim of [
       entityName('policy', 'v', 'ha-all-fallback'),
       entityName('policy', 'w', 'ha-all'),
@@ -214,14 +175,13 @@ describe('the steps after the policy', () => {
       queues: [{ name: 'q', type: 'rabbit_quorum_queue', members: 1 }],
       rivals: [{ name: 'old', queue: 'q' }],
     };
-    for (const [check, ha_policy_members, count] of [
-      [false, 'complete', 1],
-      [true, 'keep', 1],
-      [true, 'complete', 0],
+    for (const [check, count] of [
+      [false, 1],
+      [true, 0],
     ] as const) {
       const reports: Report[] = [];
       const { tasksOf, warnings } = cluster(
-        { ha_policy_members, ha_policy_absent: ['old'] },
+        { ha_policy_absent: ['old'] },
         MODERN,
         { 'queues that the policy does not replicate': found },
         { check, report: (each) => reports.push(each) },

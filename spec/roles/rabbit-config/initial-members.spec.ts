@@ -6,8 +6,6 @@ import { rabbitConfig, rabbitPartitions } from '../../../roles/rabbit-config/ind
 import { askPartitionFiles } from '../../../roles/rabbit-config/partition-files.ts';
 import { answer, running } from '../domain/rabbitmq/nodes.ts';
 
-const ON = { rabbit_config_replicate_new_queues: true };
-
 /** The number that the first broker gets while it runs, and the one in its start arguments. */
 async function counts(brokers: number, vars: object, files = '', role = rabbitConfig()): Promise<string> {
   const names = [...'abcdefghi'].slice(0, brokers);
@@ -26,33 +24,32 @@ async function counts(brokers: number, vars: object, files = '', role = rabbitCo
     .join(' ');
 }
 
-describe('rabbit_config_replicate_new_queues', () => {
-  it('follows the replication variables and the number of brokers', async () => {
-    assert.equal(await counts(5, ON), '5 5');
-    assert.equal(await counts(6, ON, '', rabbitPartitions()), '5 5');
-    assert.equal(await counts(9, ON), '7 7');
-    assert.equal(await counts(7, { ...ON, ha_policy_survive: 2 }), '5 5');
+describe('the members of new quorum queues', () => {
+  it('follow the replication variables and the number of brokers', async () => {
+    assert.equal(await counts(5, {}), '5 5');
+    assert.equal(await counts(6, {}, '', rabbitPartitions()), '5 5');
+    assert.equal(await counts(9, {}), '7 7');
+    assert.equal(await counts(7, { ha_policy_survive: 2 }), '5 5');
   });
 
-  it("never goes below RabbitMQ's default, and changes nothing without the variable", async () => {
-    assert.equal(await counts(2, ON), '- -');
-    assert.equal(await counts(5, { ...ON, ha_policy_survive: 0 }), '- -');
-    assert.equal(await counts(5, { ...ON, ha_policy_mode: 'keep' }), '- -');
-    assert.equal(await counts(5, {}), '- -');
+  it("never go below RabbitMQ's default", async () => {
+    assert.equal(await counts(2, {}), '- -');
+    assert.equal(await counts(5, { ha_policy_survive: 0 }), '- -');
+    assert.equal(await counts(5, { ha_policy_mode: 'keep' }), '- -');
   });
 
-  it('returns to the default when the cluster shrinks or the variable goes', async () => {
-    assert.equal(await counts(4, ON, 'members=5', rabbitPartitions()), '3 -');
-    assert.equal(await counts(5, {}, 'members=5'), '3 -');
+  it('return to the default when the cluster shrinks or needs fewer members', async () => {
+    assert.equal(await counts(4, {}, 'members=5', rabbitPartitions()), '3 -');
+    assert.equal(await counts(5, { ha_policy_survive: 1 }, 'members=5'), '3 -');
   });
 
-  it('keeps the number if the inventory leaves the policies alone, as after adopt.ts', async () => {
+  it('keep their number if the inventory leaves the policies alone, as after adopt.ts', async () => {
     assert.equal(await counts(5, { ha_policy_mode: 'keep' }, 'members=5'), '5 5');
   });
 
-  it("leaves an operator's value", async () => {
+  it("leave an operator's value", async () => {
     const settings = { rabbit_config_settings: { 'quorum_queue.initial_cluster_size': '3' } };
-    assert.equal(await counts(5, { ...ON, ...settings }), '- -');
-    assert.equal(await counts(5, ON, 'members=5\nown-members'), '- -');
+    assert.equal(await counts(5, { ...settings }), '- -');
+    assert.equal(await counts(5, {}, 'members=5\nown-members'), '- -');
   });
 });

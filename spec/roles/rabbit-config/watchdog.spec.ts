@@ -24,9 +24,10 @@ describe('the watchdog @ci', () => {
   it('chooses its jobs from the options, the version and the metadata store', () => {
     const cases = {
       'true, [p], [3, 8], mnesia': '[rejoin,paused,stopped_leaders,silent_peers]',
-      'false, [], [3, 10], mnesia': '[paused,stopped_leaders,dead_letter_workers]',
-      'true, [], [4, 0], mnesia': '[rejoin,paused,dead_letter_workers]',
-      'true, [p], [4, 3], khepri': '[isolation,stranded,dead_letter_workers,silent_peers]',
+      'false, [], [3, 10], mnesia': '[paused,stopped_leaders,dead_letter_workers,delay_queues]',
+      'true, [], [4, 0], mnesia': '[rejoin,paused,dead_letter_workers,delay_queues,new_vhosts]',
+      'true, [p], [4, 3], khepri':
+        '[isolation,stranded,dead_letter_workers,delay_queues,new_vhosts,silent_peers]',
     };
     const names =
       '[element(1, Job) || Job <- F(#{<<"partitions">> => P, <<"peers">> => A, <<"silent">> => 8, <<"exclusive">> => 2}, V, S)]';

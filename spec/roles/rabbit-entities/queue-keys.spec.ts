@@ -1,40 +1,47 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
 import { listedBy } from '../../../roles/domain/ownership/listed.ts';
 import { entryOf } from '../../../roles/domain/ownership/recording.ts';
+import type { Protection } from '../../../roles/domain/rabbitmq/facts/protection.ts';
 import type { Live, Policy } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { entitiesSettings, type Vars } from '../../../roles/domain/settings/rabbitmq/entities.ts';
 import { varsOf } from '../../../roles/domain/vars-of.ts';
 import { withInheritedKeys } from '../../../roles/rabbit-entities/queue-keys.ts';
-import { known, live, running } from '../domain/rabbitmq/nodes.ts';
+import { context, known, live, running } from '../domain/rabbitmq/nodes.ts';
+import { packed } from '../domain/rabbitmq/packed.ts';
 
 const RETRY = { vhost: '/', name: 'retry', pattern: '^r', priority: 5, definition: { 'message-ttl': 9 } };
-const CONFIRMS = { ha_policy_dead_letter_strategy: 'at-least-once' };
-const INHERITS = { ha_policy_inherit: true, ha_policy_delivery_limit: -1 };
+const AT_MOST_ONCE = { ha_policy_dead_letter_strategy: 'at-most-once' };
+const UNLIMITED = { ...AT_MOST_ONCE, ha_policy_delivery_limit: -1 };
+/** The values that a policy gets by default on five brokers. */
+const ADDED = '5,20,ts-play.dead-letters,at-least-once,reject-publish';
 
 interface Setting {
   readonly vars?: object;
   readonly versions?: readonly string[];
   readonly state?: Partial<Live>;
+  readonly found?: Partial<Protection>;
 }
 
 const hostWith = (listed: readonly object[], vars: object) =>
   known('a', 'a', { ...vars, rabbit_entities_policies: listed.map((each) => ({ ...RETRY, ...each })) });
 
 /** The result on five brokers. */
-function resolved(
+async function resolved(
   listed: readonly object[],
   existing: readonly Partial<Policy>[] = [],
-  { vars = { ...CONFIRMS, ha_policy_survive: 1 }, versions = ['4.3.6'], state }: Setting = {},
+  { vars = {}, versions = ['4.3.6'], state, found }: Setting = {},
 ) {
   const host = hostWith(listed, vars);
-  const warnings: string[] = [];
+  const answer = packed({ parking: ['/'], used: [], limited: [], queues: [], ...found });
+  const made = context(
+    Array(5).fill(host),
+    {},
+    { query: async (_, { parse }) => new Map([['a', parse(answer)]]) },
+  );
   const policies = existing.map((each) => ({ ...RETRY, applyTo: 'queues', ...each }));
   const lives = versions.map((version) => live('a', { version, policies, ...state }));
-  const result = withInheritedKeys(
-    { warn: (text) => void warnings.push(text), playHosts: Array(5).fill(host) },
+  const result = await withInheritedKeys(
+    made.context,
     {
       host,
       live: lives[0],
@@ -42,11 +49,11 @@ function resolved(
     },
     varsOf<Vars>(host, entitiesSettings),
   );
-  return { ...result, warnings };
+  return { ...result, warnings: made.warnings };
 }
 
-function outcome(...args: Parameters<typeof resolved>) {
-  const result = resolved(...args);
+async function outcome(...args: Parameters<typeof resolved>) {
+  const result = await resolved(...args);
   return [
     ...result.rabbit_entities_policies.map(
       ({ name, priority, definition }) => `${name} ${priority}: ${Object.values(definition)}`,
@@ -56,164 +63,130 @@ function outcome(...args: Parameters<typeof resolved>) {
   ];
 }
 
-describe('at-least-once dead-lettering in rabbit_entities_policies', () => {
-  const companion = { name: 'retry-dead-letters', priority: 6 };
+describe('the keys for quorum queues in rabbit_entities_policies', () => {
+  const copy = { name: 'retry-dead-letters', priority: 6 };
+  const only = (definition: object, setting?: Setting) =>
+    outcome([{ apply_to: 'quorum_queues', definition }], [], setting);
+  const unlimited = (policy: object, vars: object = {}, ...versions: readonly string[]) =>
+    outcome([policy], [], {
+      vars: { ...UNLIMITED, ...vars },
+      found: { parking: [] },
+      ...(versions.length > 0 && { versions }),
+    });
 
-  it('extends a policy for quorum queues', () =>
-    assert.deepEqual(outcome([{ apply_to: 'quorum_queues' }]), ['retry 5: 9,at-least-once,reject-publish']));
+  it('extend a policy for quorum queues, and replace none of its keys', async () => {
+    assert.deepEqual(await only(RETRY.definition), [`retry 5: 9,${ADDED}`]);
+    const own = { 'max-length': 9, 'delivery-limit': 3, 'target-group-size': 1, 'dead-letter-exchange': 'x' };
+    assert.deepEqual(await only(own), ['retry 5: 9,3,1,x']);
+    assert.deepEqual(await only({ overflow: 'drop-head' }), ['retry 5: drop-head,5,20,ts-play.dead-letters']);
+  });
 
-  it('adds a companion to a policy that classic queues need too, and keeps the order of priorities', () =>
-    assert.deepEqual(outcome([{}, { name: 'next', priority: 6 }], [companion]), [
-      'retry-dead-letters 6: 9,at-least-once,reject-publish',
+  it('have a delivery limit only if its messages have a place to go', async () => {
+    const setting = { vars: AT_MOST_ONCE, found: { parking: [] } };
+    assert.deepEqual(await only(RETRY.definition, setting), ['retry 5: 9,5']);
+    assert.deepEqual(await only({ 'dead-letter-exchange': 'x' }, setting), ['retry 5: x,5,20']);
+  });
+
+  it('go into a copy of a policy that classic queues need too, in the order of priorities', async () =>
+    assert.deepEqual(await outcome([{}, { name: 'next', priority: 6 }], [copy]), [
+      `retry-dead-letters 6: 9,${ADDED}`,
       'retry 5: 9',
-      'next-dead-letters 7: 9,at-least-once,reject-publish',
+      `next-dead-letters 7: 9,${ADDED}`,
       'next 6: 9',
     ]));
 
-  it('warns instead of tying with another policy', () => {
-    const rival = { name: 'rival', priority: 6, definition: { 'max-length': 1 } };
-    for (const lines of [outcome([{}], [rival]), outcome([{}, rival])])
-      assert.match(lines.join(), /^retry 5: 9,.*needs the priority 6, which rival has/);
-  });
-
-  it('removes the companion of a policy that no longer qualifies', () => {
-    for (const change of [
-      { apply_to: 'exchanges' },
-      { definition: { 'max-length': 9 } },
-      { definition: { 'max-age': 9 } },
-    ])
-      assert.deepEqual(outcome([change], [companion]), ['retry 5: 9', 'retry-dead-letters absent']);
-  });
-});
-
-describe('ha_policy_inherit', () => {
-  const inherited = (policy: object, vars: object = {}, ...versions: readonly string[]) =>
-    outcome([policy], [], { vars: { ...INHERITS, ...vars }, ...(versions.length > 0 && { versions }) });
-
-  it('gives quorum queues the keys that their policy does not set', () => {
-    assert.deepEqual(inherited({}, CONFIRMS), [
-      'retry-dead-letters 6: 9,at-least-once,reject-publish,-1,5',
+  it('leave a queue that drops its head as it is, as long as it exists', async () => {
+    const ring = {
+      vhost: '/',
+      name: 'ring',
+      policy: null,
+      arguments: { overflow: 'drop-head' },
+      effective: {},
+    };
+    const variant = { ...copy, name: 'retry-dead-letters-drop-head' };
+    assert.deepEqual(await outcome([{}], [variant], { found: { queues: [ring] } }), [
+      'retry-dead-letters-drop-head 6: 9,5,20,ts-play.dead-letters',
+      `retry-dead-letters 6: 9,${ADDED}`,
       'retry 5: 9',
     ]);
-    const only = (definition: object) => inherited({ apply_to: 'quorum_queues', definition }, CONFIRMS);
-    assert.deepEqual(only({ 'max-length': 9 }), ['retry 5: 9,-1,5']);
-    assert.deepEqual(only({ 'max-length': 9, 'delivery-limit': 3, 'target-group-size': 1 }), [
-      'retry 5: 9,3,1',
-    ]);
+    assert.equal((await outcome([{}], [variant])).at(-1), 'retry-dead-letters-drop-head absent');
   });
 
-  it('leaves policies that reach no quorum queue, and all with ha_policy_mode: keep', () => {
-    for (const apply_to of ['exchanges', 'classic_queues', 'streams'])
-      assert.deepEqual(inherited({ apply_to }), ['retry 5: 9']);
-    assert.deepEqual(inherited({ definition: { 'max-age': 9 } }), ['retry 5: 9']);
-    assert.deepEqual(inherited({}, { ha_policy_mode: 'keep' }), ['retry 5: 9']);
+  it('leave policies that reach no quorum queue, and remove their copies', async () => {
+    const scopes = ['exchanges', 'classic_queues', 'streams'].map((apply_to) => ({ apply_to }));
+    for (const change of [...scopes, { definition: { 'max-age': 9 } }])
+      assert.deepEqual(await outcome([change], [copy]), ['retry 5: 9', 'retry-dead-letters absent']);
   });
 
-  it('writes the keys of the oldest broker, and none that the replication policy lacks', () => {
-    const first = (vars: object, ...versions: readonly string[]) => inherited({}, vars, ...versions)[0];
+  it('are not added with ha_policy_mode: keep', async () =>
+    assert.deepEqual(await outcome([{}], [], { vars: { ha_policy_mode: 'keep' } }), ['retry 5: 9']));
+
+  it('are those of the oldest broker, and none that the replication policy lacks', async () => {
+    const first = async (vars: object, ...versions: readonly string[]) =>
+      (await unlimited({}, vars, ...versions))[0];
     const [quorum, five] = [{ ha_policy_replication: 'quorum' }, { ha_policy_delivery_limit: 5 }];
-    assert.equal(
-      first({ ha_policy_unlimited_workaround: true }, '4.0.5'),
-      'retry-dead-letters 6: 9,1000000000,5',
-    );
-    assert.equal(first(quorum, '4.0.5', '3.13.7'), 'retry-dead-letters 6: 9,5');
-    assert.equal(first(quorum, '3.10.8'), 'retry 5: 9');
-    assert.equal(first({ ...quorum, ...five }, '3.10.8'), 'retry-dead-letters 6: 9,5');
-    assert.equal(first(five, '3.10.8'), 'retry 5: 9');
+    assert.equal(await first({}, '4.0.5'), 'retry-dead-letters 6: 9,5,1000000000');
+    assert.equal(await first(quorum, '4.0.5', '3.13.7'), 'retry-dead-letters 6: 9,5');
+    assert.equal(await first(quorum, '3.10.8'), 'retry 5: 9');
+    assert.equal(await first({ ...quorum, ...five }, '3.10.8'), 'retry-dead-letters 6: 9,5');
+    assert.equal(await first(five, '3.10.8'), 'retry 5: 9');
   });
 
-  it('applies to a migrated virtual host before RabbitMQ 4.0', () => {
-    const vars = { ...INHERITS, ha_policy_delivery_limit: 4 };
-    const [first] = outcome([{}], [], { vars, versions: ['3.10.8'], state: { migrated: ['/'] } });
+  it('apply to a migrated virtual host before RabbitMQ 4.0', async () => {
+    const vars = { ...AT_MOST_ONCE, ha_policy_delivery_limit: 4 };
+    const [first] = await outcome([{}], [], { vars, versions: ['3.10.8'], state: { migrated: ['/'] } });
     assert.equal(first, 'retry-dead-letters 6: 9,4');
   });
 
-  it('limits the copy to quorum queues where RabbitMQ can, which the defaults of 0.4 do not', () => {
-    const scope = (vars: object, version: string) =>
-      resolved([{}], [], { vars: { ...CONFIRMS, ...vars }, versions: [version] }).rabbit_entities_policies[0]
-        ?.apply_to;
-    assert.deepEqual(
-      [scope(INHERITS, '4.0.5'), scope(INHERITS, '3.10.8'), scope({}, '4.0.5')],
-      ['quorum_queues', 'queues', 'queues'],
-    );
+  it('are in a copy that is limited to quorum queues where RabbitMQ can', async () => {
+    const scope = async (version: string) =>
+      (await resolved([{}], [], { versions: [version] })).rabbit_entities_policies[0]?.apply_to;
+    assert.deepEqual([await scope('4.0.5'), await scope('3.10.8')], ['quorum_queues', 'queues']);
   });
 
-  it('leaves its queues to a policy with the priority of the copy, unless the run removes that policy', () => {
+  it('leave its queues to a policy with the priority of the copy, unless the run removes that policy', async () => {
     const rival = { name: 'rival', priority: 6, pattern: 'x$|^rr' };
-    const matches = (listed: readonly object[], existing: readonly Partial<Policy>[], state = {}) => {
-      const [copy] = resolved([{}, ...listed], existing, { vars: INHERITS, state }).rabbit_entities_policies;
-      return ['r1', 'rx', 'rr', 'ar'].filter((name) => new RegExp(copy?.pattern ?? '').test(name));
+    const matches = async (listed: readonly object[], existing: readonly Partial<Policy>[], state = {}) => {
+      const [own] = (await resolved([{}, ...listed], existing, { state })).rabbit_entities_policies;
+      return ['r1', 'rx', 'rr', 'ar'].filter((name) => new RegExp(own?.pattern ?? '').test(name));
     };
-    assert.deepEqual(matches([rival], []), ['r1']);
-    assert.deepEqual(matches([], [rival]), ['r1']);
+    assert.deepEqual(await matches([rival], []), ['r1']);
+    assert.deepEqual(await matches([], [rival]), ['r1']);
     const made = { format: 1, things: [entryOf({ what: 'policy', vhost: '/', name: 'rival' })] };
-    assert.deepEqual(matches([], [rival], { made }), ['r1', 'rx', 'rr']);
-    assert.deepEqual(matches([{ ...rival, vhost: 'other' }], [{ name: 'retry-dead-letters', priority: 6 }]), [
-      'r1',
-      'rx',
-      'rr',
-    ]);
+    assert.deepEqual(await matches([], [rival], { made }), ['r1', 'rx', 'rr']);
+    assert.deepEqual(await matches([{ ...rival, vhost: 'other' }], [copy]), ['r1', 'rx', 'rr']);
   });
 
-  it('gives the copy another name if the inventory uses the usual one', () =>
+  it('are in a copy with another name if the inventory uses the usual one', async () =>
     assert.deepEqual(
-      outcome([{}, { name: 'retry-dead-letters', apply_to: 'streams', pattern: '^s' }], [], {
-        vars: INHERITS,
-      }),
-      ['retry-ts-play 6: 9,-1,5', 'retry 5: 9', 'retry-dead-letters 5: 9'],
+      await outcome([{}, { name: 'retry-dead-letters', apply_to: 'streams', pattern: '^s' }]),
+      [`retry-ts-play 6: 9,${ADDED}`, 'retry 5: 9', 'retry-dead-letters 5: 9'],
     ));
 
-  it('lists a copy for the cleanup and for status.ts only while a run would set it', () => {
-    const copy = entryOf({ what: 'policy', vhost: '/', name: 'retry-dead-letters' });
-    const isListed = (vars: object) =>
-      listedBy(hostWith([{ definition: { 'max-length': 9 } }], vars), live('a', { version: '4.3.6' })).has(
-        copy,
-      );
-    assert.deepEqual([INHERITS, CONFIRMS, {}].map(isListed), [true, false, false]);
-  });
-
-  it('warns about two policies that tie for a queue of the inventory, or have the same pattern', () => {
-    const warned = (other: object, name = 'r.vip') =>
-      resolved([{}, { name: 'vip', pattern: 'vip', ...other }], [], {
-        vars: { ...INHERITS, rabbit_entities_queues: [{ name }] },
-      }).warnings.join();
-    assert.match(warned({}), /^the policies retry and vip match the queue r.vip .* only one applies$/);
-    assert.match(warned({ pattern: '^r' }, 'x'), /match the same queues/);
-    for (const other of [{ priority: 7 }, { vhost: 'shop' }, { apply_to: 'exchanges' }])
-      assert.equal(warned(other), '');
-    assert.equal(warned({}, 'x.vip'), '');
-  });
-
-  it('leaves the policies of a definitions file as they are, and warns about those that cancel a key', () => {
-    const path = join(mkdtempSync(join(tmpdir(), 'ts-play-')), 'definitions.json');
-    const policies = [
-      { ...RETRY, name: 'length' },
-      { ...RETRY, name: 'limited', definition: { 'delivery-limit': 3 } },
-      { ...RETRY, name: 'classic', 'apply-to': 'classic_queues' },
-      RETRY,
+  it('are listed for the cleanup and for status.ts only as long as their policy', () => {
+    const names = [
+      'retry-dead-letters',
+      'retry-dead-letters-drop-head',
+      'ha-all-own-limit',
+      'ts-play-parking',
     ];
-    writeFileSync(path, JSON.stringify({ policies }));
-    const vars = { ...INHERITS, ha_policy_survive: 1, rabbit_entities_definitions: [path] };
-    const { warnings } = resolved([{}], [], { vars });
-    rmSync(dirname(path), { recursive: true });
-    assert.match(
-      warnings.join('\n'),
-      /^quorum queues with the policies length on \/ lack .* to rabbit_entities_policies, or add delivery-limit: -1 .*$/,
-    );
+    const policies = names.map((name) => ({ ...RETRY, applyTo: 'queues', name }));
+    const listed = (own: readonly object[]) => {
+      const entries = listedBy(hostWith(own, {}), live('a', { version: '4.3.6', policies }));
+      return names.filter((name) => entries.has(entryOf({ what: 'policy', vhost: '/', name })));
+    };
+    assert.deepEqual([listed([{}]), listed([])], [names, names.slice(2)]);
   });
 
-  it('is named by a warning with the keys to add, if it is off and the queues differ for that reason', () => {
-    const off = { ha_policy_inherit: false };
-    const [policy, limit, size, ...more] = inherited(
-      {},
-      { ...off, ha_policy_unlimited_workaround: true },
-      '4.0.5',
-    );
-    assert.deepEqual([policy, more], ['retry 5: 9', []]);
-    assert.match(limit ?? '', /retry on \/ .* after 20 .* add delivery-limit: 1000000000 /);
-    assert.match(size ?? '', /add target-group-size: 5 /);
-    assert.deepEqual(inherited({}, { ...off, ha_policy_delivery_limit: 20, ha_policy_survive: 1 }), [
-      'retry 5: 9',
-    ]);
+  it('come with a warning about two policies that tie for a queue of the inventory, or have the same pattern', async () => {
+    const warned = async (other: object, name = 'r.vip') => {
+      const vars = { rabbit_entities_queues: [{ name }] };
+      return (await resolved([{}, { name: 'vip', pattern: 'vip', ...other }], [], { vars })).warnings.join();
+    };
+    assert.match(await warned({}), /^the policies retry and vip match the queue r.vip .* only one applies$/);
+    assert.match(await warned({ pattern: '^r' }, 'x'), /match the same queues/);
+    for (const other of [{ priority: 7 }, { vhost: 'shop' }, { apply_to: 'exchanges' }])
+      assert.equal(await warned(other), '');
+    assert.equal(await warned({}, 'x.vip'), '');
   });
 });

@@ -9,7 +9,7 @@ import type { Entities } from '../../../roles/domain/rabbitmq/facts/entities.ts'
 import type { Vars } from '../../../roles/domain/settings/rabbitmq/entities.ts';
 import { rabbitEntities } from '../../../roles/rabbit-entities/index.ts';
 import { entities } from '../domain/rabbitmq/entity-state.ts';
-import { answer, context, defaultsOf, down, known, running } from '../domain/rabbitmq/nodes.ts';
+import { answer, context, defaultsOf, down, known, PLAIN_QUEUES, running } from '../domain/rabbitmq/nodes.ts';
 import { packed } from '../domain/rabbitmq/packed.ts';
 
 const { definition } = rabbitEntities;
@@ -34,7 +34,11 @@ async function titles(
   const { context: made, warnings } = context(hosts, nodes, {
     async query(asked, question) {
       const reply = (name: 'a' | 'b') =>
-        question.name === 'entities of the cluster' ? packed(entities(state)) : answer(nodes[name]);
+        question.name === 'entities of the cluster'
+          ? packed(entities(state))
+          : question.name.startsWith('queues with limits')
+            ? PLAIN_QUEUES
+            : answer(nodes[name]);
       return new Map(asked.map(({ name }) => [name, question.parse(reply(name as 'a' | 'b'))] as const));
     },
     ...others,

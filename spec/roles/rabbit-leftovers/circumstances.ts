@@ -43,7 +43,7 @@ export function circumstances(folder: string): readonly Circumstance[] {
     users: [{ name, password: name, tags: 'monitoring' }],
     permissions: [{ user: name, vhost: name, configure: '', write: '', read: '.*' }],
     parameters: [{ vhost: '/', component: 'vhost-limits', name: 'limits', value: { [name]: 5 } }],
-    policies: [{ vhost: '/', name, pattern: name, definition: { 'max-length': 5 } }],
+    policies: [{ vhost: '/', name, pattern: name, definition: { 'message-ttl': 5 } }],
   });
   return [
     { of: /^ha_policy_/, beside: { rabbit_entities_vhosts: named }, versions: ['3.13.7', '4.1.0'] },

@@ -61,7 +61,10 @@ export function differences(site: Site, fresh: ReadonlyMap<string, string>): rea
     const name = MAY_STAY.map((pattern) => pattern.exec(key)?.[1]).find(Boolean);
     // The administrator gets permissions on each virtual host, also on one that stays.
     const [, vhost] = /^permissions "(\w+)" "admin"$/.exec(key) ?? [];
-    return !fresh.has(key) && name !== undefined && isNamed(vhost ?? name);
+    // So does the role ha-policy give it its policies and its parking queue.
+    const [, covered] = /^\w+ "(\w+)" .*"(?:ha-all-|ts-play[.-])/.exec(key) ?? [];
+    const named = covered ?? vhost ?? name;
+    return !fresh.has(key) && named !== undefined && isNamed(named);
   };
   return [...new Set([...now.keys(), ...fresh.keys()])]
     .filter((key) => now.get(key) !== fresh.get(key) && !stays(key))

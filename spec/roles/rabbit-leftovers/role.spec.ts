@@ -6,7 +6,7 @@ import { rabbitLeftovers } from '../../../roles/rabbit-leftovers/index.ts';
 import { differences, endState } from './end-state.ts';
 import { loadSite, Site, type Values } from './site.ts';
 
-const policy = (name: string, definition: object = { 'max-length': 5 }) => ({
+const policy = (name: string, definition: object = { 'message-ttl': 5 }) => ({
   name,
   pattern: name,
   definition,
@@ -30,7 +30,12 @@ describe('the role rabbit-leftovers @ci', () => {
   }
   const names = (site: Site, kind: string) => site.metadata.all(kind).map(({ name }) => name);
   const hasAll = (site: Site) => {
-    assert.deepEqual(names(site, 'policies').sort(), ['ha-all', 'one']);
+    assert.deepEqual(names(site, 'policies').sort(), [
+      'ha-all',
+      'ha-all-dead-letters',
+      'one',
+      'one-dead-letters',
+    ]);
     assert.ok(site.machine('one').plugins.has('rabbitmq_shovel'));
   };
 
@@ -49,7 +54,7 @@ describe('the role rabbit-leftovers @ci', () => {
     const site = await siteAfter(ONE);
     site.metadata.made = undefined;
     for (const { record } of site.machines) record.clear();
-    await site.run({ ...ONE, rabbit_entities_policies: [policy('one', { 'max-length': 9 })] });
+    await site.run({ ...ONE, rabbit_entities_policies: [policy('one', { 'message-ttl': 9 })] });
     assert.equal(site.metadata.made, undefined);
     hasAll(await site.run({}));
   });
@@ -64,7 +69,7 @@ describe('the role rabbit-leftovers @ci', () => {
     const site = await siteAfter(ONE, { rabbit_leftovers_keep: true });
     assert.deepEqual(
       differences(site, endState(await siteAfter({}))).map((text) => text.replace(/: [[e].*/, '')),
-      ['policies "/" "one"', 'one: plugin rabbitmq_shovel'],
+      ['policies "/" "one-dead-letters"', 'policies "/" "one"', 'one: plugin rabbitmq_shovel'],
     );
     hasAll(await site.run({}, { limit: 'one,three' }));
     assert.match(site.warnings.join(), /stay until a run succeeds on two too/);
@@ -88,7 +93,7 @@ describe('the role rabbit-leftovers @ci', () => {
     const site = await siteAfter({ ...ONE, ...first }, second, {});
     hasAll(site);
     await site.run(first);
-    assert.deepEqual(names(site, 'policies'), ['ha-all']);
+    assert.deepEqual(names(site, 'policies').sort(), ['ha-all', 'ha-all-dead-letters']);
     assert.ok(!site.machine('one').plugins.has('rabbitmq_shovel'));
     assert.deepEqual((await site.run(first)).tidied, []);
     hasAll(await siteAfter(ONE, second));
@@ -110,7 +115,6 @@ describe('the role rabbit-leftovers @ci', () => {
       [
         ...['"shop"', 'rabbit_entities_vhosts_absent'],
         ...['{"name":"in","vhost":"shop"}', 'rabbit_entities_queues_absent'],
-        ...['{"name":"ha-all-fallback","vhost":"shop"}', 'rabbit_entities_policies_absent'],
       ],
     );
     await site.run({ rabbit_entities_vhosts_absent: ['shop'] });
@@ -118,11 +122,9 @@ describe('the role rabbit-leftovers @ci', () => {
     assert.deepEqual(differences(site, endState(await siteAfter({}))), []);
   });
 
-  it('takes the mirrors from queues only if a policy takes over, or the inventory says none', async () => {
-    const site = await siteAfter(SHOP, { ...SHOP, ha_policy_name: 'two', ha_policy_other_vhosts: 'all' });
-    assert.deepEqual(names(site, 'policies'), ['two', 'two-fallback']);
-    await site.run({ ...SHOP, ha_policy_name: 'two', ha_policy_other_vhosts: 'none' });
-    assert.deepEqual(names(site, 'policies'), ['two']);
+  it('takes the mirrors from queues only if a policy takes over', async () => {
+    const site = await siteAfter(SHOP, { ...SHOP, ha_policy_name: 'two' });
+    assert.deepEqual(new Set(names(site, 'policies')), new Set(['two', 'two-dead-letters', 'two-fallback']));
   });
 
   it('keeps a firewall rule until a full run', async () => {

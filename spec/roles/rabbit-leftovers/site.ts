@@ -205,6 +205,16 @@ export class Site {
         used: metadata.all('queues').map(({ vhost }) => vhost),
         unreplicated: [],
       }),
+      'queues with limits or dead letters': () => ({
+        parking: metadata
+          .all('queues')
+          .flatMap(({ vhost, name }) => (name === 'ts-play.parked' ? [vhost] : [])),
+        used: metadata
+          .all('queues')
+          .flatMap(({ vhost, name }) => (String(name).startsWith('ts-play.') ? [] : [vhost])),
+        limited: [],
+        queues: [],
+      }),
       'bindings of exchanges': () => this.#bindings(fact),
       'connections of users': () => [],
       'node name and data directory': () => fact.parse(said(`node=rabbit@${host}`)),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { QueueHealth } from '../../../roles/domain/rabbitmq/facts/health.ts';
-import { droppingNotes, expiryNotes, unlimitedNotes } from '../../../roles/rabbit-status/details.ts';
+import { unlimitedNotes } from '../../../roles/rabbit-status/messages.ts';
 import { mqttNotes } from '../../../roles/rabbit-status/mqtt.ts';
 import { smallStreamNotes } from '../../../roles/rabbit-status/replicas.ts';
 import { withStubs } from '../domain/rabbitmq/erlang/stubbed.ts';
@@ -35,23 +35,6 @@ describe('the notes of status.ts about queues @quick', () => {
       [notes({ exclusive: true }), notes({ members: [a, b] }), notes({ name: 'jobs' }), notes({}, '3.10.8')],
       ['', '', '', ''],
     );
-  });
-
-  it('do not take an offline MQTT session for a delay queue', () =>
-    assert.deepEqual(expiryNotes({ drained: [], expiring: [{ ...SESSION, consumers: 0 }] }), []));
-
-  it('advise no variable that is set already', () => {
-    const details = { drained: [], expiring: [], unlimited: [SESSION], dropping: [SESSION] };
-    const named = (vars: object) =>
-      [...droppingNotes(details, vars), ...unlimitedNotes(details, ['4.0.5'], vars)]
-        .join()
-        .match(/ha_policy_\w+/g);
-    const set = {
-      ha_policy_delivery_limit: -1,
-      ha_policy_inherit: true,
-      ha_policy_unlimited_workaround: true,
-    };
-    assert.deepEqual([named({}), named(set)], [Object.keys(set), null]);
   });
 
   it('name the side effect of delivery-limit -1 on the versions that have it', () => {

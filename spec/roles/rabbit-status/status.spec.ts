@@ -693,17 +693,9 @@ describe('the status of three brokers', () => {
     assert.match(durable, /of rabbit@c: audit; start that broker.*rabbit_binding:remove/);
   });
 
-  it('notes dead letters that accumulate', () => {
-    const notes = (more: object) =>
-      statusOf(seen({ details: { drained: [], expiring: [], ...more } })).remarks.join();
-    assert.match(notes({ waiting: [subscriber] }), /^dead letters are accumulating in sub:/);
-    assert.equal(notes({ waiting: [] }), '');
-  });
-
-  it('notes expiring quorum queues that have no consumer', () => {
-    const expiring = [0, 1, null].map((consumers) => ({ vhost: '/', name: `with-${consumers}`, consumers }));
-    const status = three(() => ({}), { details: { drained: [], expiring } });
-    assert.match(status.remarks.join(), /^delay queues .* can lose confirmed messages: with-0; /);
+  it('has a problem for parked messages', () => {
+    const details = { drained: [], expiring: [], parked: [{ vhost: '/', messages: 2 }] };
+    assert.match(three(() => ({}), { details }).wrong.join(), /^messages are parked .*: 2 on \//);
   });
 
   it('names the stale side of a partition and the way out, and believes only the other side', () => {

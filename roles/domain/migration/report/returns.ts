@@ -1,5 +1,6 @@
 import { few } from '../../few.ts';
 import { can } from '../../rabbitmq/capabilities.ts';
+import { DEAD_LETTERS, PARKED } from '../../rabbitmq/dead-letters/names.ts';
 import { DELIVERY_LIMIT, isReachable } from '../../rabbitmq/rules/delivery-limit.ts';
 import type { ClusterState, Table } from './cluster-state.ts';
 import { difference, type Evaluated, idOfQueue, type PlannedQueue, since, type Target } from './model.ts';
@@ -42,8 +43,10 @@ export function evaluateReturns(
   const names = (some: typeof all) => few(some.map(({ id }) => id));
   const remark = (some: typeof all, rule: string, reason: string, remedy: string) =>
     some.length > 0 ? [{ ...difference(rule, reason, remedy), queues: some.map(({ id }) => id) }] : [];
+  const parks = after.policies.some(({ definition }) => definition['dead-letter-exchange'] === DEAD_LETTERS);
+  const fate = parks ? `keep it or park it in ${PARKED}` : 'drop it';
   const drops =
-    dropping.length > 0 ? `; these queues have no dead-letter exchange, and drop it: ${names(dropping)}` : '';
+    dropping.length > 0 ? `; these queues have no dead-letter exchange, and ${fate}: ${names(dropping)}` : '';
   const matters = {
     'delivery-limit': remark(
       gaining,
@@ -78,6 +81,6 @@ function laterRemedy(version: string): string {
     return 'delay it with the policy keys delayed-retry-type, delayed-retry-min and delayed-retry-max';
   const unlimited = 'set a policy with delivery-limit -1 (ha_policy_delivery_limit)';
   return can(version, 'reappliesNoLimit')
-    ? `use a retry queue, or ${unlimited} and ha_policy_unlimited_workaround: false; on this version, such queues never expire`
+    ? 'use a retry queue, or give them a policy with delivery-limit -1; on this version, such queues never expire'
     : unlimited;
 }

@@ -1,3 +1,4 @@
+import { DEAD_LETTERS } from '../../rabbitmq/dead-letters/names.ts';
 import type { ObservedQueue } from './cluster-state.ts';
 import { since, type Target } from './model.ts';
 
@@ -23,7 +24,9 @@ export function settingOf(
   key: string,
   broker: Broker,
 ): unknown {
-  const [argument, policy] = [queue.arguments[`x-${key}`], queue.effective[key]];
+  const argument = queue.arguments[`x-${key}`];
+  // The way to the parking queue changes nothing for an application.
+  const policy = queue.effective[key] === DEAD_LETTERS ? undefined : queue.effective[key];
   if (argument === undefined || policy === undefined)
     return argument ?? policy ?? (key === 'overflow' ? 'drop-head' : undefined);
   const lower = Number(argument) < Number(policy) ? argument : policy;

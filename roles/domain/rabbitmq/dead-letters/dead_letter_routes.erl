@@ -24,11 +24,7 @@ filled() ->
         not is_empty(replicas:type(Queue), Queue)].
 
 %% The metrics of a quorum queue are up to five seconds old, so its process is asked.
-is_empty(quorum, Queue) ->
-    case catch ra:local_query(amqqueue:get_pid(Queue), erlang:make_fun(rabbit_fifo, query_messages_total, 1), 2000) of
-        {ok, {_, Count}, _} -> Count =:= 0;
-        _ -> false
-    end;
+is_empty(quorum, Queue) -> replicas:messages(Queue, 2000) =:= 0;
 is_empty(_, Queue) -> rpc:call(node(), rabbit_amqqueue, info, [Queue, [messages]], 2000) =:= [{messages, 0}].
 
 %% Confirms for dead letters need 3.10 and its flag stream_queue.
@@ -45,6 +41,7 @@ sources(Queues, HasConfirms) ->
        hasTtl => setting(<<"message-ttl">>, Queue) =/= undefined,
        boundKeys => [Key || Exchange =:= <<>>, {binding, _, Key, _, _} <- rabbit_binding:list_for_destination(Id)]}
      || Queue <- Queues, Exchange <- [setting(<<"dead-letter-exchange">>, Queue)], is_binary(Exchange),
+        Exchange =/= <<"ts-play.dead-letters">>,
         amqqueue:is_durable(Queue), not is_safe(Queue, HasConfirms),
         {resource, Vhost, _, Name} = Id <- [amqqueue:get_name(Queue)]].
 
@@ -55,14 +52,17 @@ is_safe(Queue, HasConfirms) ->
         {Type, _, _} -> Type =:= stream
     end.
 
-%% These exchanges, and those to which they lead.
+%% These exchanges, and those to which they lead. The parking queue is no reason to keep a broker from restarting.
 reached([], Seen) -> maps:values(Seen);
 reached([{Vhost, Name} = Id | Rest], Seen) ->
     Resource = rabbit_misc:r(Vhost, exchange, Name),
     case Name =/= <<>> andalso not maps:is_key(Id, Seen) andalso rabbit_exchange:lookup(Resource) of
         {ok, Exchange} ->
-            Alternate = either(argument(<<"alternate-exchange">>, element(7, Exchange)),
-                               either(rabbit_policy:get(<<"alternate-exchange">>, Exchange), null)),
+            Alternate = case either(argument(<<"alternate-exchange">>, element(7, Exchange)),
+                                    either(rabbit_policy:get(<<"alternate-exchange">>, Exchange), null)) of
+                <<"ts-play.unroutable">> -> null;
+                Other -> Other
+            end,
             Bindings = [#{kind => Kind, to => To, key => Key}
                         || {binding, _, Key, {resource, _, Kind, To}, _} <- rabbit_binding:list_for_source(Resource)],
             Next = [To || #{kind := exchange, to := To} <- Bindings] ++ [Alternate || is_binary(Alternate)],

@@ -3,15 +3,13 @@ import { few } from '../../few.ts';
 import { PARTIAL_CLUSTER } from '../../self-contained-steps.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { askHealth, type QueueHealth, queueTitle } from '../facts/health.ts';
-import { confirmingWith, lostDeadLetters } from './losses.ts';
-import { isAtLeastOnce } from './strategy.ts';
+import { CONFIRMING, lostDeadLetters } from './losses.ts';
 import { askDeadLetters, askFilledSources } from './topology.ts';
 
 const ALLOW = 'rabbit_allow_lost_dead_letters';
 
 /** What to do about {@link deadLettersAtRisk}. */
-export const keepDeadLetters = (hosts: readonly HostView[]): string =>
-  `to keep these dead letters, let quorum queues send them, with ${confirmingWith(hosts.some(isAtLeastOnce))}; or send them to a quorum queue with 3 members. To accept their loss, add: -e ${ALLOW}=true`;
+export const KEEP_DEAD_LETTERS = `to keep these dead letters, let quorum queues send them, with ${CONFIRMING}; or send them to a quorum queue with 3 members. To accept their loss, add: -e ${ALLOW}=true`;
 
 /**
  * The dead letters that the restarts of these hosts would lose, unless the variables allow that.
@@ -49,7 +47,7 @@ export const keepsDeadLetters: Gate = {
   at: ['preflight', 'between'],
   async check(context) {
     const reasons = await deadLettersAtRisk(context.query, context.next);
-    return reasons.length === 0 ? [] : [...reasons, keepDeadLetters(context.next)];
+    return reasons.length === 0 ? [] : [...reasons, KEEP_DEAD_LETTERS];
   },
 };
 
@@ -66,7 +64,7 @@ export const keepsRetries: Gate = {
     const filled = [...(await query(asked, askFilledSources)).values()].flatMap((queues) => queues ?? []);
     if (filled.length > 0)
       raise?.(
-        `messages that expire while the cluster stops or starts can be lost from ${few(filled.map(queueTitle).sort())} (quorum queues are safe with ${confirmingWith(next.some(isAtLeastOnce))})`,
+        `messages that expire while the cluster stops or starts can be lost from ${few(filled.map(queueTitle).sort())} (quorum queues are safe with ${CONFIRMING})`,
         'unprotected-retry-queue',
       );
     return [];

@@ -3,13 +3,9 @@ import { type Health, type QueueHealth, queueTitle } from '../facts/health.ts';
 import { idOf, routesOf } from './routes.ts';
 import type { DeadLetters, Source } from './topology.ts';
 
-/** What makes quorum queues confirm their dead letters. @param isSet whether the inventory has the variable already */
-export function confirmingWith(isSet: boolean): string {
-  const keys = 'the policy keys dead-letter-strategy: at-least-once and overflow: reject-publish';
-  return isSet
-    ? keys
-    : `ha_policy_dead_letter_strategy: at-least-once, or with ${keys} if their policy has a length limit or is not in the inventory`;
-}
+/** What makes quorum queues confirm their dead letters. */
+export const CONFIRMING =
+  'the policy keys dead-letter-strategy: at-least-once and overflow: reject-publish, which site.ts adds by default to all policies of the inventory';
 
 /**
  * The dead letters that a restart of one of these nodes would drop, one sentence for each queue that would miss them. Queues with
@@ -58,13 +54,4 @@ function canSend({ hasTtl }: Source, source: QueueHealth | undefined, target: Qu
   if (source === undefined || source === target) return false;
   const isTogether = target.members.length === 1 && source.members.join() === target.members.join();
   return !isTogether || (hasTtl && [source, target].some(({ type }) => type !== 'classic'));
-}
-
-/** Notes for a report on the cluster: the queues whose dead letters a failure can lose. */
-export function deadLetterNotes(found: DeadLetters | undefined, isAtLeastOnce = false): readonly string[] {
-  if (found === undefined || found.sources.length === 0) return [];
-  const titles = found.sources.map(queueTitle).sort();
-  return [
-    `RabbitMQ does not confirm the dead letters of ${few(titles)}, so a broker that fails or a stop of the cluster can lose some; use quorum queues with ${confirmingWith(isAtLeastOnce)}`,
-  ];
 }

@@ -1,5 +1,5 @@
-import type { HostView } from '../../../../lib/index.ts';
-import { policySettings } from '../../settings/rabbitmq/policy.ts';
+import type { Vars } from '../../settings/rabbitmq/policy.ts';
+import { takesKey } from '../capabilities.ts';
 
 /** The keys with which RabbitMQ confirms dead letters. A policy that has them applies only to quorum queues. */
 export const CONFIRMED = { 'dead-letter-strategy': 'at-least-once', overflow: 'reject-publish' } as const;
@@ -7,14 +7,31 @@ export const CONFIRMED = { 'dead-letter-strategy': 'at-least-once', overflow: 'r
 /** The name of the policy that gives these keys to quorum queues if the policy `name` cannot have them. */
 export const companionName = (name: string): string => `${name}-dead-letters`;
 
-/** Whether the inventory asks for at-least-once dead-lettering. */
-export function isAtLeastOnce({ setting }: Pick<HostView, 'setting'>): boolean {
-  return setting(policySettings, 'ha_policy_dead_letter_strategy') === 'at-least-once';
+/** Whether quorum queues get these keys. An adopted cluster gets them only if its inventory asks. */
+export function hasConfirms(vars: Vars, version: string): boolean {
+  const usual = vars.ha_policy_mode === 'keep' ? 'at-most-once' : 'at-least-once';
+  return (
+    (vars.ha_policy_dead_letter_strategy ?? usual) === 'at-least-once' &&
+    takesKey(version, 'dead-letter-strategy')
+  );
 }
 
-/** Whether a policy can get these keys without a change of its meaning. By default, a length limit drops the oldest messages. */
+/** Whether a policy has a length limit with which RabbitMQ removes the oldest messages, although it does not say so. */
+function hasUnsaidOverflow(definition: Readonly<Record<string, unknown>>): boolean {
+  return ('max-length' in definition || 'max-length-bytes' in definition) && !('overflow' in definition);
+}
+
+/** Whether these messages are lost, too. */
+export function dropsUnasked(definition: Readonly<Record<string, unknown>>): boolean {
+  return hasUnsaidOverflow(definition) && !('dead-letter-exchange' in definition);
+}
+
+/** What to do about {@link dropsUnasked}. */
+export const OVERFLOW_CHOICE =
+  'add overflow: reject-publish to reject new messages when a queue is full, or overflow: drop-head to drop its oldest ones';
+
+/** Whether a policy can get the keys {@link CONFIRMED} without a change of its meaning. */
 export function canConfirm(definition: Readonly<Record<string, unknown>>): boolean {
-  const isLimited = 'max-length' in definition || 'max-length-bytes' in definition;
-  if (isLimited && !('overflow' in definition)) return false;
+  if (hasUnsaidOverflow(definition)) return false;
   return Object.entries(CONFIRMED).every(([key, value]) => (definition[key] ?? value) === value);
 }

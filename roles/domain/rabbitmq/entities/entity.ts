@@ -14,6 +14,7 @@ import {
   type Entities,
   type EntityQuery,
   type Policy,
+  type Queue,
   type ReportedEntities,
   readEntities,
 } from '../facts/entities.ts';
@@ -44,7 +45,9 @@ export interface Entity {
   /** Its properties, if it is a user. */
   user?(): WantedUser;
   /** Its properties, if it is a policy. */
-  readonly policy?: Pick<Policy, 'vhost' | 'name' | 'definition'> & { readonly apply_to: string };
+  readonly policy?: Omit<Policy, 'applyTo'> & { readonly apply_to: string };
+  /** Its properties, if it is a queue. */
+  readonly queue?: Pick<Queue, 'vhost' | 'name' | 'arguments'> & { readonly type?: string | undefined };
   /** What it wants to exist, for the record of what ts-play made. */
   things?(): readonly ManagedItem[];
   /** `pending` as in a task type: the earlier tasks that would change something, in check mode. */
@@ -68,7 +71,7 @@ interface EntityWant {
 
 /** The task for one entity. */
 export function entityTask(
-  { entity: { things: _, user: __, policy: ___, ...entity }, held }: EntityWant,
+  { entity: { things: _, user: __, policy: ___, queue: ____, ...entity }, held }: EntityWant,
   options?: TaskOptions,
 ): Task {
   return task({ entity, held }, options);

@@ -36,6 +36,7 @@ export function queue(given: WantedQueue, { keepsArguments = false } = {}): Enti
   return {
     title: `queue ${name} on ${vhost}`,
     resources: [resource(entityName('queue', vhost, name), JSON.stringify(wanted))],
+    queue: wanted,
     fixesTypeOf: isDurableClassic(wanted) ? vhost : undefined,
     lookups: { queues: [{ vhost, name }] },
     things: () => [{ what: 'queue', vhost, name }],

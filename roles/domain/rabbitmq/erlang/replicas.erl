@@ -1,6 +1,6 @@
 %% Where the replicas of a queue are, by its record. No process is asked, so a queue that hangs blocks nothing.
 -module(replicas).
--export([type/1, leader/1, members/1, mirrors/1, synchronised/1]).
+-export([messages/2, type/1, leader/1, members/1, mirrors/1, synchronised/1]).
 
 type(Queue) ->
     case catch amqqueue:get_type(Queue) of
@@ -31,3 +31,11 @@ mirrors(Queue) ->
 
 synchronised(Queue) ->
     try [node(Pid) || Pid <- amqqueue:get_sync_slave_pids(Queue), is_pid(Pid)] catch _:_ -> [] end.
+
+%% The messages in a quorum queue, with its unconfirmed dead letters; unknown if its leader does not answer.
+messages(Queue, Timeout) ->
+    case lists:member(leader(Queue), [node() | nodes()])
+        andalso (catch ra:local_query(amqqueue:get_pid(Queue), erlang:make_fun(rabbit_fifo, query_messages_total, 1), Timeout)) of
+        {ok, {_, Count}, _} -> Count;
+        _ -> unknown
+    end.

@@ -12,10 +12,10 @@ export function isReachable(limit: unknown): boolean {
   return Number(limit) >= 0 && Number(limit) < UNREACHABLE_LIMIT;
 }
 
-/** The `delivery-limit` of the replication policy. Before 4.0, a queue without the key has no limit. */
+/** The `delivery-limit` that the inventory asks for. Before 4.0, a queue without the key has no limit. */
 export function deliveryLimitOf(vars: Vars, version: string): number | undefined {
   const limit = vars.ha_policy_delivery_limit;
-  if (limit !== -1) return limit ?? (can(version, 'noDeliveryLimit') ? DELIVERY_LIMIT : undefined);
-  if (vars.ha_policy_unlimited_workaround && can(version, 'reappliesNoLimit')) return UNREACHABLE_LIMIT;
+  if (limit !== -1) return limit;
+  if (can(version, 'reappliesNoLimit')) return UNREACHABLE_LIMIT;
   return can(version, 'noDeliveryLimit') ? limit : undefined;
 }

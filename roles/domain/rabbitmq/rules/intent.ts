@@ -10,6 +10,16 @@ export function keepsAll(hosts: readonly { readonly vars: Vars }[]): boolean {
   return hosts.some(({ vars }) => vars.ha_policy_mode === 'keep');
 }
 
+/** The priority of the replication policy. By default, any policy replaces it for quorum queues, which stay replicated. */
+export function priorityOf(vars: Vars, isQuorum: boolean): number {
+  return vars.ha_policy_priority ?? (isQuorum ? -1 : 0);
+}
+
+/** The priority of its copies is so much lower that they replace no policy of an application. Both defaults give -100. */
+export function copyPriority(priority: number): number {
+  return (priority === -1 ? 0 : priority) - 100;
+}
+
 /** The number of nodes in a majority. */
 export function majority(nodes: number): number {
   return Math.floor(nodes / 2) + 1;

@@ -1,10 +1,8 @@
 import type { Finding, HostView } from '../../../../lib/index.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
-import type { Vars as PolicyVars } from '../../settings/rabbitmq/policy.ts';
 import { plainVersion } from '../../versions.ts';
-import { confirmingWith } from '../dead-letters/losses.ts';
+import { CONFIRMING } from '../dead-letters/losses.ts';
 import { CONFIRMED, canConfirm } from '../dead-letters/strategy.ts';
-import { DELIVERY_LIMIT, isReachable } from './delivery-limit.ts';
 
 /** Findings of the linter for designs with which RabbitMQ can lose confirmed messages. */
 type Limit = Pick<Finding, 'severity' | 'rule' | 'what' | 'why' | 'next'>;
@@ -16,27 +14,6 @@ export const MIRRORED: Limit = {
   why: 'they can lose confirmed messages when a frozen broker resumes, and can lose them or hang in a partial partition',
   next: 'declare queues with x-queue-type: quorum, or build a new cluster with RabbitMQ 4; migrate-queues.ts or blue-green.ts converts existing queues',
 };
-
-export const DROPPING = {
-  severity: 'hint',
-  rule: 'delivery-limit-drops',
-  why: 'a message that is redelivered more often is dropped',
-} as const;
-
-/** The remedy for {@link DROPPING}, without the variables that have the right value already. */
-export function droppingRemedy(vars: Partial<PolicyVars>): string {
-  const variables = [
-    ...(isReachable(vars.ha_policy_delivery_limit ?? DELIVERY_LIMIT) ? ['ha_policy_delivery_limit: -1'] : []),
-    ...(vars.ha_policy_inherit ? [] : ['ha_policy_inherit: true for the policies of the inventory']),
-  ];
-  const set = variables.length > 0 ? `set ${variables.join(' and ')}, or ` : '';
-  return `set a dead-letter-exchange, or remove the limit: ${set}on RabbitMQ 4 use delivery-limit: -1 in the queue's policies and arguments (1000000000 on 4.0.4 to 4.1.4)`;
-}
-
-/** The RabbitMQ version that the inventory selects. Without one, RabbitMQ 4 is assumed. */
-export function assumedVersion(host: HostView): string {
-  return selectedVersion(host) ?? '4.0';
-}
 
 /** The RabbitMQ version that the inventory selects, if it does. */
 export function selectedVersion({ setting }: Pick<HostView, 'setting'>): string | undefined {
@@ -69,7 +46,7 @@ export function unconfirmedDeadLetters(
       rule: 'dead-letters-unconfirmed',
       what: `${what} dead-letters at most once`,
       why: 'a broker that fails loses the dead letters in transit, and all that are sent while the target queue is unavailable',
-      next: `use quorum queues with ${confirmingWith(isAtLeastOnce)}; a full queue then rejects messages`,
+      next: `use quorum queues with ${CONFIRMING}; a full queue then rejects messages`,
     },
   ];
 }

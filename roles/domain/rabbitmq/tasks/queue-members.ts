@@ -1,4 +1,5 @@
 import { type Script, sh } from '../../../../lib/index.ts';
+import { escaped } from '../policy-pattern.ts';
 import type { NewMember } from '../rules/queue-members.ts';
 import { retried } from '../scripts/retry.ts';
 import { type Replicated, writer } from '../writer/writer.ts';
@@ -29,8 +30,8 @@ export function addMembers(planned: readonly NewMember[]): readonly Script[] {
 
 /** A regular expression that matches exactly these texts. */
 export function exactly(texts: readonly string[]): string {
-  const escaped = texts.map((text) => text.replaceAll(/[.*+?^${'$'}{}()|[\]\\]/g, '\\$&'));
-  return escaped.length === 1 ? `^${escaped.join('')}$` : `^(${escaped.join('|')})$`;
+  const all = texts.map(escaped).join('|');
+  return texts.length === 1 ? `^${all}$` : `^(${all})$`;
 }
 
 /** Removes the members of these quorum queues and streams on a node. The node may be down. */

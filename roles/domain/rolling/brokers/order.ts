@@ -8,7 +8,6 @@ import { lossOfRestart } from '../../rabbitmq/rules/safety.ts';
 import { needsRestart, timesOf } from '../../rabbitmq/tasks/restarted.ts';
 import { POLICY, RESTARTS, statusOf } from '../../role-parts.ts';
 import { namesOn } from '../../routes/links.ts';
-import { policySettings } from '../../settings/rabbitmq/policy.ts';
 import type { Baseline } from './baseline.ts';
 import type { Wants } from './both-sides.ts';
 import { beforeProxies } from './switching.ts';
@@ -64,10 +63,8 @@ async function awaitsQueueMembers<V>(
   { query }: StepContext<V>,
   members: readonly HostView[],
 ): Promise<boolean> {
-  const growing = members.filter(
-    (host) =>
-      [POLICY, RESTARTS].every((part) => statusOf(host, part) === 'selected') &&
-      host.setting(policySettings, 'ha_policy_members') !== 'keep',
+  const growing = members.filter((host) =>
+    [POLICY, RESTARTS].every((part) => statusOf(host, part) === 'selected'),
   );
   return [...(await query(growing, askHealth)).values()].some((view) => {
     if (view === undefined) return false;

@@ -3,7 +3,7 @@ import { brokerOf } from '../../haproxy/facts/servers.ts';
 import { virtualAddresses } from '../../keepalived/instances.ts';
 import { awaitVips } from '../../keepalived/vip.ts';
 import { type Component, putBack, takeOut } from '../../markers/out-of-service.ts';
-import { deadLettersAtRisk, keepDeadLetters } from '../../rabbitmq/dead-letters/gate.ts';
+import { deadLettersAtRisk, KEEP_DEAD_LETTERS } from '../../rabbitmq/dead-letters/gate.ts';
 import { deadLettersHandedOver } from '../../rabbitmq/dead-letters/handover.ts';
 import { askHealth } from '../../rabbitmq/facts/health.ts';
 import { servesTls } from '../../rabbitmq/rollback/previous-certificates.ts';
@@ -222,7 +222,7 @@ export async function deadLetterRefusal(
 ): Promise<readonly Task[]> {
   const reasons = await deadLettersAtRisk(query, hosts);
   if (reasons.length === 0) return [];
-  const next = `the restart is still pending; ${keepDeadLetters(hosts)}`;
+  const next = `the restart is still pending; ${KEEP_DEAD_LETTERS}`;
   return [verdict({ that: 'the restart loses no dead letters', next }, reasons)];
 }
 

@@ -22,12 +22,6 @@ export const vars = {
       description:
         'The default queue type of new virtual hosts. Virtual hosts that already have queues are not affected. Requires RabbitMQ 3.13 or later.',
     },
-    rabbit_config_replicate_new_queues: {
-      type: 'boolean',
-      default: true,
-      description:
-        'Whether a new quorum queue starts with as many members as the `ha_policy_*` variables ask for, if that is more than three. It needs no restart.',
-    },
     rabbit_config_mqtt_queue_type: {
       type: 'string',
       enum: ['classic', 'quorum'],

@@ -10,14 +10,7 @@ export const vars = {
       type: 'string',
       minLength: 1,
       default: '/',
-      description: 'The virtual host of the policy.',
-    },
-    ha_policy_other_vhosts: {
-      type: 'string',
-      enum: ['empty', 'all', 'none'],
-      default: 'empty',
-      description:
-        'Which other virtual hosts of the inventory get a copy of the policy. `empty` selects the virtual hosts without queues.',
+      description: 'The virtual host of the policy. All others get a copy with a low priority.',
     },
     ha_policy_pattern: {
       type: 'string',
@@ -67,25 +60,13 @@ export const vars = {
       type: 'integer',
       minimum: -1,
       description:
-        'How many times a quorum queue redelivers a message before the message is dead-lettered or dropped; -1 means no limit. Default: unlimited before RabbitMQ 4.0, and 20 from 4.0 on.',
-    },
-    ha_policy_unlimited_workaround: {
-      type: 'boolean',
-      default: true,
-      description:
-        'On RabbitMQ 4.0.4 to 4.1.4, writes a `ha_policy_delivery_limit` of -1 as 1000000000, because -1 keeps quorum queues from expiring there. Requeued messages then return to the front of their queue.',
-    },
-    ha_policy_inherit: {
-      type: 'boolean',
-      default: true,
-      description:
-        "Each policy of the inventory gives its quorum queues the inventory's delivery limit, dead-letter strategy and group size, unless it sets them.",
+        'How many times a quorum queue redelivers a message before the message is dead-lettered or parked; -1 means no limit. Before RabbitMQ 4.0, a queue without a dead-letter exchange drops it. Default: unlimited before 4.0, and 20 from 4.0 on.',
     },
     ha_policy_dead_letter_strategy: {
       type: 'string',
       enum: ['at-most-once', 'at-least-once'],
       description:
-        'With `at-least-once`, a quorum queue keeps each dead letter until its target has confirmed it, and rejects new messages when it is full. This also applies to `rabbit_entities_policies`, and needs RabbitMQ 3.10. Default: `at-most-once`.',
+        'With `at-least-once`, a quorum queue keeps each dead letter until its target has confirmed it, and rejects new messages when it is full. This also applies to `rabbit_entities_policies`, and needs RabbitMQ 3.10. Default: `at-least-once`, except with `ha_policy_mode: keep`.',
     },
     ha_policy_default_queue_type: {
       type: 'string',
@@ -94,17 +75,10 @@ export const vars = {
       description:
         'If queues are replicated as quorum queues, `quorum` makes that type the default of the virtual host. `keep` leaves the current default.',
     },
-    ha_policy_members: {
-      type: 'string',
-      enum: ['complete', 'keep'],
-      default: 'complete',
-      description:
-        '`complete` restores missing members of quorum queues, streams and the stream coordinator. `keep` restores none.',
-    },
     ha_policy_priority: {
       type: 'integer',
-      default: 0,
-      description: 'If several policies match a queue, only the one with the highest priority applies.',
+      description:
+        'If several policies match a queue, only the one with the highest priority applies. Default: 0 for mirrored queues, and -1 for quorum queues.',
     },
     ha_policy_apply_to: {
       type: 'string',
@@ -146,9 +120,9 @@ export const vars = {
       },
       additionalProperties: { anyOf: [{ type: 'integer' }, { type: 'string' }] },
       default: {},
-      examples: [{ 'max-length': 100000 }, { 'message-ttl': 60000 }],
+      examples: [{ 'max-length': 100000, overflow: 'reject-publish' }, { 'message-ttl': 60000 }],
       description:
-        'An operator policy for the queues of `ha_policy_vhost` that match `ha_policy_pattern`. Without `overflow: reject-publish`, a length limit drops the oldest messages.',
+        'An operator policy for the queues of `ha_policy_vhost` that match `ha_policy_pattern`. A length limit needs `overflow`, here or in `ha_policy_definition`.',
     },
     ha_policy_operator_absent: {
       type: 'array',

@@ -30,12 +30,21 @@ const LIVE: Topics = {
   plugins: each('rabbit_entities_plugins', ['rabbitmq_shovel'], ['rabbitmq_prometheus', 'rabbitmq_top']),
   policies: [5, 7].map((length) => ({
     rabbit_entities_policies: [
-      { name: `short-${length}`, pattern: '^short', priority: length, definition: { 'max-length': length } },
+      {
+        name: `short-${length}`,
+        pattern: '^short',
+        priority: length,
+        definition: { 'max-length': length, overflow: 'drop-head' },
+      },
     ],
   })),
   'name of the policy': each('ha_policy_name', 'replicated', 'safe'),
   copies: [{ ha_policy_mode: 'exactly', ha_policy_count: 3 }, { ha_policy_leaders: 'client-local' }],
-  'operator policy': each('ha_policy_operator', { 'max-length': 1_000_000 }, { 'max-length': 2_000_000 }),
+  'operator policy': each(
+    'ha_policy_operator',
+    { 'message-ttl': 86_400_000 },
+    { 'message-ttl': 172_800_000 },
+  ),
   'name of the cluster': each('rabbit_cluster_name', 'walk', 'other'),
   cookie: each('erlang_cookie', 'A1'.repeat(32), 'B2'.repeat(32)),
 };

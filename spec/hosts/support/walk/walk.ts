@@ -25,7 +25,12 @@ const SHORT_WALK: readonly Stop[] = [
       keepalived_auth_pass: 'walking',
       haproxy_metrics_port: 8405,
       rabbit_entities_policies: [
-        { name: 'short', pattern: '^short', priority: 5, definition: { 'max-length': 5 } },
+        {
+          name: 'short',
+          pattern: '^short',
+          priority: 5,
+          definition: { 'max-length': 5, overflow: 'drop-head' },
+        },
       ],
       rabbit_entities_plugins: ['rabbitmq_shovel'],
     },

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { GateContext } from '../../../../lib/index.ts';
 import { keepsDeadLetters, keepsRetries } from '../../../../roles/domain/rabbitmq/dead-letters/gate.ts';
 import { deadLettersHandedOver, movesOf } from '../../../../roles/domain/rabbitmq/dead-letters/handover.ts';
-import { deadLetterNotes, lostDeadLetters } from '../../../../roles/domain/rabbitmq/dead-letters/losses.ts';
+import { lostDeadLetters } from '../../../../roles/domain/rabbitmq/dead-letters/losses.ts';
 import { routesOf } from '../../../../roles/domain/rabbitmq/dead-letters/routes.ts';
 import type {
   DeadLetters,
@@ -116,13 +116,6 @@ describe('the dead letters that a restart loses', () => {
     assert.equal(lost(only(a), only(a), true), '');
     assert.equal(lost(only(a, 'quorum'), only(a, 'quorum')), '');
     assert.match(lost(only(a, 'quorum'), only(a), true), /would be lost/);
-  });
-
-  it('are a note for every source', () => {
-    assert.match(deadLetterNotes(found()).join(), /dead letters of jobs, .*at-least-once/);
-    assert.match(deadLetterNotes(found()).join(), /ha_policy_dead_letter_strategy/);
-    assert.doesNotMatch(deadLetterNotes(found(), true).join(), /ha_policy_/);
-    assert.deepEqual([deadLetterNotes(found({ sources: [] })), deadLetterNotes(undefined)], [[], []]);
   });
 
   it('is refused on a broker that runs but does not answer, and not on one that is stopped', () => {

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { HostView, Reply, RoleHost, StepContext, Vars } from '../../../../lib/index.ts';
 import { Handoffs, handoffContext } from '../../../../lib/run/prepare/steps/handoffs.ts';
+import { askProtectionEarly } from '../../../../roles/domain/rabbitmq/facts/protection.ts';
 import type { BrokerUser, Live, Snapshot } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { knownHost } from '../../../known-host.ts';
 import { packed } from './packed.ts';
@@ -128,6 +129,8 @@ export function context<V>(
         return new Map(
           asked.flatMap(({ name }) => {
             const node = nodes[name];
+            if (node && question.name === askProtectionEarly.name)
+              return [[name, question.parse(PLAIN_QUEUES)] as const];
             return node ? [[name, question.parse(answer(node))] as const] : [];
           }),
         );
@@ -139,6 +142,9 @@ export function context<V>(
     },
   };
 }
+
+/** The answer of a cluster whose queues have no limits or dead letters. */
+export const PLAIN_QUEUES = packed({ parking: [], used: [], limited: [], queues: [] });
 
 /** A role's defaults, as the engine fills them in. */
 export function defaultsOf(properties: Readonly<Record<string, object>>): Record<string, unknown> {

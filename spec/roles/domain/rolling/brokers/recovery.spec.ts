@@ -160,7 +160,6 @@ describe('the recovery from an interrupted restart', () => {
     assert.equal(await waits([a, b], 'selected'), true);
     assert.equal(await waits([a, b, c], 'selected'), false);
     assert.equal(await waits([a, b], 'excluded'), false);
-    assert.equal(await waits([a, b], 'selected', { ha_policy_members: 'keep' }), false);
   });
 
   it('gives the turn to an untested broker only if it runs, or if a later role starts it', async () => {

@@ -1,0 +1,68 @@
+import type { HostView } from '../../../../lib/index.ts';
+import { copyName, type Vars as PolicyVars, policySettings } from '../../settings/rabbitmq/policy.ts';
+import { varsOf } from '../../vars-of.ts';
+import { NEWEST_KNOWN } from '../capabilities.ts';
+import { dropsUnasked, OVERFLOW_CHOICE } from '../dead-letters/strategy.ts';
+import type { Policy } from '../facts/entities.ts';
+import { covers } from '../policy-pattern.ts';
+import { kindsOf } from './apply-to.ts';
+import { copyPriority } from './intent.ts';
+import { isForQuorum } from './queue-keys.ts';
+
+type Listed = Omit<Policy, 'applyTo'> & { readonly apply_to: string; readonly mirror?: boolean | undefined };
+
+/** Keys that only streams have. */
+const OF_STREAMS = /^(max-age$|stream-|initial-cluster-size$)/;
+
+/** Stands for the names that clients can choose. */
+const ANY_NAME = '^(?!amq\\.).*';
+
+/** Keys that an exchange uses, too. */
+const OF_EXCHANGES = /^(alternate-exchange|federation-)/;
+
+/**
+ * Why a policy would have no effect, or would drop confirmed messages without saying so.
+ * @param host has the replication policy, if that counts
+ */
+export function faultOf(policy: Listed, all: readonly Listed[], host?: HostView): string | undefined {
+  const { priority, apply_to, definition } = policy;
+  const isForStreams = apply_to === 'streams' || Object.keys(definition).some((key) => OF_STREAMS.test(key));
+  if (dropsUnasked(definition) && !isForStreams)
+    return `has a length limit and no overflow: ${OVERFLOW_CHOICE}, or set apply_to: streams`;
+  const winner = all.find((other) => hides(other, policy)) ?? (host && replicationOver(policy, host));
+  return (
+    winner &&
+    `would have no effect, because ${winner.name} matches its queues with the priority ${winner.priority}, and only one policy applies to a queue: raise its priority from ${priority} to ${winner.priority + 1}, or remove it`
+  );
+}
+
+/** A broker ignores a policy for the types of queues that lack one of its keys, so only the same keys are sure to compete. */
+function hides(high: Listed, low: Listed): boolean {
+  return (
+    high.vhost === low.vhost &&
+    high.priority > low.priority &&
+    !high.mirror &&
+    covers(high.pattern, low.pattern) &&
+    kindsOf(low.apply_to).every((kind) => kindsOf(high.apply_to).includes(kind)) &&
+    Object.keys(high.definition).every((key) => key in low.definition)
+  );
+}
+
+/** The replication policy, if it takes the replicated queues of a policy. */
+function replicationOver(policy: Listed, host: HostView): Pick<Listed, 'name' | 'priority'> | undefined {
+  const vars = varsOf<PolicyVars>(host, policySettings);
+  const { ha_policy_name: name, ha_policy_priority: own = 0 } = vars;
+  const over =
+    policy.vhost === vars.ha_policy_vhost
+      ? { name, priority: own }
+      : { name: copyName(name), priority: copyPriority(own) };
+  const isTaken =
+    vars.ha_policy_mode !== 'keep' &&
+    policy.name !== over.name &&
+    policy.priority < over.priority &&
+    isForQuorum(policy, NEWEST_KNOWN) &&
+    !(policy.apply_to === 'all' && Object.keys(policy.definition).some((key) => OF_EXCHANGES.test(key))) &&
+    (covers(vars.ha_policy_pattern, policy.pattern) ||
+      (covers(vars.ha_policy_pattern, ANY_NAME) && !policy.pattern.includes('amq')));
+  return isTaken ? over : undefined;
+}

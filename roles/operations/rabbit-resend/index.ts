@@ -1,0 +1,60 @@
+import { action, defineOperation, didYouMean, type NoVars, PlayError } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
+import { few } from '../../domain/few.ts';
+import { clusterStep } from '../../domain/rabbitmq/cluster-step.ts';
+import { askParked } from '../../domain/rabbitmq/dead-letters/parked.ts';
+import { brokerWriter } from '../../domain/rabbitmq/erlang/call.ts';
+import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
+
+const resend = brokerWriter<[vhost: string, queue: string | null]>('resend:all', { isPublic: true });
+
+/** Sends parked messages back to their queues, and dead letters that matched no binding through their exchange again. */
+export const rabbitResend = defineOperation({
+  name: 'rabbit-resend',
+  ...CLUSTER_ROLE,
+  description: 'Sends parked messages again.',
+  params: {
+    type: 'object',
+    additionalProperties: false,
+    properties: {
+      vhost: { type: 'string', minLength: 1, description: 'Only the messages of this virtual host.' },
+      queue: { type: 'string', minLength: 1, description: 'Only the messages that came from this queue.' },
+    },
+  },
+  steps: ({ vhost, queue }) => [
+    clusterStep<NoVars>(
+      'send the parked messages again',
+      async ({ host, live }, { query, report }) => {
+        const vhosts = live?.vhosts ?? [];
+        if (vhost !== undefined && !vhosts.includes(vhost)) {
+          const next = didYouMean(vhost, vhosts) ?? `the cluster has ${few(vhosts)}`;
+          throw new PlayError({
+            kind: 'input',
+            what: `--vhost ${vhost}: there is no such virtual host`,
+            next,
+          });
+        }
+        const all = (await query([host], askParked.certain())).get(host.name) ?? [];
+        const parked = all.filter((each) => each.vhost === (vhost ?? each.vhost));
+        const lines = parked.map((each) => `${each.vhost}: ${each.messages ?? 'unknown'}`);
+        report({ title: 'parked messages', text: lines.join('\n') || 'none', data: parked });
+        return parked.map((each) =>
+          action(
+            {
+              title: `send the parked messages of ${each.vhost} again`,
+              run: resend(each.vhost, queue ?? null),
+            },
+            { timeLimit: 3600 },
+          ),
+        );
+      },
+      {
+        ifNoneRuns() {
+          throw failedError('no member of the cluster runs', {
+            next: 'ts-play start-cluster.ts -i INVENTORY',
+          });
+        },
+      },
+    ),
+  ],
+});

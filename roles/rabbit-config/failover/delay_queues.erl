@@ -1,0 +1,50 @@
+%% Keeps a delay queue from expiring while it has messages. Its publishers declare it before each message, which renews a
+%% classic queue, but not a quorum queue. The broker still deletes the queue once it has been empty for its expiry.
+-module(delay_queues).
+-export([step/1, expiry/1]).
+
+%% The expiry of a quorum queue that passes its messages on before that time, or none.
+expiry(Queue) ->
+    Arguments = amqqueue:get_arguments(Queue),
+    case [lists:keyfind(Key, 1, Arguments) || Key <- [<<"x-expires">>, <<"x-message-ttl">>, <<"x-dead-letter-exchange">>]] of
+        [{_, _, Expiry}, {_, _, Ttl}, {_, _, _}] when Ttl =< Expiry -> Expiry;
+        _ -> none
+    end.
+
+%% A round takes a second. Renewed has the time of the last renewal for each queue that this broker leads.
+step(Renewed) ->
+    catch register(ts_play_delay_queues, self()),
+    All = rabbit_amqqueue:list(),
+    Quorum = proplists:get_all_values(rabbit_quorum_queue, lists:zip(lists:map(fun amqqueue:get_type/1, All), All)),
+    Led = [{Queue, Expiry} || Queue <- Quorum, lists:keymember(<<"x-expires">>, 1, amqqueue:get_arguments(Queue)),
+                              replicas:leader(Queue) =:= node(), Expiry <- [expiry(Queue)], Expiry =/= none],
+    Now = erlang:monotonic_time(millisecond),
+    Times = [{Queue, Expiry, renewed(Queue, Expiry, maps:get(amqqueue:get_name(Queue), Renewed, never), Now)}
+             || {Queue, Expiry} <- Led],
+    Due = [Each || {_, Expiry, At} = Each <- Times, Now - At > Expiry - 2000, Now - At < Expiry + 15000],
+    maps:from_list([{amqqueue:get_name(Queue), At} || {Queue, _, At} <- Times] ++ watch(Due, Now + 1000)).
+
+%% The broker can delete these queues at any moment, so a new message has to be noticed at once.
+watch(Due, Until) ->
+    Now = erlang:monotonic_time(millisecond),
+    Filled = [Each || {Queue, _, _} = Each <- Due, has_messages(Queue)],
+    Renewed = [{amqqueue:get_name(Queue), renew(Queue, Now)} || {Queue, _, _} <- Filled],
+    if Now >= Until -> Renewed;
+       Due =:= [] -> timer:sleep(Until - Now), Renewed;
+       true -> timer:sleep(10), Renewed ++ watch(Due -- Filled, Until)
+    end.
+
+renewed(Queue, _, never, Now) -> renew(Queue, Now);
+renewed(Queue, Expiry, At, Now) ->
+    case Now - At > Expiry div 4 andalso has_messages(Queue) of true -> renew(Queue, Now); false -> At end.
+
+has_messages(Queue) ->
+    case replicas:messages(Queue, 200) of unknown -> false; Count -> Count > 0 end.
+
+%% Neither command changes anything else. From 4.3, only news of a lost client counts as a use, and this process is no client.
+renew(Queue, Now) ->
+    case [list_to_integer(Part) || Part <- lists:sublist(string:lexemes(rabbit_misc:version(), "."), 2)] < [4, 3] of
+        true -> spawn(fun() -> catch rabbit_quorum_queue:policy_changed(element(2, rabbit_amqqueue:lookup(amqqueue:get_name(Queue)))) end);
+        false -> ra:pipeline_command(amqqueue:get_pid(Queue), {down, self(), noconnection})
+    end,
+    Now.

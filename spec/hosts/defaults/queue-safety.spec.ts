@@ -1,0 +1,179 @@
+import assert from 'node:assert/strict';
+import { until } from '../../support/polling.ts';
+import { BROKERS, FRONT_PORT, VIP } from '../support/cluster.ts';
+import { describeHosts, play, remove, setInventory, succeeds } from '../support/init-cluster.ts';
+import { LAB, on, tsPlay } from '../support/lab.ts';
+import { assertUnchanged, endedWith } from '../support/outcomes.ts';
+import type { Kind, Trial } from './queue-client.ts';
+
+const CLIENT = new URL('./queue-client.js', import.meta.url).pathname;
+const LOGIN = 'admin:lab-admin-password';
+const KINDS: readonly Kind[] = ['requeued', 'poison', 'ownLimit', 'ring', 'unroutable', 'expired', 'delay'];
+const VHOSTS = ['/', 'listed', 'by-hand'];
+
+/** By the prefix of their queues. An application sets those that begin with `app`, and the inventory the others. */
+const POLICIES = {
+  'app-ttl': { priority: 0, definition: { 'message-ttl': 3_600_000 } },
+  'app-length': { priority: 7, definition: { 'max-length-bytes': 1_000_000 } },
+  'own-ttl': { priority: 0, definition: { 'message-ttl': 3_600_000 } },
+};
+
+async function api(method: string, path: string, body?: object): Promise<string> {
+  const data = body ? `-d '${JSON.stringify(body)}'` : '';
+  const url = `http://192.0.2.11:15672/api/${path}`;
+  return on(
+    'hadoop001',
+    `curl -fsS -u ${LOGIN} -H content-type:application/json -X ${method} ${url} ${data}`,
+  );
+}
+
+async function addVhost(name: string): Promise<void> {
+  await api('PUT', `vhosts/${name}`, {});
+  await api('PUT', `permissions/${name}/admin`, { configure: '.*', write: '.*', read: '.*' });
+}
+
+async function setPolicies(vhost: string, prefix: string): Promise<void> {
+  for (const [name, policy] of Object.entries(POLICIES).filter(([each]) => each.startsWith(prefix)))
+    await api('PUT', `policies/${encodeURIComponent(vhost)}/${name}`, { ...policy, pattern: `^${name}\\.` });
+}
+
+async function client(phase: string, trials: readonly Trial[]): Promise<readonly unknown[]> {
+  const command = [
+    process.execPath,
+    CLIENT,
+    `amqp://${LOGIN}@${VIP}:${FRONT_PORT}`,
+    phase,
+    JSON.stringify(trials),
+  ];
+  const { code, stdout, stderr } = await tsPlay(['lab', 'enter', '--name', LAB, '--', ...command]);
+  assert.equal(code, 0, stderr);
+  return JSON.parse(stdout);
+}
+
+async function problems(): Promise<string> {
+  const { events } = endedWith(2, await play('status.ts'));
+  return events
+    .flatMap((event) => (event.type === 'report' ? (Object(event.data).wrong ?? []) : []))
+    .join('\n');
+}
+
+for (const image of (process.env['TS_PLAY_QUEUE_IMAGES'] ?? 'trixie,bookworm,forky').split(','))
+  describe(`generated queues and policies with the default settings on ${image} @full`, function () {
+    this.timeout('15m');
+
+    const isFour = image !== 'bookworm';
+    const trials: readonly Trial[] = ['none', ...Object.keys(POLICIES)].flatMap((policy, row) =>
+      KINDS.map((kind, column) => ({
+        vhost: VHOSTS[(row + column + Number(process.env['SEED'] ?? 1)) % VHOSTS.length] ?? '/',
+        name: `${policy}.${kind}`,
+        kind,
+        ...(!isFour && { type: 'quorum' }),
+      })),
+    );
+    // Only a classic queue keeps the messages of a delay queue.
+    const plain = trials.map((each) => ({
+      ...each,
+      vhost: 'plain',
+      type: each.kind === 'delay' ? 'classic' : 'quorum',
+    }));
+    const ofKind = (kind: Kind) => trials.filter((each) => each.kind === kind);
+
+    before(async () => {
+      await describeHosts(image, BROKERS);
+      const listed = VHOSTS.slice(0, 2).map((vhost) => ({
+        vhost,
+        name: 'own-ttl',
+        pattern: '^own-ttl\\.',
+        ...POLICIES['own-ttl'],
+      }));
+      await setInventory(
+        JSON.stringify({ rabbit_entities_vhosts: [{ name: 'listed' }], rabbit_entities_policies: listed }),
+      );
+      await succeeds('site.ts');
+    });
+    after(remove);
+
+    it('are replicated also in a virtual host that was made by hand, and need one run of site.ts', async () => {
+      await addVhost('by-hand');
+      await setPolicies('by-hand', 'own');
+      await succeeds('site.ts', '--role', 'ha-policy');
+      for (const vhost of VHOSTS) await setPolicies(vhost, 'app');
+      await client('declare', trials);
+      assert.match(
+        await problems(),
+        /overrides x-overflow or x-delivery-limit of these queues: .*none\.ring/,
+      );
+      await succeeds('site.ts');
+      assertUnchanged(await succeeds('site.ts'));
+      const members = await on(
+        'hadoop001',
+        'rabbitmqctl -q --no-table-headers list_queues -p by-hand name members',
+      );
+      for (const line of members.trim().split('\n')) assert.equal(line.match(/rabbit@/g)?.length, 3, line);
+    });
+
+    it('show a client the same as a plain broker, where that loses nothing', async () => {
+      await addVhost('plain');
+      // The only thing that ts-play does to a virtual host before site.ts runs.
+      await api('DELETE', 'operator-policies/plain/ha-all-no-limit').catch(String);
+      await setPolicies('plain', '');
+      await client('declare', plain);
+      const seen = await client('use', [...trials, ...plain]);
+      const byName = (from: number) =>
+        Object.fromEntries(trials.map(({ name }, at) => [name, seen[from + at]]));
+      assert.deepEqual(byName(0), byName(trials.length));
+      assert.deepEqual(
+        KINDS.map((kind) => byName(0)[`none.${kind}`]),
+        [
+          null,
+          isFour ? { deliveries: 21, dead: 1 } : { deliveries: 40, dead: 0 },
+          { deliveries: 31, dead: 1 },
+          [16, 17, 18, 19, 20],
+          { wanted: 5, isReturned: true },
+          0,
+          20,
+        ],
+      );
+      const requeued = plain.filter(({ kind }) => kind === 'requeued');
+      assert.deepEqual(
+        await client('recover', requeued),
+        requeued.map(() => (isFour ? [] : ['key'])),
+      );
+      await api('DELETE', 'vhosts/plain');
+    });
+
+    it('keep what a plain broker drops, which status.ts reports and resend.ts sends again', async () => {
+      const text = await problems();
+      assert.match(text, /messages are parked in ts-play\.parked/);
+      assert.doesNotMatch(text, /drop a message|overrides x-overflow|never reaches|accumulating|can expire/);
+      for (const { vhost, name } of ofKind('unroutable'))
+        await api('POST', `bindings/${encodeURIComponent(vhost)}/e/out.${name}/q/dead.${name}`, {
+          routing_key: 'other',
+        });
+      await succeeds('resend.ts');
+      const lost = [...ofKind('requeued'), ...ofKind('unroutable')];
+      const unroutable = [...Array(5).fill('wanted'), ...Array(40).fill('other')];
+      assert.deepEqual(
+        await client('recover', lost),
+        lost.map(({ kind }) => (kind === 'requeued' ? ['key'] : unroutable)),
+      );
+      assertUnchanged(await succeeds('resend.ts'));
+    });
+
+    it('leave no expired delay queue, and name only the queues whose application prevents confirms', async () => {
+      const names = async () =>
+        JSON.parse(await api('GET', 'queues?columns=name')).map(({ name }: Trial) => name);
+      await until(names, (all: string[]) => !all.some((name) => /^[\w-]+\.delay$/.test(name)), 60);
+      const text = await problems();
+      assert.match(text, /does not confirm the dead letters of these queues.*app-/);
+      assert.doesNotMatch(text, /are parked|none\./);
+      assertUnchanged(await succeeds('site.ts'));
+    });
+
+    it('keep a requeued message in a new virtual host even before site.ts runs', async () => {
+      const trial: Trial = { vhost: 'newest', name: 'jobs', kind: 'requeued', type: 'quorum' };
+      await addVhost(trial.vhost);
+      for (const phase of ['declare', 'use']) await client(phase, [trial]);
+      assert.deepEqual(await client('recover', [trial]), [['key']]);
+    });
+  });

@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict';
+import { entitiesSettings, type Vars } from '../../../roles/domain/settings/rabbitmq/entities.ts';
+import { validate as validatePolicy } from '../../../roles/ha-policy/validate.ts';
+import { validate } from '../../../roles/rabbit-entities/validate.ts';
+import { given } from '../ha-policy/given.ts';
+import { hostsWith } from '../scene.ts';
+
+const TTL = { name: 'p', pattern: '^jobs', definition: { 'message-ttl': 9 } };
+
+function refusal(policies: readonly object[], vars: object = {}): string {
+  const rabbit_entities_policies = policies.map((each) => ({ ...TTL, ...each }));
+  try {
+    validate(hostsWith<Vars>(entitiesSettings, [{ rabbit_entities_policies, ...vars }]));
+    return '';
+  } catch (error) {
+    return String(error);
+  }
+}
+
+describe('a policy with a length limit', () => {
+  it('is refused unless it says what a full queue does', () => {
+    for (const definition of [{ 'max-length': 3 }, { 'max-length-bytes': 3 }]) {
+      assert.match(refusal([{ definition }]), /policy p on \/ .* no overflow: add overflow: reject-publish/);
+      for (const name of ['ha_policy_definition', 'ha_policy_operator'])
+        assert.throws(
+          () => validatePolicy(given({ [name]: definition }), 3),
+          new RegExp(`${name} has a length limit`),
+        );
+    }
+  });
+
+  it('is accepted with an overflow mode or a dead-letter exchange, and for streams', () => {
+    for (const more of [{ overflow: 'drop-head' }, { 'dead-letter-exchange': 'x' }, { 'max-age': '1D' }])
+      assert.equal(refusal([{ definition: { 'max-length-bytes': 3, ...more } }]), '');
+    assert.equal(refusal([{ apply_to: 'streams', definition: { 'max-length-bytes': 3 } }]), '');
+    validatePolicy(
+      given({ ha_policy_operator: { 'max-length': 3 }, ha_policy_definition: { overflow: 'drop-head' } }),
+      3,
+    );
+  });
+});
+
+describe('a policy that another one replaces for all its queues', () => {
+  it('is refused below the replication policy or its copy', () => {
+    for (const pattern of ['^jobs', 'jobs$', '.*', '^(a|b)'])
+      assert.match(refusal([{ priority: -5, pattern }]), /no effect, because ha-all .* from -5 to 1/);
+    assert.match(refusal([{}], { ha_policy_priority: 3 }), /from 0 to 4/);
+    assert.match(refusal([{ vhost: 'v', priority: -101 }]), /because ha-all-fallback/);
+  });
+
+  it('is refused below a wider policy of the inventory', () =>
+    assert.match(refusal([{}, { name: 'wide', pattern: '.*', priority: 2 }]), /policy p .* because wide/));
+
+  it('is accepted where the other one leaves it something', () => {
+    for (const change of [
+      { vhost: 'v' },
+      { apply_to: 'streams' },
+      { apply_to: 'classic_queues' },
+      { pattern: '^amq\\.gen' },
+      { definition: { 'max-age': '1D' } },
+      { definition: { 'alternate-exchange': 'x' } },
+    ])
+      assert.equal(refusal([{ priority: -5, ...change }]), '', JSON.stringify(change));
+    assert.equal(refusal([{ priority: -5 }], { ha_policy_mode: 'keep' }), '');
+    assert.equal(refusal([{ priority: -5 }], { ha_policy_pattern: '^ha\\.' }), '');
+    const wide = { name: 'wide', pattern: '.*', priority: 2 };
+    for (const change of [{ apply_to: 'quorum_queues' }, { definition: { 'delivery-limit': 3 } }])
+      assert.equal(refusal([{}, { ...wide, ...change }]), '');
+  });
+});
