@@ -57,6 +57,8 @@ function answerOf(
     'whether the host is drained': host === drained,
     'the AMQP port': [5672],
     'the addresses of the host': [],
+    'IPv4 addresses': [],
+    'recorded cluster addresses': [],
     'the results of the migration': { moved: [] },
   };
   if (!(fact in answers) && !/installed/.test(fact)) throw new Error(`no answer for ${fact}`);
