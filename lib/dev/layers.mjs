@@ -52,7 +52,7 @@ const DOMAIN_ORDER = [
   'rabbitmq haproxy keepalived',
   // What spans the cluster.
   'cluster-address',
-  'ownership routes migration',
+  'ownership routes migration consent',
   'firewall host-names',
   'shared-settings platforms',
   'client-test',

@@ -30,14 +30,14 @@ import { configSettings, type Vars } from '../domain/settings/rabbitmq/config.ts
 import { hasPrivatePorts } from '../domain/settings/rabbitmq/listeners.ts';
 import { withFormerPrefix } from '../domain/settings/removed.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
+import { together } from '../domain/together.ts';
 import { advancedTasks, isAdvancedManaged } from './advanced.ts';
 import { keepsCertificate, keepsNodeName } from './certificates.ts';
 import { keepsClientAuthorities } from './client-authorities.ts';
 import { isConfManaged } from './conf.ts';
 import { diskLimitFits, fittedReserve } from './disk-limit.ts';
-import { isAdvancedEmptied } from './emptied.ts';
-import { together } from '../domain/together.ts';
 import { migrateEarlierState } from './earlier-releases/migrate.ts';
+import { isAdvancedEmptied } from './emptied.ts';
 import { detectorTasks } from './failover/detector.ts';
 import { oneTickTime, recoversFromStalls } from './failover/gate.ts';
 import { failoverTasks } from './failover/tasks.ts';
@@ -224,31 +224,34 @@ export const rabbitPartitions = defineRole({
   name: 'rabbit-partitions',
   description: 'Sets how brokers handle network partitions, depending on their number.',
   steps: [
-    step('set the partition handling', together(migrateEarlierState, async (context) => {
-      const { playHosts, query } = context;
-      const [nodes, files, proxies] = await Promise.all([
-        brokersOf(context),
-        query(playHosts, askPartitionFiles),
-        watchedProxies(context),
-      ]);
-      const partitions = decide(context, nodes, files);
-      // The default of rabbit_failover also depends on the number of brokers. Turning it off needs no restart.
-      const slowed = context.hosts.filter(
-        (host) => !isGiven(host, 'rabbit_failover') && !hasFastFailover(host),
-      );
-      const failover = failoverTasks({ ...context, hosts: slowed }, nodes, files);
-      return (host) => {
-        const plan = partitions.get(host.name) ?? {};
-        const members = initialMembersOf(host, playHosts, files.get(host.name));
-        const watchdog = watchdogTasks(host, files.get(host.name), plan.pauses, proxies, members);
-        return [
-          ...partitionFiles(plan),
-          ...partitionsRunning(plan),
-          ...watchdog,
-          ...(failover.get(host.name) ?? []),
-        ];
-      };
-    })),
+    step(
+      'set the partition handling',
+      together(migrateEarlierState, async (context) => {
+        const { playHosts, query } = context;
+        const [nodes, files, proxies] = await Promise.all([
+          brokersOf(context),
+          query(playHosts, askPartitionFiles),
+          watchedProxies(context),
+        ]);
+        const partitions = decide(context, nodes, files);
+        // The default of rabbit_failover also depends on the number of brokers. Turning it off needs no restart.
+        const slowed = context.hosts.filter(
+          (host) => !isGiven(host, 'rabbit_failover') && !hasFastFailover(host),
+        );
+        const failover = failoverTasks({ ...context, hosts: slowed }, nodes, files);
+        return (host) => {
+          const plan = partitions.get(host.name) ?? {};
+          const members = initialMembersOf(host, playHosts, files.get(host.name));
+          const watchdog = watchdogTasks(host, files.get(host.name), plan.pauses, proxies, members);
+          return [
+            ...partitionFiles(plan),
+            ...partitionsRunning(plan),
+            ...watchdog,
+            ...(failover.get(host.name) ?? []),
+          ];
+        };
+      }),
+    ),
   ],
 });
 

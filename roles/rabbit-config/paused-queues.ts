@@ -2,14 +2,18 @@ import { defineFact, type GateContext, type HostView } from '../../lib/index.ts'
 import { few } from '../domain/few.ts';
 import { fieldsOf } from '../domain/fields.ts';
 import { askHealth, queueTitle } from '../domain/rabbitmq/facts/health.ts';
-import { DISTRIBUTION_KEY } from '../domain/rabbitmq/facts/private-ports.ts';
 import { askBroker, type Live } from '../domain/rabbitmq/facts/snapshot.ts';
 import { pausedBy } from '../domain/rabbitmq/rules/safety.ts';
 import { printSettings } from '../domain/rabbitmq/scripts/config-files.ts';
 import { FAST, hasFastFailover } from '../domain/settings/failover.ts';
 import { isGiven } from '../domain/settings/given.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
-import { hasPrivateNodePorts, hasPrivatePorts, privateKeys } from '../domain/settings/rabbitmq/listeners.ts';
+import {
+  DISTRIBUTION_KEY,
+  hasPrivateNodePorts,
+  hasPrivatePorts,
+  privateKeys,
+} from '../domain/settings/rabbitmq/listeners.ts';
 import { gainingReserve } from './disk-limit.ts';
 
 const MANAGEMENT_KEY = 'management.tcp.ip';

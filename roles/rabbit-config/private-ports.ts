@@ -6,14 +6,15 @@ import { resolveHostNames } from '../domain/host-names/names.ts';
 import { tooOldForPrivatePorts } from '../domain/host-names/private-ports.ts';
 import { isAllAddresses, openingWarning } from '../domain/opened-ports.ts';
 import { byHost } from '../domain/per-host.ts';
-import {
-  askPrivatePorts,
-  DISTRIBUTION_KEY,
-  type PrivatePorts,
-} from '../domain/rabbitmq/facts/private-ports.ts';
+import { askPrivatePorts, type PrivatePorts } from '../domain/rabbitmq/facts/private-ports.ts';
 import { brokerStopped } from '../domain/rabbitmq/tasks/broker-stopped.ts';
 import type { Vars } from '../domain/settings/rabbitmq/config.ts';
-import { hasPrivateNodePorts, hasPrivatePorts, privateKeys } from '../domain/settings/rabbitmq/listeners.ts';
+import {
+  DISTRIBUTION_KEY,
+  hasPrivateNodePorts,
+  hasPrivatePorts,
+  privateKeys,
+} from '../domain/settings/rabbitmq/listeners.ts';
 import { ENV } from './paths.ts';
 
 /** Each host's variables with the bind addresses of its private ports, and the tasks that precede rabbitmq.conf. */

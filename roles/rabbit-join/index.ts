@@ -22,15 +22,7 @@ import { canConnect } from './connected.ts';
 import { limitFile } from './limit.ts';
 import { lintCluster } from './lint.ts';
 import { spreadRecord } from './record.ts';
-import {
-  enablePlugins,
-  hostNames,
-  install,
-  join,
-  nameAndUsers,
-  openPorts,
-  start,
-} from './steps.ts';
+import { enablePlugins, hostNames, install, join, nameAndUsers, openPorts, start } from './steps.ts';
 import { validate } from './validate.ts';
 
 export { withOptionalProxies } from '../domain/cluster-groups.ts';

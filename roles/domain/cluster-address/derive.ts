@@ -3,8 +3,8 @@ import { isIPv4 } from 'node:net';
 import type { HostView } from '../../../lib/index.ts';
 import { type Address, sharesNetwork, subnetOf } from '../keepalived/addresses.ts';
 import { firstVip } from '../keepalived/vrrp-network.ts';
-import { DISTRIBUTION_KEY } from '../rabbitmq/facts/private-ports.ts';
 import { configSettings } from '../settings/rabbitmq/config.ts';
+import { DISTRIBUTION_KEY } from '../settings/rabbitmq/listeners.ts';
 import { ANY_NETWORK, addressesIn, candidatesIn, givenAddress, networkOf } from './choose.ts';
 import type { Entry } from './record.ts';
 

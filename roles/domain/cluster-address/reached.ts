@@ -1,9 +1,9 @@
 import type { HostView } from '../../../lib/index.ts';
-import { askResolved } from '../firewall/facts.ts';
 import { hostOfNode } from '../rabbitmq/facts/node-names.ts';
 import { askBroker, knownMembers } from '../rabbitmq/facts/snapshot.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
 import type { Context } from './hosts.ts';
+import { askResolved } from './lookups.ts';
 
 /**
  * By host: the addresses to which the other members resolve the host name in its node name. Without entries in /etc/hosts, the

@@ -12,7 +12,9 @@ export async function recordAddresses<V>(context: StepContext<V>): Promise<Layou
   const found = await findAddresses(context, hosts);
   const entries = hosts.flatMap((host) => {
     const given = givenAddress(host);
-    const { address, network } = given ? { address: given, network: `${given}/32` } : (found.get(host.name) ?? {});
+    const { address, network } = given
+      ? { address: given, network: `${given}/32` }
+      : (found.get(host.name) ?? {});
     return address === undefined || network === undefined ? [] : { host: host.name, address, network };
   });
   return () => (entries.length === 0 ? [] : [addressesRecorded({ entries })]);

@@ -1,7 +1,8 @@
 import { closedPorts, type GateContext, type HostView } from '../../../lib/index.ts';
+import { askOwnAddresses, askResolved } from '../cluster-address/lookups.ts';
 import { addressedContext } from '../cluster-address/resolve.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
-import { askOwnAddresses, askProtection, askResolved } from './facts.ts';
+import { askProtection } from './facts.ts';
 import type { Context, NeedsOf, Opening, Sender } from './needs.ts';
 import { keepalivedNeeds } from './proxies.ts';
 

@@ -5,11 +5,12 @@ import {
   type StepContext,
   type Task,
 } from '../../../lib/index.ts';
+import { askResolved } from '../cluster-address/lookups.ts';
 import { addressedContext } from '../cluster-address/resolve.ts';
 import { failedError } from '../errors.ts';
 import { layoutByHost } from '../per-host.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
-import { askProtection, askResolved } from './facts.ts';
+import { askProtection } from './facts.ts';
 import { reasonsOf } from './gate.ts';
 import type { Context, NeedsOf, Opening } from './needs.ts';
 import { recordedFirewall } from './rules.ts';

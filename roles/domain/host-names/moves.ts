@@ -1,8 +1,9 @@
 import type { HostView, StepContext } from '../../../lib/index.ts';
 import { withClusterAddresses } from '../cluster-address/resolve.ts';
-import { askPrivatePorts, DISTRIBUTION_KEY } from '../rabbitmq/facts/private-ports.ts';
+import { askPrivatePorts } from '../rabbitmq/facts/private-ports.ts';
 import { configSettings } from '../settings/rabbitmq/config.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
+import { DISTRIBUTION_KEY } from '../settings/rabbitmq/listeners.ts';
 
 /**
  * A running broker whose private ports are not on its cluster address. Other nodes and RabbitMQ's tools connect to the host name in

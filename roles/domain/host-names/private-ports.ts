@@ -1,14 +1,13 @@
 import type { Gate, GateContext, HostView } from '../../../lib/index.ts';
+import { askResolved } from '../cluster-address/lookups.ts';
 import { withClusterAddresses } from '../cluster-address/resolve.ts';
-import { askResolved } from '../firewall/facts.ts';
 import { addressFact } from '../keepalived/vip.ts';
 import { brokersOf } from '../rabbitmq/brokers.ts';
 import { can } from '../rabbitmq/capabilities.ts';
 import { hostOfNode } from '../rabbitmq/facts/node-names.ts';
-import { DISTRIBUTION_KEY } from '../rabbitmq/facts/private-ports.ts';
 import { askBroker } from '../rabbitmq/facts/snapshot.ts';
 import { withPlannedNames } from '../rabbitmq/location/index.ts';
-import { hasPrivateNodePorts } from '../settings/rabbitmq/listeners.ts';
+import { DISTRIBUTION_KEY, hasPrivateNodePorts } from '../settings/rabbitmq/listeners.ts';
 import { plainVersion } from '../versions.ts';
 import { askHostsFile, misleadingTemplate, writesTemplate } from './hosts-file.ts';
 

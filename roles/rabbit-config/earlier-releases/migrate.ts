@@ -28,10 +28,16 @@ const formerWatchdogsStopped = defineTask<object, Snapshot>({
 
 /** Belongs before the tasks of today's watchdog. It has no task on a broker without such state. */
 export const migrateEarlierState: Step<Vars> = async (context) => {
-  const [nodes, files] = await Promise.all([brokersOf(context), context.query(context.playHosts, askPartitionFiles)]);
+  const [nodes, files] = await Promise.all([
+    brokersOf(context),
+    context.query(context.playHosts, askPartitionFiles),
+  ]);
   return ({ name }) => {
     const found = files.get(name);
-    const scripts = [...(found?.hasRejoin ? [REJOIN] : []), ...(found?.hasClientWatchdog ? [CLIENT_WATCHDOG] : [])];
+    const scripts = [
+      ...(found?.hasRejoin ? [REJOIN] : []),
+      ...(found?.hasClientWatchdog ? [CLIENT_WATCHDOG] : []),
+    ];
     // The scripts are removed last, so that the next run finishes an interrupted migration.
     return [
       ...scripts.map((path) => line({ path: ENV, match: `^RABBITMQ_\\w+=.*${path}`, state: 'absent' })),

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { ownClusterAddress } from '../../../roles/domain/cluster-address/gate.ts';
+import { recordAddresses } from '../../../roles/domain/cluster-address/record-step.ts';
 import { withClusterAddresses } from '../../../roles/domain/cluster-address/resolve.ts';
 import { keepalivedNeeds } from '../../../roles/domain/firewall/proxies.ts';
 import { protectionTasks } from '../../../roles/domain/firewall/step.ts';
@@ -10,7 +11,6 @@ import { keepalivedConfig } from '../../../roles/keepalived-build/config.ts';
 import { warnOfMisplacedVip } from '../../../roles/keepalived-build/misplaced-vip.ts';
 import { askSites } from '../../../roles/keepalived-build/site.ts';
 import { clusterTemplate } from '../../../roles/program/cluster-template.ts';
-import { recordAddresses } from '../../../roles/domain/cluster-address/record-step.ts';
 import { keepalivedHosts } from '../proxy-scene.ts';
 import { assertMatches, type Facts, first, reply, scene, titlesOf, UNREACHABLE } from '../scene.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { ownClusterAddress } from '../../../roles/domain/cluster-address/gate.ts';
+import { recordAddresses, recordOnProxies } from '../../../roles/domain/cluster-address/record-step.ts';
 import { withClusterAddresses } from '../../../roles/domain/cluster-address/resolve.ts';
 import { joinSettings } from '../../../roles/domain/settings/rabbitmq/join.ts';
-import { recordAddresses, recordOnProxies } from '../../../roles/domain/cluster-address/record-step.ts';
 import { assertMatches, type Facts, first, hostsWith, reply, scene, UNREACHABLE } from '../scene.ts';
 
 const PUBLIC = ['192.0.2.11', '192.0.2.12', '192.0.2.13'];
@@ -149,10 +149,23 @@ describe('a derived cluster address', () => {
     };
     const built = separate(TWO, vip('10.0.0.200/24'));
     const task = first((await recordOnProxies(built))(first(built.hosts)));
-    assert.deepEqual(task.assess(reply(''), []).changes.map(({ to }) => to).sort(), PRIVATE);
-    const down = separate([null, null, TWO], {}, { [RECORD]: (host) => (host === 'c' ? RECORDED : UNREACHABLE) });
+    assert.deepEqual(
+      task
+        .assess(reply(''), [])
+        .changes.map(({ to }) => to)
+        .sort(),
+      PRIVATE,
+    );
+    const down = separate(
+      [null, null, TWO],
+      {},
+      { [RECORD]: (host) => (host === 'c' ? RECORDED : UNREACHABLE) },
+    );
     const backends = await withClusterAddresses(down, down.group('brokers'));
-    assert.deepEqual(backends.map(({ address }) => address), PRIVATE.slice(0, 2));
+    assert.deepEqual(
+      backends.map(({ address }) => address),
+      PRIVATE.slice(0, 2),
+    );
   });
 
   it('is recorded with its subnet, unless its host has never answered', async () => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { askBroker, type Live } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
-import { askPartitionFiles } from '../../../roles/rabbit-config/partition-files.ts';
 import { configSettings, type Vars } from '../../../roles/domain/settings/rabbitmq/config.ts';
 import { migrateEarlierState } from '../../../roles/rabbit-config/earlier-releases/migrate.ts';
+import { askPartitionFiles } from '../../../roles/rabbit-config/partition-files.ts';
 import { answer, running } from '../domain/rabbitmq/nodes.ts';
 import { assertMatches, first, hostsWith, scene, titlesOf } from '../scene.ts';
 
@@ -29,8 +29,12 @@ describe('the migration of what earlier releases have left', () => {
   it('ends each former watchdog, also without its script', async () => {
     for (const name of ['rejoinLoop', 'clientWatchdog']) {
       const task = first(await tasksFor({ [name]: 'old' }));
-      const changes = (version: string | null) => task.assess(answer(running('a', { [name]: version })), []).changes;
-      assert.deepEqual([changes('old'), changes(null)], [[{ what: 'watchdog', from: 'old', to: 'none' }], []]);
+      const changes = (version: string | null) =>
+        task.assess(answer(running('a', { [name]: version })), []).changes;
+      assert.deepEqual(
+        [changes('old'), changes(null)],
+        [[{ what: 'watchdog', from: 'old', to: 'none' }], []],
+      );
     }
   });
 });

@@ -72,7 +72,10 @@ receive {stack_size, Words} -> {[element(1, Event) || Event <- element(2, proces
     const names = '[ts_play_rejoin, ts_play_clients]';
     const body = `[register(Name, spawn(timer, sleep, [infinity])) || Name <- ${names}],
 ${variableOf('former_watchdogs:stop')}(), [whereis(Name) || Name <- ${names}]`;
-    assert.equal(withStubs(['former_watchdogs:stop'], '({rabbit, is_running}, _) -> false', body), '[undefined,undefined]');
+    assert.equal(
+      withStubs(['former_watchdogs:stop'], '({rabbit, is_running}, _) -> false', body),
+      '[undefined,undefined]',
+    );
   });
 
   it('expects errors while the broker stops', () =>

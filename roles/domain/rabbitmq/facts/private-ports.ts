@@ -1,11 +1,10 @@
 import { isIPv4 } from 'node:net';
 import { defineFact, sh } from '../../../../lib/index.ts';
 import { fieldsOf } from '../../fields.ts';
+import { DISTRIBUTION_KEY } from '../../settings/rabbitmq/listeners.ts';
 import { setNode } from '../scripts/commands.ts';
 import { printSettings } from '../scripts/config-files.ts';
 import { EPMD_DROP_IN } from '../scripts/process.ts';
-
-export const DISTRIBUTION_KEY = 'distribution.listener.interface';
 
 /** The default port of each listener, by the prefix of its keys `ip` and `port`. */
 export const LISTENERS = {

@@ -1,9 +1,10 @@
 import type { HostView } from '../../../../lib/index.ts';
 import { isAllAddresses } from '../../opened-ports.ts';
-import { DISTRIBUTION_KEY } from '../../rabbitmq/facts/private-ports.ts';
 import { configSettings, keepsConf, type Vars } from './config.ts';
 import { entitiesSettings } from './entities.ts';
 import { joinSettings } from './join.ts';
+
+export const DISTRIBUTION_KEY = 'distribution.listener.interface';
 
 /** The default port of each plugin, by the prefix of its settings. */
 const PLUGIN_PORTS = {

@@ -41,8 +41,9 @@ describe('shared settings @ci', () => {
 
     it('does not contact the other proxy if nothing shared changes', async () => {
       const run = await preflight(
-        {},
-        { keepalived_check_fall: 3 },
+        // With unicast, each proxy needs the addresses of the others.
+        { keepalived_unicast: false },
+        { keepalived_unicast: false, keepalived_check_fall: 3 },
         { roles: ['keepalived-build'], hosts: ['one'] },
       );
       await run.rejection();
