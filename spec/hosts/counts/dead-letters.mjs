@@ -5,9 +5,10 @@ import { root } from '../../bench/lab.mjs';
 
 const support = (/** @type {string} */ name) => import(`${root}/dist/spec/hosts/support/${name}.js`);
 const { CLASSIC, QUORUM, api, declarePair, deletePairs, withDeadLetters } = await support('dead-letters');
-const { lab, on, troubles } = await support('lab');
+const { lab, on, site, troubles } = await support('lab');
 const { run } = await support('rolling');
-const { compiledClusterLab } = await support('compiled-cluster');
+const { freshLab } = await support('cluster');
+const { succeeded } = await support('outcomes');
 
 const TARGET_HOST = 'hadoop003';
 /** The types of the source and the target. Messages expire in a source with `ttl` in its name, and are rejected in the others. */
@@ -25,8 +26,9 @@ async function count(title, pairs, restart) {
 }
 
 try {
-  // The count is about queues without at-least-once dead-lettering, which `init` turns on.
-  await compiledClusterLab();
+  // The count is about queues without at-least-once dead-lettering.
+  await freshLab();
+  succeeded(await site(['-e', 'ha_policy_dead_letter_strategy=at-most-once']));
   await count('restart-rolling.ts', REPLICATED, async () => {
     const result = await run('restart-rolling');
     if (result.code !== 0) throw new Error(troubles(result));
