@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { stringify } from 'yaml';
-import type { HostView, Play } from '../../../lib/index.ts';
+import { parse, stringify } from 'yaml';
+import type { HostView, Play, RoleSettings, VarsSchema } from '../../../lib/index.ts';
 import { parseInventory } from '../../../lib/inventory/load.ts';
 import { noExtraVars, parseExtraVars } from '../../../lib/inventory/vars/extra-vars.ts';
 import { plan } from '../../../lib/run/prepare/plan.ts';
@@ -10,6 +10,8 @@ import { packageRoot } from '../../../lib/util/package.ts';
 import { haproxySettings } from '../../../roles/domain/settings/haproxy.ts';
 import { keepalivedSettings } from '../../../roles/domain/settings/keepalived.ts';
 import { configSettings } from '../../../roles/domain/settings/rabbitmq/config.ts';
+import { cookieSettings } from '../../../roles/domain/settings/rabbitmq/cookie.ts';
+import { entitiesSettings } from '../../../roles/domain/settings/rabbitmq/entities.ts';
 import { joinSettings } from '../../../roles/domain/settings/rabbitmq/join.ts';
 import { policySettings } from '../../../roles/domain/settings/rabbitmq/policy.ts';
 import { valueOn } from '../../../roles/domain/vars-of.ts';
@@ -75,8 +77,11 @@ function firstBroker(text: string, layout?: Layout, extra = noExtraVars, file = 
   return first(first(planned).allHosts);
 }
 
-function valuesOf(host: HostView): Readonly<Record<string, unknown>> {
-  const entries = SETTINGS.flatMap((settings) =>
+function valuesOf(
+  host: HostView,
+  all: readonly RoleSettings<VarsSchema>[] = SETTINGS,
+): Readonly<Record<string, unknown>> {
+  const entries = all.flatMap((settings) =>
     Object.keys(settings.vars.properties).map((name) => [name, valueOn(host, settings, name)]),
   );
   return JSON.parse(JSON.stringify(Object.fromEntries(entries)));
@@ -157,13 +162,23 @@ describe('the inventories for real servers @quick', () => {
   const withVip = { proxies: 'a,b', vip: '10.0.0.200/24' };
   const varsIn = (text: string) => first([...parseInventory(text, 'inventory.yml').hosts.values()]).vars;
 
-  it('have the same choices', () => {
-    const init = varsIn(ofInit(withVip));
-    for (const file of ['example.yml', 'lab.yml']) {
-      const vars = varsIn(readFileSync(join(packageRoot, 'inventory', file), 'utf8'));
-      for (const name of Object.keys(init).filter((each) => /^ha_policy|_flags$/.test(each)))
-        assert.deepEqual(vars[name], init[name], `${name} in ${file}`);
-    }
+  it('give the cluster of an inventory with only hosts, a virtual IP and passwords', () => {
+    const settings = [...SETTINGS, entitiesSettings, cookieSettings];
+    const clusterOf = (text: string) => {
+      const { all, ...groups } = parse(text.replaceAll(/^.*!secret-env.*$/gm, ''));
+      const given = stringify({ ...groups, all: { ...all, vars: { ...NEEDED, ...all.vars } } });
+      const { rabbit_cluster_name: _, ...values } = valuesOf(firstBroker(given), settings);
+      return values;
+    };
+    const minimal = clusterOf(inventory({}));
+    assert.equal(minimal['rabbit_failover'], 'fast');
+    assert.deepEqual(clusterOf(ofInit({ proxies: 'a,b', vip: '192.0.2.200/24' })), minimal);
+    assert.deepEqual(clusterOf(readFileSync(join(packageRoot, 'inventory/example.yml'), 'utf8')), minimal);
+  });
+
+  it('have no other variables than those of a site', () => {
+    const names = Object.keys(varsIn(ofInit(withVip))).filter((name) => !name.startsWith('ansible_'));
+    assert.deepEqual(names.sort(), ['keepalived_vips', 'rabbit_leftovers_owner']);
   });
 
   it('begin with the hosts, and fit on a screen', () => {
