@@ -5,7 +5,6 @@ all:
     ansible_connection: lab
     lab_name: lab
     ansible_user: root
-    # The values that `ts-play init --template rabbitmq` writes.
     # The three brokers share the memory and the disk of one machine.
     rabbit_config_settings:
       vm_memory_high_watermark.absolute: 1GB
