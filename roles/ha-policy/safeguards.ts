@@ -11,8 +11,8 @@ import { noLimitName } from '../domain/settings/rabbitmq/policy.ts';
 import { copyOf } from './definition.ts';
 
 /**
- * Whether a virtual host gets a parking queue. It would count towards a limit of queues, and so make declarations fail. Before 4.0,
- * only quorum queues with a dead-letter exchange need it.
+ * Whether a virtual host gets a parking queue. It would count towards a limit of queues, and so make declarations fail. Before 3.12,
+ * where no queue becomes a quorum queue by default or by a migration, only quorum queues with a dead-letter exchange need it.
  */
 export function needsParking(
   vhost: string,
@@ -25,7 +25,7 @@ export function needsParking(
     ({ name }) => name === vhost,
   )?.limits;
   if (found.limited.includes(vhost) || Number(limits?.['max-queues']) >= 0) return false;
-  if (can(version, 'noDeliveryLimit')) return true;
+  if (can(version, 'defaultQueueType')) return true;
   const hasDeadLetters = (queue: SpecialQueue) =>
     queue.vhost === vhost && 'dead-letter-exchange' in { ...queue.effective, ...queue.arguments };
   return takesKey(version, 'dead-letter-strategy') && found.queues.some(hasDeadLetters);

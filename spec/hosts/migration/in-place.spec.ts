@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { progressStored } from '../../../roles/domain/migration/progress/progress.ts';
+import { CONFIRMED } from '../../../roles/domain/rabbitmq/dead-letters/strategy.ts';
 import { leftOut } from '../../support/left-out.ts';
 import { until } from '../../support/polling.ts';
 import { BROKERS, brokerVersions, labWithoutBrokers } from '../support/cluster.ts';
@@ -76,6 +77,12 @@ describe('migrate-queues.ts on real brokers @full', function () {
 
   async function upgradeWithClients(): Promise<void> {
     const vhosts = SCALE === LARGE ? SCALE.vhosts : ['/'];
+    // The policies of these virtual hosts replace that of ts-play.
+    for (const vhost of vhosts.filter((name) => name !== '/'))
+      await on(
+        FIRST,
+        `rabbitmqctl set_policy -p '${vhost}' --priority 9 jobs '^jobs$' '${JSON.stringify(CONFIRMED)}'`,
+      );
     // RabbitMQ resends a dead letter within six minutes if its target had no leader.
     const workload = { ...WORKLOAD, vhosts, withoutTtl: true, maxDelay: 360_000 };
     const ledger = await underWorkload(workload, async () => void (await succeeds('upgrade-rolling')));
@@ -125,6 +132,7 @@ describe('migrate-queues.ts on real brokers @full', function () {
   for (let round = 1; round <= RUNS; round += 1) {
     it(`continues after killed runs, and loses no message (run ${round} of ${RUNS}) @ci`, async () => {
       await createVhosts(FIRST, SCALE, round > 1);
+      await succeeds('site', '--role', 'ha-policy');
       let result = '';
       const ledger = await underWorkload(WORKLOAD, async () => {
         assert.ok(

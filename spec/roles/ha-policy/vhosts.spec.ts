@@ -97,8 +97,9 @@ describe('the virtual hosts of a cluster', () => {
     assert.equal(kept.main?.definition['delivery-limit'], 20);
   });
 
-  it('get a parking queue before 4.0 only for a quorum queue with a dead-letter exchange', async () => {
+  it('get a parking queue before 3.12 only for a quorum queue with a dead-letter exchange', async () => {
     assert.deepEqual((await run({})).on('parking queue'), []);
+    assert.equal((await run({}, { version: '3.13.7' })).on('parking queue').length, 5);
     const queues = [special('jobs', { 'dead-letter-exchange': 'x' })];
     assert.deepEqual((await run({}, {}, {}, { queues })).on('parking queue'), ['/']);
   });

@@ -25,7 +25,8 @@ printf '%s\n' ${erlang} | HOME=$broker_home erl_call $name "$node" -h "spec$$" -
 /** How many queues of a type the cluster of a host has. */
 export function queuesOfType(host: string, type: 'classic' | 'quorum'): Promise<string> {
   const isOfType = `amqqueue:get_type(Q) =:= rabbit_${type}_queue`;
-  return inBroker(host, `length([Q || Q <- rabbit_amqqueue:list(), ${isOfType}]).`);
+  const isOwn = 'string:prefix(element(4, amqqueue:get_name(Q)), "ts-play.") =:= nomatch';
+  return inBroker(host, `length([Q || Q <- rabbit_amqqueue:list(), ${isOfType}, ${isOwn}]).`);
 }
 
 /**
