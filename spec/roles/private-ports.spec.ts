@@ -7,6 +7,7 @@ import { movingOf } from '../../roles/domain/rolling/brokers/moving.ts';
 import { type HaproxyVars, haproxySettings } from '../../roles/domain/settings/haproxy.ts';
 import { configSettings, type Vars } from '../../roles/domain/settings/rabbitmq/config.ts';
 import { haproxyConfig } from '../../roles/haproxy-build/config.ts';
+import { keepsBrokers } from '../../roles/haproxy-build/keeps-brokers.ts';
 import { warnOfOpenedPorts, withPrivatePorts } from '../../roles/haproxy-build/monitor.ts';
 import { haproxyLines } from '../../roles/rabbit-adopt/proxies/haproxy.ts';
 import { privatePorts } from '../../roles/rabbit-config/private-ports.ts';
@@ -186,6 +187,23 @@ describe('private ports', () => {
     const { change, rollback } = (await movingOf(context, context.hosts))('a', {});
     assert.equal(change?.at(-1)?.title, `line in ${path}: 10.0.0.1 a`);
     assert.equal(rollback?.at(-1)?.title, `line in ${path}: 10.0.0.9 a`);
+  });
+
+  it('are refused before any change in a network that the proxy does not reach', async () => {
+    const reasonsWith = (fault: string | undefined) =>
+      keepsBrokers.check(
+        broker(
+          {},
+          {
+            ...BOUND,
+            'how HAProxy connects to the brokers': '    server a 10.0.0.9:5672',
+            'listeners of the broker': { ports: [5672], proxyProtocol: false, hasAddress: false },
+            'whether the brokers answer the proxy': [undefined, fault],
+          },
+        ).gate,
+      );
+    assert.deepEqual(await reasonsWith(undefined), []);
+    assert.match((await reasonsWith('no route')).join(), /would lose a, .*10.0.0.1.*haproxy_backend_address/);
   });
 
   it('stop a broker at once that nothing reaches by its name', async () => {

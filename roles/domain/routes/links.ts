@@ -9,6 +9,7 @@ import { DRAINED } from '../markers/drained.ts';
 import { OUT_FOLDER } from '../markers/out-of-service.ts';
 import { askPrivatePorts } from '../rabbitmq/facts/private-ports.ts';
 import { backendsOf, haproxySettings, managesHaproxy } from '../settings/haproxy.ts';
+import { joinSettings } from '../settings/rabbitmq/join.ts';
 import { hasPrivatePorts } from '../settings/rabbitmq/listeners.ts';
 import { accepts, askListeners, isBoundTo, type Listeners, wantedListeners } from './listeners.ts';
 
@@ -127,13 +128,17 @@ function movesPrivatePorts({ broker, link, wanted }: Route): boolean {
 }
 
 /** Whether the broker's variables make it serve a new link that it does not serve now. */
-export function willServe(route: Route, running: Listeners | undefined): boolean {
+export function willServe(
+  route: Route & Pick<Tried, 'isWantedClosed'>,
+  running: Listeners | undefined,
+): boolean {
   const { broker, link, wanted } = route;
   const isOnlyAddress = link.port === wanted.port && link.proxyProtocol === wanted.proxyProtocol;
-  // A broker that listens on all its addresses would answer already.
+  // A broker that listens on all its addresses would answer already, unless its firewall has to admit the proxy first.
+  const mayAnswer = !route.isWantedClosed || broker.setting(joinSettings, 'rabbit_firewall') === 'manage';
   return (
     accepts(wantedListeners(broker), wanted) &&
-    (running?.hasAddress === true || !isOnlyAddress || movesPrivatePorts(route))
+    (running?.hasAddress === true || !isOnlyAddress || (movesPrivatePorts(route) && mayAnswer))
   );
 }
 
@@ -141,6 +146,8 @@ export function willServe(route: Route, running: Listeners | undefined): boolean
 export interface Tried extends Route {
   readonly fault: string | undefined;
   readonly wantedFault: string | undefined;
+  /** The proxy gets no answer on the wanted link. */
+  readonly isWantedClosed?: boolean;
 }
 
 /** Tries the links from their proxies. The broker is asked too: a port with TLS answers with and without the PROXY protocol. */
@@ -169,6 +176,7 @@ export async function tryRoutes({ query }: Context, routes: readonly Route[]): P
         ...route,
         fault: faultOf(route.link, 2 * index),
         wantedFault: faultOf(route.wanted, 2 * index + 1),
+        isWantedClosed: faults[2 * index + 1] !== undefined,
       };
     });
   });
