@@ -8,8 +8,8 @@ import { loadPlaybook } from '../lib/load/load-playbook.ts';
 import { defaultCacheDir } from '../lib/run/options.ts';
 import { makePlaybook } from '../lib/run/prepare/make.ts';
 import { removedVarsOf } from '../lib/run/prepare/vars/removed-vars.ts';
+import { REMOVED_VARIABLES } from '../roles/domain/removed-variables.ts';
 import { PARTIAL_CLUSTER } from '../roles/domain/self-contained-steps.ts';
-import { REMOVED_VARIABLES } from '../roles/domain/settings/removed.ts';
 import { shipped } from '../roles/program/main.ts';
 
 const INVENTORY = Object.entries({ brokers: 'abc', proxies: 'ab', green: 'efg', spares: 'd' })

@@ -1,5 +1,5 @@
 import { type AllowedCode, playSteps, type RoleUse } from '../../lib/index.ts';
-import { REMOVED_VARIABLES } from './settings/removed.ts';
+import { REMOVED_VARIABLES } from './removed-variables.ts';
 
 /**
  * The cluster's roles and gates evaluate missing answers and failed scripts themselves: a broker may be down or outside `--limit`. They also accept

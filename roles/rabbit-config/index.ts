@@ -22,13 +22,13 @@ import { keepingPrevious } from '../domain/rabbitmq/rollback/previous-settings.t
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { chooseFounder, founderView } from '../domain/rabbitmq/rules/founding-node.ts';
 import { timesOf } from '../domain/rabbitmq/tasks/restarted.ts';
+import { withFormerPrefix } from '../domain/removed-variables.ts';
 import { lastRestarts, postponedRestarts, restartSteps } from '../domain/rolling/brokers/restart-steps.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { hasFastFailover } from '../domain/settings/failover.ts';
 import { isGiven } from '../domain/settings/given.ts';
 import { configSettings, type Vars } from '../domain/settings/rabbitmq/config.ts';
 import { hasPrivatePorts } from '../domain/settings/rabbitmq/listeners.ts';
-import { withFormerPrefix } from '../domain/settings/removed.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { together } from '../domain/together.ts';
 import { advancedTasks, isAdvancedManaged } from './advanced.ts';

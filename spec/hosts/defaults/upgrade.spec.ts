@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
-import { REMOVED_VARIABLES } from '../../../roles/domain/settings/removed.ts';
+import { REMOVED_VARIABLES } from '../../../roles/domain/removed-variables.ts';
 import { BROKERS, FRONT_PORT, PROXIES, untilBackendsUp, VIP, waitForBoot } from '../support/cluster.ts';
 import { command, LAB, lab, on, play, tasksWith, tsPlay } from '../support/lab.ts';
 import { underLoad } from '../support/load/load.ts';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RoleUse } from '../../../lib/index.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
-import { REMOVED_VARIABLES } from '../../../roles/domain/settings/removed.ts';
+import { REMOVED_VARIABLES } from '../../../roles/domain/removed-variables.ts';
 import { rabbitAdopt } from '../../../roles/rabbit-adopt/index.ts';
 import { rabbitConfig } from '../../../roles/rabbit-config/index.ts';
 import { rabbitEntities } from '../../../roles/rabbit-entities/index.ts';

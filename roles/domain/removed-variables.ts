@@ -1,4 +1,4 @@
-import type { RoleSettings, VarsSchema } from '../../../lib/index.ts';
+import type { RoleSettings, VarsSchema } from '../../lib/index.ts';
 
 const OWN_LOGIN = 'remove it, and haproxy_check too: the default check has its own user and request';
 
