@@ -11,6 +11,6 @@ const placeholder = defineTask<Record<string, never>, Snapshot>({
 
 /**
  * For check mode. The cluster's steps choose their tasks by what the brokers answer, so a plan can't list them for a broker
- * that has yet to be installed or started.
+ * that has yet to be installed, started or joined.
  */
 export const afterFirstStart = (): Task => ({ ...placeholder({}), standsForUnlisted: true });

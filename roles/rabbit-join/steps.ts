@@ -97,6 +97,7 @@ export const start: Step<Vars> = async (context) => {
   return ({ name, vars }) => {
     const node = nodes.get(name);
     const isLast = node !== undefined && founder !== undefined && startsLast(node, founderView(founder));
+    const isNew = node !== undefined && isAlone(node) && (!isRunning(node) || nodes.size > 1);
     const runsByHand = node?.foreign && node.unit !== 'active';
     const managesService = vars.rabbit_service !== 'keep';
     if (node?.foreign && (vars.rabbit_install || (runsByHand && managesService)))
@@ -108,7 +109,7 @@ export const start: Step<Vars> = async (context) => {
       ...repair(name),
       ...(managesService && !runsByHand ? [unit] : []),
       ...(isLast ? [] : [application({ predicting: check })]),
-      ...(check && node && !isRunning(node) && isAlone(node) ? [afterFirstStart()] : []),
+      ...(check && isNew ? [afterFirstStart()] : []),
     ];
   };
 };

@@ -29,7 +29,7 @@ export function skipped(reason: string): Outcome {
 }
 
 /** The reason of a task with `standsForUnlisted`. Saved plans are recognized by this text. */
-export const UNLISTED = 'they depend on a service that has yet to start';
+export const UNLISTED = 'they depend on a service that is not set up yet';
 
 export function unknown(reason: string): Outcome {
   return { status: 'unknown', changes: [], reason };
