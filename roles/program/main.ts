@@ -25,6 +25,7 @@ export const shipped: Shipped = {
     'forget-node.ts': 'removes a permanently lost node',
     'backup.ts': 'saves the definitions on the controller',
     'restore.ts': 'restores saved definitions',
+    'resend.ts': 'sends parked messages again',
     'adopt.ts': 'prints an inventory for an existing cluster',
     'migrate-queues.ts': 'replaces classic queues with quorum queues',
     'blue-green.ts': 'moves clients and messages to a new cluster',
