@@ -63,12 +63,12 @@ describe('the findings of rabbit-join', () => {
       lint({ rabbit_config_settings, ...more })
         .flatMap(({ what }) => /^port (\d+)/.exec(what)?.[1] ?? [])
         .join();
-    assert.equal(
-      ports({ 'distribution.listener.interface': '::', 'management.tcp.ip': '0.0.0.0' }),
-      '25672,15672',
-    );
+    const everywhere = { 'distribution.listener.interface': '::', 'management.tcp.ip': '0.0.0.0' };
+    assert.equal(ports({}), '');
+    assert.equal(ports(everywhere), '25672,15672');
     assert.equal(
       ports({
+        ...everywhere,
         'distribution.listener.port_range.min': '7',
         'management.tcp.port': '80',
         'management.ssl.port': '443',
@@ -76,10 +76,14 @@ describe('the findings of rabbit-join', () => {
       '7,80',
     );
     assert.deepEqual(
-      [ports({ 'management.ssl.port': '443' }), ports({}, { rabbit_plugins: [] })],
+      [ports({ ...everywhere, 'management.ssl.port': '443' }), ports(everywhere, { rabbit_plugins: [] })],
       ['25672', '25672'],
     );
-    assertMatches(summarize(lint({}), /open/), /hint port-open rabbit_config_settings a/, / a$/);
+    assertMatches(
+      summarize(lint({ rabbit_config_settings: everywhere }), /open/),
+      /hint port-open rabbit_config_settings a/,
+      / a$/,
+    );
   });
 });
 

@@ -22,6 +22,7 @@ function host(name: string, vars: Partial<Vars> = {}, address = '192.0.2.11'): R
 
 const [a, b, c] = ['rabbit@a', 'rabbit@b', 'rabbit@c'];
 const three = [host('a'), host('b', { rabbit_node_type: 'ram' }), host('c')];
+const WITH_DNS = { rabbit_hosts_entries: false };
 const fresh = { a: running('a'), b: running('b'), c: running('c') };
 const joined = { members: [a, b, c], up: [a, b, c] };
 const cluster = { a: running('a', joined), b: running('b', joined), c: running('c', joined) };
@@ -101,7 +102,8 @@ describe('the validation of rabbit-join', () => {
 
 describe('the first step of rabbit-join', () => {
   it('installs the package, checks host names, and starts the broker', async () => {
-    const { titles } = await step(0, three, fresh);
+    const hosts = ['a', 'b', 'c'].map((name) => host(name, WITH_DNS));
+    const { titles } = await step(0, hosts, fresh, { playHosts: hosts });
     assert.deepEqual(titles['c'], [
       'package rabbitmq-server',
       'release series of RabbitMQ and Erlang',
@@ -127,7 +129,7 @@ describe('the first step of rabbit-join', () => {
   });
 
   it('uses the host name of the node, not the name in the inventory', async () => {
-    const hosts = [host('mq-a'), host('mq-b')];
+    const hosts = [host('mq-a', WITH_DNS), host('mq-b', WITH_DNS)];
     const nodes = { 'mq-a': running('a.example.org'), 'mq-b': running('b') };
     const { titles } = await step(0, hosts, nodes, { playHosts: hosts });
     assert.equal(titles['mq-b']?.[5], 'check that a.example.org resolves');

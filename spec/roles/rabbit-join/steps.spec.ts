@@ -179,7 +179,7 @@ describe('the entries of the brokers in /etc/hosts', () => {
     );
   });
 
-  it("cause a warning if cloud-init's template has another address or name", async () => {
+  it("cause a warning only if the header does not name cloud-init's template", async () => {
     const path = '/etc/cloud/templates/hosts.debian.tmpl';
     const rows = [
       `${path}:192.0.2.11 a`,
@@ -188,12 +188,12 @@ describe('the entries of the brokers in /etc/hosts', () => {
       `${path.replace('debian', 'redhat')}:192.0.2.12 b`,
     ];
     for (const [header, expected] of [
-      [`# edit ${path}`, /lines "192.0.2.12 b" to \S+debian/],
+      [`# edit ${path}`, /^$/],
       ['', /"192.0.2.11 a", "192.0.2.12 b" to \S+\*/],
     ] as const) {
       const { tasksOf, warnings } = withFile(['# has manage_etc_hosts', header, ...rows].join('\n'));
       await tasksOf(resolveHostNames);
-      assert.match(first(warnings), expected);
+      assert.match(warnings.join(), expected);
     }
   });
 });
@@ -292,7 +292,7 @@ describe('the join of the brokers', () => {
     const pair = { a: running('a', { members: [a, b] }), b: running('b', { members: [a, b] }) };
     const names = 'own 192.0.2.1\nname a 192.0.2.11\nname b 192.0.2.12\nname c 192.0.2.13';
     const closed = (to: string) =>
-      brokers({}, pair, {
+      brokers({ rabbit_hosts_entries: false }, pair, {
         'connections to the other nodes': (host) =>
           `${names}\n${host === 'a' ? `closed ${to} 25672 No route to host` : ''}`,
       }).gate;
