@@ -7,7 +7,8 @@ import { rulesOf } from '../domain/firewall/rules.ts';
 import { firewallWants, managesFirewall } from '../domain/firewall/step.ts';
 import { OLD_WORKER_FILES } from '../domain/haproxy/paths.ts';
 import { RESET } from '../domain/keepalived/connections.ts';
-import { isDropIn, keepalivedLinks } from '../domain/keepalived/networkd.ts';
+import { askLinks, isDropIn } from '../domain/keepalived/networkd.ts';
+import { askVrrpLines, vipDevices, vrrpValue } from '../domain/keepalived/vrrp-lines.ts';
 import { excludesUpdates, isExclusionFile } from '../domain/ownership/automatic-updates.ts';
 import type { HostItem } from '../domain/ownership/on-host.ts';
 import { entryOf } from '../domain/ownership/recording.ts';
@@ -43,11 +44,17 @@ export async function unlistedOn(
   return items.filter((_, at) => !stays[at]);
 }
 
-/** Whether a drop-in for systemd-networkd belongs to the interface that Keepalived uses. */
+/** Whether a drop-in for systemd-networkd belongs to an interface that Keepalived uses. While systemd-networkd is stopped, all stay. */
 async function isDropInNeeded(path: string, host: HostView, context: Context): Promise<boolean> {
   if (!isIn(narrowed(context, 'proxy').playHosts, host) || !managesKeepalived(host)) return true;
-  const link = (await keepalivedLinks(context, [host])).get(host.name);
-  return link === undefined || link.dropIn === path;
+  const [links, deployed] = await Promise.all([
+    context.query([host], askLinks),
+    context.query([host], askVrrpLines),
+  ]);
+  const [own, lines = []] = [links.get(host.name), deployed.get(host.name)];
+  const main = vrrpValue(lines, 'interface');
+  if (!own?.size || main === undefined) return true;
+  return [main, ...vipDevices(lines).values()].some((device) => own.get(device)?.dropIn === path);
 }
 
 function isListed(item: HostItem, host: HostView, context: Context): boolean {

@@ -72,7 +72,7 @@ export const brokerNeeds: NeedsOf = async (host, { playHosts, group, query }) =>
         othersOf(host, checking),
       ).map((each) => (isCheckOptional ? each : { ...each, neededBy: 'the proxies' })),
       // The watchdog tests whether other brokers accept clients.
-      ...(isWatchdogAllowed(host) ? [{ port: backend, senders: peers }] : []),
+      ...(isWatchdogAllowed(host) && backend.length > 0 ? [{ port: backend, senders: peers }] : []),
       ...forClients(host, others(clients), peers),
       ...forAdmins(host, others(admins)),
       ...served.openings,

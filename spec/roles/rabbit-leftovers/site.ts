@@ -19,7 +19,6 @@ import { makePlaybook } from '../../../lib/run/prepare/make.ts';
 import { hostsOf, type PlannedPlay, plan } from '../../../lib/run/prepare/plan.ts';
 import { Handoffs, handoffContext } from '../../../lib/run/prepare/steps/handoffs.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
-import { RESET } from '../../../roles/domain/keepalived/connections.ts';
 import { CONFIG as KEEPALIVED } from '../../../roles/keepalived-build/paths.ts';
 import { shipped } from '../../../roles/program/main.ts';
 import { madeUpKey } from '../domain/rabbitmq/install/keys.ts';
@@ -236,8 +235,7 @@ export class Site {
         ),
       'interfaces of systemd-networkd': () =>
         fact.parse(said('link eth0 eth0.network\nlink eth1 eth1.network')),
-      'whether Keepalived runs the reset script': () =>
-        machine.files.get(KEEPALIVED)?.includes(RESET) ?? false,
+      'VRRP settings in keepalived.conf': () => fact.parse(said(machine.files.get(KEEPALIVED) ?? '')),
       'IPv4 addresses': () => fact.parse(said(`2: eth0 inet ${ADDRESSES[host]}/24 scope global eth0`)),
       network: () => fact.parse(said(`2: eth0 inet ${ADDRESSES[host]}/24 scope global eth0\nroute`)),
     };
