@@ -46,8 +46,8 @@ const ALLOWED = {
 const DOMAIN_ORDER = [
   // Shared basics.
   '.',
-  'settings markers build',
-  'certificates',
+  'settings markers',
+  'build certificates',
   // Products.
   'rabbitmq haproxy keepalived',
   // What spans the cluster.

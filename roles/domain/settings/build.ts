@@ -17,3 +17,6 @@ const OF_BUILDS = [
 export function givenBuildVariable(host: HostView, settings: RoleSettings<VarsSchema>): string | undefined {
   return OF_BUILDS.map((end) => settings.prefix + end).find((name) => isGiven(host, name));
 }
+
+/** The default versions of a build. spec/hosts/platform/proxy-sources.spec.ts builds and runs them, from Debian's source packages. */
+export const CURRENT = { haproxy: '3.0.11', keepalived: '2.3.4' } as const;

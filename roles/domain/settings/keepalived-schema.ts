@@ -1,5 +1,5 @@
 import type { RoleSettings, VarsSchema } from '../../../lib/index.ts';
-import { CURRENT } from '../build/current.ts';
+import { CURRENT } from './build.ts';
 
 /** The variables of keepalived-build. */
 export const keepalivedVars = {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { parseInventory } from '../../../lib/inventory/load.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { quote } from '../../../lib/util/sh.ts';
-import { CURRENT } from '../../../roles/domain/build/current.ts';
+import { CURRENT } from '../../../roles/domain/settings/build.ts';
 import { haproxySettings } from '../../../roles/domain/settings/haproxy.ts';
 import { keepalivedSettings } from '../../../roles/domain/settings/keepalived.ts';
 import { HAPROXY } from '../../../roles/haproxy-build/upstream.ts';

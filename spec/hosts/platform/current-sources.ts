@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { machineMirror } from '../../../lib/extras/lab/image/mirror.ts';
-import { CURRENT } from '../../../roles/domain/build/current.ts';
+import { CURRENT } from '../../../roles/domain/settings/build.ts';
 import { HAPROXY } from '../../../roles/haproxy-build/upstream.ts';
 import { KEEPALIVED } from '../../../roles/keepalived-build/recipe.ts';
 import { command } from '../support/lab.ts';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { CURRENT } from '../../../roles/domain/build/current.ts';
+import { CURRENT } from '../../../roles/domain/settings/build.ts';
 import { installVars } from '../../../roles/domain/settings/haproxy/install.ts';
 import { HAPROXY } from '../../../roles/haproxy-build/upstream.ts';
 import { KEEPALIVED } from '../../../roles/keepalived-build/recipe.ts';

@@ -1,5 +1,5 @@
 import type { VarsSchema } from '../../../../lib/index.ts';
-import { CURRENT } from '../../build/current.ts';
+import { CURRENT } from '../build.ts';
 
 /** How HAProxy is installed, and the user that runs it. */
 export const installVars = {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { sh } from '../../../../lib/index.ts';
-import { CURRENT } from '../../../../roles/domain/build/current.ts';
 import { keepingInstallation, keptVars } from '../../../../roles/domain/build/kept.ts';
+import { CURRENT } from '../../../../roles/domain/settings/build.ts';
 import { haproxySettings } from '../../../../roles/domain/settings/haproxy.ts';
 import { keepalivedSettings } from '../../../../roles/domain/settings/keepalived.ts';
 import { haproxyUnit } from '../../../../roles/haproxy-build/unit.ts';
