@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type HostView, secret } from '../../../lib/index.ts';
 import { CHECK_USER, checkPassword } from '../../../roles/domain/haproxy/check-user.ts';
 import type { HaproxyVars } from '../../../roles/domain/settings/haproxy.ts';
-import { checkRules, checkLogin } from '../../../roles/haproxy-build/check.ts';
+import { checkLogin, checkRules } from '../../../roles/haproxy-build/check.ts';
 import { haproxyConfig } from '../../../roles/haproxy-build/config.ts';
 import { validateHaproxy } from '../../../roles/haproxy-build/validate.ts';
 import { CheckedBackend } from './checked-backend.ts';
