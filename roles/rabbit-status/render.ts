@@ -1,6 +1,7 @@
 import { connectionLines } from '../domain/client-test/connection-info.ts';
 import { PROTOCOLS } from '../domain/client-test/evaluate.ts';
 import { few } from '../domain/few.ts';
+import { isOfParking } from '../domain/rabbitmq/dead-letters/names.ts';
 import type { Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import type { BrokerState } from '../domain/rabbitmq/states/state.ts';
 import type { Status } from './status.ts';
@@ -38,7 +39,7 @@ export function renderStatus(status: Status): string {
     ...aligned(rows),
     ...(status.drained ?? []).map((host) => `drained  ${host}`),
     `queues   ${queues.total}, ${queues.degraded.length} with missing replicas, ${queues.single.length} on one node only`,
-    ...unlessOutage(policies.map(policyLine)),
+    ...unlessOutage(policies.filter(({ name }) => !isOfParking(name)).map(policyLine)),
     ...proxies.map(({ host, servers }) => `proxy    ${host}: ${serversLine(servers)}`),
     ...unlessOutage(
       proxies.flatMap(({ host, page }) => (page === null ? [] : [`stats    ${host}: ${page}`])),
