@@ -122,7 +122,7 @@ describe('the firewall of a cluster', () => {
   });
 
   it('refuses a peer without an address', () =>
-    assert.rejects(world(manage, {}, 'alias').titles(keepalivedNeeds), /cluster address of b is unknown/));
+    assert.rejects(world(manage, {}, 'alias').titles(keepalivedNeeds), /of a can't be opened to b/));
 
   it('names only what is closed to all addresses of a peer', async () => {
     const answers = {

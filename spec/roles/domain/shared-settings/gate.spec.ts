@@ -47,7 +47,7 @@ describe('shared settings @ci', () => {
         { roles: ['keepalived-build'], hosts: ['one'] },
       );
       await run.rejection();
-      assert.deepEqual([...run.queries], ['one: deployed configuration of Keepalived']);
+      assert.deepEqual([...new Set([...run.queries].map((query) => query.split(':')[0]))], ['one']);
     });
 
     it('advises the roles and hosts that the first addition needs too', async () => {

@@ -94,6 +94,8 @@ function answer<T>({ before: world, from, version }: Transition, host: string, f
       fact.parse(said(world.get(`${host} record`)?.replaceAll(/^/gm, 'made=') ?? '')),
     'IPv4 addresses': () =>
       fact.parse(said(`2: eth0 inet 192.0.2.1${BROKERS.indexOf(host) + 1}/24 scope global eth0`)),
+    'recorded cluster addresses': () =>
+      fact.parse(said(BROKERS.map((name, at) => `192.0.2.1${at + 1} 192.0.2.0/24 ${name}`).join('\n'))),
     'listeners of plugins': () => listenersOf(world, host),
     'listeners of the broker': () => ({ ...listenersOf(world, host)[0], hasAddress: false }),
     'whether the brokers answer the proxy': () =>
