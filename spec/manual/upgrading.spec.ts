@@ -77,7 +77,9 @@ describe('the commands of docs/upgrading.md, in projects from the init of 0.5.0 
     const output = shell('cluster', `{\n${lint}\n} 2>&1 || echo refused`);
     assert.match(output, /rabbit_defaults no longer exists.*refused/s);
     const removed = [...output.matchAll(/variable (\w+) no longer exists/g)].map(([, name]) => name);
-    place.write({ [inventory]: read(inventory).replaceAll(RegExp(`^ *(${removed.join('|')}):.*\n`, 'gm'), '') });
+    place.write({
+      [inventory]: read(inventory).replaceAll(RegExp(`^ *(${removed.join('|')}):.*\n`, 'gm'), ''),
+    });
     shell('cluster', lint);
     shell('cluster', 'npm run check');
   });

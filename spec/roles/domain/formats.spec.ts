@@ -62,8 +62,9 @@ describe('values in generated files', () => {
 
   it('no variable adds a word or a line to haproxy.cfg or keepalived.conf', () => {
     const site = { routerId: 'a', interface: 'eth0', instances: [], rank: 0 };
+    const binds = { haproxy_stats_bind: '10.0.0.1', haproxy_metrics_bind: '10.0.0.1' };
     const haproxy = (vars: object) =>
-      haproxyConfig(haproxyWith({ haproxy_metrics_port: 1, ...vars }), brokers);
+      haproxyConfig(haproxyWith({ haproxy_metrics_port: 1, ...binds, ...vars }), brokers);
     const keepalived = (vars: object) => keepalivedConfig(keepalivedWith(vars), site);
     for (const [write, { properties }] of [
       [haproxy, haproxyVars],

@@ -49,7 +49,7 @@ describe('the limits of the linter of haproxy-build', () => {
       haproxy_stats_bind: '::1',
     }));
     assertMatches(
-      lint(/open/, ...hosts, {}),
+      lint(/open/, ...hosts, { haproxy_stats_bind: '*' }, {}),
       /^hint port-open haproxy_metrics_bind a$/,
       / b$/,
       / c$/,

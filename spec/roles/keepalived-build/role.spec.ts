@@ -133,13 +133,16 @@ describe('the variables of unlike proxies', () => {
   for (const [variable, value, rule] of [
     ['keepalived_advert_int', 2, 'vrrp-disagree'],
     ['keepalived_auth_pass', 'other', 'vrrp-disagree'],
-    ['keepalived_unicast', true, 'vrrp-disagree'],
+    ['keepalived_unicast', false, 'vrrp-disagree'],
     ['keepalived_virtual_router_id', 52, 'vip-held-twice'],
     ['keepalived_router_id', 'a', 'router-id-same'],
     ['keepalived_state', 'MASTER', 'vrrp-master-not-highest'],
   ] as const)
     it(`name ${variable} as the cause of ${rule}`, () =>
-      assertMatches(lint(new RegExp(rule), {}, { [variable]: value }), new RegExp(` ${variable} `)));
+      assertMatches(
+        lint(new RegExp(rule), { keepalived_unicast: true }, { [variable]: value }),
+        new RegExp(` ${variable} `),
+      ));
 
   it('need Keepalived 2.0.18 or a package', () => {
     const old = { keepalived_version: '2.0.17' };

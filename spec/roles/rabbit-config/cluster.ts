@@ -16,3 +16,6 @@ export function cluster(vars: object = {}, facts: Facts = {}) {
     .map((host) => ({ ...host, vars: varsOf<Vars>(host, configSettings) }));
   return scene(brokers, { 'state of the broker': (host) => `node=rabbit@${host}\nunit=inactive`, ...facts });
 }
+
+/** The tasks for hosts entries and private ports have their own spec. */
+export const isNotForAddresses = (title: string) => !/\/etc\/hosts|resolves$|epmd/i.test(title);

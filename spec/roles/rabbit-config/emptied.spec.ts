@@ -12,6 +12,7 @@ import { shownConf } from '../../../roles/rabbit-config/conf.ts';
 import { rabbitConfig } from '../../../roles/rabbit-config/index.ts';
 import { ADVANCED, CONF } from '../../../roles/rabbit-config/paths.ts';
 import { answer, context, defaultsOf, known, running } from '../domain/rabbitmq/nodes.ts';
+import { isNotForAddresses } from './cluster.ts';
 
 const { definition } = rabbitConfig;
 const defaults = defaultsOf(definition.vars.properties) as unknown as Vars;
@@ -40,7 +41,11 @@ async function titles(step: number, { vars = {}, files, hasInterNode }: Given) {
     query: async (asked, { name, parse }) =>
       new Map(asked.map((each) => [each.name, parse({ code: 0, stdout: said[name] ?? '', stderr: '' })])),
   });
-  return layout?.(host).flatMap((task) => (isRescue(task) ? [] : task.title)) ?? [];
+  return (
+    layout?.(host)
+      .flatMap((task) => (isRescue(task) ? [] : task.title))
+      .filter(isNotForAddresses) ?? []
+  );
 }
 
 describe('the files of rabbit-config after the last variable has gone', () => {

@@ -4,6 +4,7 @@ import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts'
 import type { Vars } from '../../../roles/domain/settings/rabbitmq/config.ts';
 import { rabbitConfig } from '../../../roles/rabbit-config/index.ts';
 import { answer, context, defaultsOf, known, running } from '../domain/rabbitmq/nodes.ts';
+import { isNotForAddresses } from './cluster.ts';
 
 const { definition } = rabbitConfig;
 const nodes = { a: running('a'), b: running('b'), c: running('c') };
@@ -38,7 +39,11 @@ async function step(
         : ask(names, question),
   });
   assert.ok(layout);
-  return hosts.map((each) => layout(each).map(({ title }) => title));
+  return hosts.map((each) =>
+    layout(each)
+      .map(({ title }) => title)
+      .filter(isNotForAddresses),
+  );
 }
 
 const KEPT = { rabbit_config_keep: ['/etc/rabbitmq/rabbitmq.conf'] } as const;

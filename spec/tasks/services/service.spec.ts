@@ -303,7 +303,7 @@ inEveryShell('services read together', (box) => {
     });
     // Only a unit that systemd does not know yet is new, whether its file exists or not.
     for (const file of ['web.service', 'new.service', 'at@.service'])
-      writeFileSync(box().path('etc/systemd/system', file), '');
+      writeFileSync(box().path('etc/systemd/system', file), '[Install]\n');
   });
 
   it('give the same results as when read separately', async () => {

@@ -38,6 +38,7 @@ export const REACTIONS = {
   'forget-node':         [P, P, P, P, P, P, P, P, P, P, P, P, P, P, P, P, X, P],
   'forget-node --node':  [X, X, X, X, X, X, X, X, P, P, P, P, P, P, P, P, X, P],
   'backup':              [P, P, P, P, P, P, P, P, P, P, P, P, P, P, P, P, P, P],
+  'resend':              [P, P, P, P, P, P, P, P, P, P, P, P, P, P, P, P, P, P],
   'adopt':               [P, P, P, P, P, P, P, P, P, P, P, P, P, P, P, P, P, P],
   'status':              [P, P, P, P, P, P, P, P, P, P, P, P, P, P, P, P, P, P],
 } as const satisfies Readonly<Record<string, Cells<typeof STATES>>>;
