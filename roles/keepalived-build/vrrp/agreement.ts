@@ -124,7 +124,7 @@ function differences(instance: Instance, other: Instance): readonly Finding[] {
       ? []
       : [
           {
-            ...instance.at(keyword),
+            ...(keyword === 'unicast_peer' && other.unicast ? other : instance).at(keyword),
             hosts: [other.host, instance.host],
             severity: 'error' as const,
             rule: 'vrrp-disagree',

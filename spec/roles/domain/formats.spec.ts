@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadInventory, PlayError, secret } from '../../../lib/index.ts';
 import { haproxyWord, keepalivedWord, rabbitValue, unitWord } from '../../../roles/domain/formats.ts';
+import { isAllAddresses } from '../../../roles/domain/opened-ports.ts';
 import { haproxyVars } from '../../../roles/domain/settings/haproxy.ts';
 import { keepalivedVars } from '../../../roles/domain/settings/keepalived.ts';
 import { haproxyConfig } from '../../../roles/haproxy-build/config.ts';
@@ -72,8 +73,11 @@ describe('values in generated files', () => {
     ] as const) {
       const usual = shape(write({}));
       for (const name of freeTexts(properties))
-        for (const [text, config] of accepted((each) => write({ [name]: each })))
-          assert.equal(shape(config), usual, `${name}: ${JSON.stringify(text)}`);
+        for (const [text, config] of accepted((each) => write({ [name]: each }))) {
+          // All addresses need no second line for 127.0.0.1.
+          const expected = name in binds && isAllAddresses(text) ? shape(write({ [name]: '::' })) : usual;
+          assert.equal(shape(config), expected, `${name}: ${JSON.stringify(text)}`);
+        }
     }
   });
 
