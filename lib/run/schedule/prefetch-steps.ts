@@ -78,7 +78,7 @@ function aheadMode(queue: ProbeQueue, before: Handoffs): StepMode {
 class ProbeQueue {
   isClosed = false;
   readonly #queued: (Probe & { readonly host: string; done(answer: Answer): void })[] = [];
-  readonly #answers = new Map<Probe['script'], Map<string, Answer>>();
+  readonly #answers = new Map<string, Map<string, Answer>>();
   #reuses = 0;
 
   add(host: string, { script, as, joint, isPrivate }: Probe): Promise<Answer> {
@@ -87,7 +87,7 @@ class ProbeQueue {
 
   async read<T>(host: string, fact: Fact<T>): Promise<T> {
     if (fact.fresh || this.isClosed) return never();
-    const known = this.#answers.getOrInsert(fact.script, new Map());
+    const known = this.#answers.getOrInsert(fact.script.reveal(), new Map());
     const key = `${fact.as ?? ''} ${host}`;
     if (known.has(key) && this.#reuses < REUSES) this.#reuses += 1;
     else known.set(key, await this.add(host, fact));

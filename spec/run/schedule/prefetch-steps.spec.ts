@@ -542,7 +542,7 @@ describe('prefetchSteps', () => {
     const fact = held('a');
     const twice = step(async ({ query }) => {
       await query([{ name: 'h1' }], fact);
-      await query([{ name: 'h1' }], { ...fact });
+      await query([{ name: 'h1' }], held('a'));
       return laid(...things(1));
     });
     await ahead([twice], ask);
