@@ -25,7 +25,6 @@ import { takenByJoin } from '../domain/rabbitmq/entities/taken-by-join.ts';
 import { hasLogin } from '../domain/rabbitmq/entities/user.ts';
 import type { Entities } from '../domain/rabbitmq/facts/entities.ts';
 import { completeCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
-import { newCluster } from '../domain/rabbitmq/rules/new-cluster.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
 import { withFormerPrefix } from '../domain/removed-variables.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
@@ -34,6 +33,7 @@ import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { withCheckUser } from './check-user.ts';
 import { lintQueues, lintUsers } from './lint.ts';
 import { undeclaredPolicies, withMirroring } from './mirroring.ts';
+import { flagsOfNewCluster } from './new-cluster.ts';
 import { pluginsOff } from './plugins-off.ts';
 import { impossible, possibleEntities } from './possible.ts';
 import { withInheritedKeys } from './queue-keys.ts';
@@ -52,6 +52,7 @@ export const rabbitEntities = defineRole({
   gates: [possibleEntities, ...completeCluster, sharedSettings],
   steps: [
     step('enable and disable plugins', () => (host) => pluginTasks(host)),
+    flagsOfNewCluster,
     entitiesStep('set the entities', wantedEntities),
     step('check that queues are replicated', warnOfSingleCopies),
   ],
@@ -73,8 +74,6 @@ export const rabbitVhosts = defineRole({
 
 /** @param wanted the entities in the variables of a host */
 function entitiesStep(name: string, wanted: typeof wantedEntities): Step<Vars> {
-  const isNew = async (context: StepContext<Vars>) =>
-    wanted === wantedEntities && (await context.received(newCluster, () => false));
   const setEntities: ClusterBody<Vars> = async (cluster, context) => {
     const { host, live } = cluster;
     const { query, check, warn } = context;
@@ -83,13 +82,7 @@ function entitiesStep(name: string, wanted: typeof wantedEntities): Step<Vars> {
     const isTaken = (item: string) => managed.has(item) || byJoin(item);
     const mirrored = await withMirroring(context, host, live);
     const own = wanted === wantedEntities ? await withInheritedKeys(context, cluster, mirrored) : mirrored;
-    const flags = own.rabbit_entities_feature_flags;
-    // A flag can't be disabled again, so a cluster in use gets only those that the inventory names.
-    const stable = (await isNew(context)) && !flags.includes('all') ? ['all'] : [];
-    const entities = wanted(
-      { ...withCheckUser(own, cluster, context), rabbit_entities_feature_flags: [...flags, ...stable] },
-      isTaken,
-    );
+    const entities = wanted(withCheckUser(own, cluster, context), isTaken);
     if (entities.length === 0) return;
     const held = askEntities(entities);
     const state = live?.running ? (await query([host], held)).get(host.name) : undefined;
@@ -118,10 +111,8 @@ function entitiesStep(name: string, wanted: typeof wantedEntities): Step<Vars> {
     ];
   };
   return clusterStep(name, setEntities, {
-    among: async (context) =>
-      (await isNew(context))
-        ? context.hosts
-        : context.hosts.filter((host) => hasEntities(host.vars) || checkUsersOf(host, context).length > 0),
+    among: (context) =>
+      context.hosts.filter((host) => hasEntities(host.vars) || checkUsersOf(host, context).length > 0),
     ifNoneRuns: firstHostOr(
       "no member of the cluster runs: check mode can't predict changes of its entities",
     ),

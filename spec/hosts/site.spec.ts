@@ -135,7 +135,10 @@ describe('site.ts on real hosts @ci', function () {
       'hadoop003',
       'list_users',
     );
-    assert.deepEqual(users, [{ user: 'admin', tags: ['administrator'] }]);
+    assert.deepEqual(users, [
+      { user: 'admin', tags: ['administrator'] },
+      { user: 'ts-play-haproxy', tags: ['management'] },
+    ]);
     await on('hadoop003', 'printf "%s" lab-admin-password | rabbitmqctl -q authenticate_user admin');
     const policies = await rabbit<readonly Record<string, unknown>[]>('hadoop003', 'list_policies');
     assert.deepEqual(policies.map(({ name }) => name).sort(), ['ha-all', 'ha-all-dead-letters']);

@@ -5,14 +5,10 @@
 
 flags() ->
     Up = attempt(fun cluster:up/0, [node()]),
-    Lists = prelude:query_lists(cluster:state(), [{disabled, fun() -> true = rabbit:is_running(), disabled() end},
+    Lists = prelude:query_lists(cluster:state(), [{disabled, fun() -> true = rabbit:is_running(), stable_flags:disabled() end},
                                                   {mirrored, fun mirrored/0}, {mirroring, fun mirroring/0}]),
     Lists#{versions => lists:usort([text(rpc:call(Node, rabbit_misc, version, [], 5000)) || Node <- Up]),
            khepri => attempt(fun() -> rabbit_khepri:is_enabled() =:= true end, false)}.
-
-disabled() ->
-    [Name || {Name, Flag} <- maps:to_list(rabbit_feature_flags:list(all)), Name =/= khepri_db,
-             maps:get(stability, Flag, stable) =/= experimental, not rabbit_feature_flags:is_enabled(Name)].
 
 mirrored() ->
     [element(4, amqqueue:get_name(Queue))

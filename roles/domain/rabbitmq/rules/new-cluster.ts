@@ -13,5 +13,6 @@ export function isUnused(node: Snapshot | undefined): boolean {
   if (node === undefined) return false;
   const users = node.live?.users;
   if (!users) return !node.disk.present;
-  return knownMembers(node).length <= 1 && !node.live?.queues && users.every(({ name }) => name === 'guest');
+  const isEmpty = !node.live?.queues && !node.live?.policies?.length;
+  return knownMembers(node).length <= 1 && isEmpty && users.every(({ name }) => name === 'guest');
 }

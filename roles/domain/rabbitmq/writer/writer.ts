@@ -67,6 +67,7 @@ export const writer = {
   /** Waits until the queues work without their members on this node, which may be down. */
   removeMembers: brokerWriter<[queues: readonly Replicated[], node: string]>('queue_members:remove'),
   removeMqttMember: brokerWriter<[node: string]>('mqtt_members:remove', PUBLIC),
+  enableStableFlags: brokerWriter<[]>('stable_flags:enable'),
   /** Waits until the quorum queues can handle what new feature flags make the channels send. */
   awaitQueueVersions: brokerWriter<[]>('queue_versions:await'),
 
