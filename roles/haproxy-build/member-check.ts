@@ -186,6 +186,25 @@ const COLUMNS = [
   'usable',
 ] as const;
 
+/** The part of each row that is the same for all proxies: its key, and its columns from `keeps` to the last stage. */
+function* transitions() {
+  for (const accepted of [0, 1])
+    for (let draw = 0; draw < DRAWS; draw += 1) {
+      const steps = stepsOf(accepted === 1, draw);
+      for (const [index, name] of STEPS.entries()) {
+        const step = steps[name];
+        const operands = [Number(!AFTER_FAILURE.includes(name)), Number(step.request !== 'greeting')];
+        let from = index;
+        for (const next of [...step.failed, 'retry', step.passed] as const) {
+          const to = STEPS.indexOf(next);
+          operands.push(from ^ to);
+          from = to;
+        }
+        yield { key: `${index + 10}${accepted}${draw}`, step, operands };
+      }
+    }
+}
+
 /**
  * The content of check-login.map. A server's id maps to the place value of its digit. The other keys have the digits of the step
  * plus 10, `proc.accepted` and `check.random`. They map to the {@link COLUMNS}.
@@ -196,18 +215,12 @@ export function memberTable(vars: HaproxyVars, backends: readonly HostView[]): S
     { length: MAX_MEMBER_CHECKS },
     (_, id) => `${id} ${BigInt(STEPS.length) ** BigInt(id)}`,
   );
-  const rowOf = (name: Name, accepted: number, draw: number) => {
-    const { request, failed, passed, usable } = stepsOf(accepted === 1, draw)[name];
-    const { port, send, expect, withholds } = requests[request];
-    const next: readonly Name[] = [...failed, 'retry', passed];
-    const flips = next.map((to, stage) => STEPS.indexOf(next[stage - 1] ?? name) ^ STEPS.indexOf(to));
-    const [keeps, sets] = [!AFTER_FAILURE.includes(name), request !== 'greeting'].map(Number);
-    const conditional = usable === undefined ? [NOTHING, 1] : [withholds, usable];
-    return `${STEPS.indexOf(name) + 10}${accepted}${draw} ${[port, send, keeps, sets, ...flips, ...expect, ...conditional].join(':')}`;
-  };
-  const rows = STEPS.flatMap((name) =>
-    [0, 1].flatMap((accepted) => Array.from({ length: DRAWS }, (_, draw) => rowOf(name, accepted, draw))),
-  );
+  const rows: string[] = [];
+  for (const { key, step, operands } of transitions()) {
+    const { port, send, expect, withholds } = requests[step.request];
+    const conditional = step.usable === undefined ? [NOTHING, 1] : [withholds, step.usable];
+    rows.push(`${key} ${[port, send, ...operands, ...expect, ...conditional].join(':')}`);
+  }
   return secret(
     `# Written by ts-play (role haproxy-build): changes made here are lost.\n${[...places, ...rows].join('\n')}\n`,
   );
