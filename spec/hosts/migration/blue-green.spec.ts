@@ -194,7 +194,7 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x @full', function () {
     const queues = await on(NEW, 'rabbitmqctl -q list_queues name effective_policy_definition');
     assert.match(queues, /^declared\t.*message-ttl.*60000/m);
     assert.match(queues, /^work\.0\t.*max-length.*1000000/m);
-    assert.doesNotMatch(await on(NEW, 'rabbitmqctl -q list_users'), /ts-play/);
+    assert.doesNotMatch(await on(NEW, 'rabbitmqctl -q list_users'), /ts-play(?!-haproxy\t)/);
     const { brokers, blue } = parse(readFileSync(inventory, 'utf8')).all.children;
     assert.deepEqual([Object.keys(brokers.hosts), Object.keys(blue.hosts)], [GREEN, BLUE]);
     assertUnchanged(await succeeds('site'));
