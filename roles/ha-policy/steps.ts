@@ -4,6 +4,7 @@ import { madeInCluster } from '../domain/ownership/in-cluster.ts';
 import { type ClusterBody, runningMembers } from '../domain/rabbitmq/cluster-step.ts';
 import { type PolicyChange, warnOfLostMirrors } from '../domain/rabbitmq/entities/lost-mirrors.ts';
 import type { Live, Policy, Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
+import { variantNames } from '../domain/rabbitmq/rules/exemptions.ts';
 import { missingLosses } from '../domain/rabbitmq/rules/intent.ts';
 import { competing, overlapping } from '../domain/rabbitmq/rules/overlap.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
@@ -78,8 +79,9 @@ export const reportUnreplicated: ClusterBody<Vars> = async ({ host, live, nodes 
   const found = unreplicated.get(host.name);
   // In check mode the previous step has not added the missing members.
   const advice = found && advise(found, check ? { ...wanted, members: 0 } : wanted, live.policies ?? []);
+  const ours = [...host.vars.ha_policy_absent, ...variantNames(wanted.policy.name)];
   for (const { name, queue } of found?.rivals ?? [])
-    if (!host.vars.ha_policy_absent.includes(name)) warn(competing(wanted.policy.name, name, queue));
+    if (!ours.includes(name)) warn(competing(wanted.policy.name, name, queue));
   if (advice) report(advice);
 };
 

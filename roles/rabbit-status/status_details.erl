@@ -1,6 +1,7 @@
 %% What only the status needs from one running broker: `Details` of details.ts.
 -module(status_details).
 -export([read/0, dropping/0, unlimited/0]).
+-import(queue_settings, [values/2]).
 
 read() ->
     case cluster:state() of
@@ -46,10 +47,6 @@ unlimited() ->
      || Queue <- rabbit_amqqueue:list(), amqqueue:get_type(Queue) =:= rabbit_quorum_queue,
         [_ | _] = Limits <- [values(<<"delivery-limit">>, Queue)], lists:max(Limits) < 0,
         {resource, Vhost, _, Name} <- [amqqueue:get_name(Queue)]].
-
-values(Key, Queue) ->
-    [Value || {Name, _, Value} <- amqqueue:get_arguments(Queue), Name =:= <<"x-", Key/binary>>]
-        ++ [rabbit_policy:get(Key, Queue)] -- [undefined].
 
 expiring() ->
     [#{vhost => Vhost, name => Name, consumers => consumers(Queue), messages => messages(Queue),

@@ -1,5 +1,6 @@
 import { type HostView, PlayError } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
+import { CHECK_USER } from '../domain/haproxy/check-user.ts';
 import { entriesIn } from '../domain/ownership/in-cluster.ts';
 import { listedBy } from '../domain/ownership/listed.ts';
 import { entryOf, ownerOf } from '../domain/ownership/recording.ts';
@@ -68,7 +69,7 @@ function notesOf(live: Live, listed: ReadonlySet<string>): readonly string[] {
       'permissions',
       'rabbit_entities_permissions',
       live.permissions
-        ?.filter(({ user }) => user !== 'guest')
+        ?.filter(({ user }) => user !== 'guest' && user !== CHECK_USER)
         .flatMap(({ user, vhost }) => unlisted({ what: 'permission', user, vhost }, `${user} on ${vhost}`)),
     ),
     note(

@@ -3,12 +3,11 @@
 -module(delay_queues).
 -export([step/1, expiry/1]).
 
-%% The expiry of a quorum queue that passes its messages on before that time, or none.
+%% The expiry of a queue that has its own dead-letter exchange, or none. The delay may be a property of each message.
 expiry(Queue) ->
-    Arguments = amqqueue:get_arguments(Queue),
-    case [lists:keyfind(Key, 1, Arguments) || Key <- [<<"x-expires">>, <<"x-message-ttl">>, <<"x-dead-letter-exchange">>]] of
-        [{_, _, Expiry}, {_, _, Ttl}, {_, _, _}] when Ttl =< Expiry -> Expiry;
-        _ -> none
+    case queue_settings:values(<<"dead-letter-exchange">>, Queue) -- [<<"ts-play.dead-letters">>] of
+        [] -> none;
+        _ -> lists:min([none | queue_settings:values(<<"expires">>, Queue)])
     end.
 
 %% A round takes a second. Renewed has the time of the last renewal for each queue that this broker leads.
@@ -16,7 +15,8 @@ step(Renewed) ->
     catch register(ts_play_delay_queues, self()),
     All = rabbit_amqqueue:list(),
     Quorum = proplists:get_all_values(rabbit_quorum_queue, lists:zip(lists:map(fun amqqueue:get_type/1, All), All)),
-    Led = [{Queue, Expiry} || Queue <- Quorum, lists:keymember(<<"x-expires">>, 1, amqqueue:get_arguments(Queue)),
+    Led = [{Queue, Expiry} || Queue <- Quorum, lists:keymember(<<"x-expires">>, 1, amqqueue:get_arguments(Queue))
+                                  orelse rabbit_policy:get(<<"expires">>, Queue) =/= undefined,
                               replicas:leader(Queue) =:= node(), Expiry <- [expiry(Queue)], Expiry =/= none],
     Now = erlang:monotonic_time(millisecond),
     Times = [{Queue, Expiry, renewed(Queue, Expiry, maps:get(amqqueue:get_name(Queue), Renewed, never), Now)}

@@ -72,18 +72,22 @@ const KINDS = {
     },
   ],
   /** As Symfony and Laravel use it. */
-  delay: [
-    (name) => ({ ...toDead(name), 'x-message-ttl': 4000, 'x-expires': 8000 }),
-    async (channel, name, declare) => {
-      for (let n = 0; n < 20; n++) {
-        await declare();
-        await send(channel, name, 'x');
-        await sleep(1000);
-      }
-      return count(channel, `dead.${name}`, 20);
-    },
-  ],
+  delay: [(name) => ({ ...toDead(name), 'x-message-ttl': 4000, 'x-expires': 8000 }), delayed({})],
+  delayPerMessage: [(name) => ({ ...toDead(name), 'x-expires': 8000 }), delayed({ expiration: 4000 })],
+  /** Its policy has the arguments of `delay`. */
+  delayByPolicy: [() => ({}), delayed({})],
 } satisfies Record<string, readonly [(name: string) => object, Act]>;
+
+function delayed(options: Options.Publish): Act {
+  return async (channel, name, declare) => {
+    for (let n = 0; n < 20; n++) {
+      await declare();
+      await send(channel, name, 'x', '', options);
+      await sleep(1000);
+    }
+    return count(channel, `dead.${name}`, 20);
+  };
+}
 
 function send(
   channel: ConfirmChannel,
@@ -137,7 +141,7 @@ async function run(channel: ConfirmChannel, phase: string, { name, kind, type }:
     return (await take(channel, kind === 'requeued' ? name : `dead.${name}`)).map(({ key }) => key);
   if (!['requeued', 'ring', 'expired'].includes(kind))
     await channel.assertQueue(`dead.${name}`, { arguments: typed });
-  if (kind === 'delay') return null;
+  if (kind.startsWith('delay')) return null;
   await declare();
   await channel.assertExchange(name, 'fanout');
   await channel.bindQueue(name, name, '');

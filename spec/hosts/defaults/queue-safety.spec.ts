@@ -52,6 +52,7 @@ async function client(phase: string, trials: readonly Trial[]): Promise<readonly
 
 async function problems(): Promise<string> {
   const { events } = endedWith(2, await play('status.ts'));
+  assert.doesNotMatch(JSON.stringify(events), /does not list: [^;]*ts-play-haproxy/);
   return events
     .flatMap((event) => (event.type === 'report' ? (Object(event.data).wrong ?? []) : []))
     .join('\n');
@@ -104,7 +105,9 @@ for (const image of (process.env['TS_PLAY_QUEUE_IMAGES'] ?? 'trixie,bookworm,for
         /overrides x-overflow or x-delivery-limit of these queues: .*none\.ring/,
       );
       await succeeds('site.ts');
-      assertUnchanged(await succeeds('site.ts'));
+      const converged = await succeeds('site.ts');
+      assertUnchanged(converged);
+      assert.doesNotMatch(JSON.stringify(converged.events), /ha-all-drop-head match/);
       const members = await on(
         'hadoop001',
         'rabbitmqctl -q --no-table-headers list_queues -p by-hand name members',
@@ -168,6 +171,23 @@ for (const image of (process.env['TS_PLAY_QUEUE_IMAGES'] ?? 'trixie,bookworm,for
       assert.match(text, /does not confirm the dead letters of these queues.*app-/);
       assert.doesNotMatch(text, /are parked|none\./);
       assertUnchanged(await succeeds('site.ts'));
+    });
+
+    it('lose no delayed message if the delay is a property of the message, or a key of a policy', async () => {
+      const kinds = ['delayPerMessage', 'delayByPolicy'] as const;
+      const delays = kinds.map((kind): Trial => ({ vhost: '/', name: kind, kind, type: 'quorum' }));
+      await api('PUT', 'policies/%2F/delay', {
+        pattern: '^delayByPolicy$',
+        priority: 5,
+        definition: {
+          'message-ttl': 4000,
+          expires: 8000,
+          'dead-letter-exchange': '',
+          'dead-letter-routing-key': 'dead.delayByPolicy',
+        },
+      });
+      await client('declare', delays);
+      assert.deepEqual(await client('use', delays), [20, 20]);
     });
 
     it('keep a requeued message in a new virtual host even before site.ts runs', async () => {
