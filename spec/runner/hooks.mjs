@@ -7,6 +7,7 @@ import { compiledPath, needsHosts, root, sourcePath } from './files.mjs';
 import { hasTestsIn, tierOf } from './tiers.mjs';
 
 process.setSourceMapsEnabled(true);
+const { prepareStackTrace } = Error;
 // The specs of journals choose a directory. All other runs must not fill the user's journal.
 process.env['TS_PLAY_JOURNAL'] = 'false';
 // Specs without a lab use this machine as their host, which must get no records. Commands for a lab switch them on again.
@@ -59,6 +60,8 @@ export const mochaHooks = {
     process.off('exit', failEarlyExit);
     const { resetProcess } = await import(pathToFileURL(compiledPath('spec/support/reset-process.ts')).href);
     await resetProcess();
+    // Temporal's replay replaces this. Without source maps, a spec in dist/ would count as library code.
+    Error.prepareStackTrace = prepareStackTrace;
     try {
       this.test?.parent?.eachTest(verify);
     } finally {
