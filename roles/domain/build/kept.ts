@@ -14,6 +14,7 @@ import {
   step,
   type VarsSchema,
 } from '../../../lib/index.ts';
+import { askEarly } from '../early-queries.ts';
 import { memoize } from '../memoize.ts';
 import { byHost } from '../per-host.ts';
 import { givenBuildVariable } from '../settings/build.ts';
@@ -49,6 +50,17 @@ fi`,
   });
 });
 
+function hasVersion(host: HostView, { prefix }: Settings): boolean {
+  return ['version', 'source', 'sha256', 'use_installed'].some((end) => isGiven(host, prefix + end));
+}
+
+/** Whether the inventory leaves the method or the version to the host. */
+function isUndecided(host: HostView, settings: Settings): boolean {
+  const name = `${settings.prefix}install`;
+  if (!isGiven(host, name)) return true;
+  return lazyVarsOf<Values>(host, settings)[name] === 'source' && !hasVersion(host, settings);
+}
+
 /**
  * The values of `*_install` and `*_version` that replace their defaults on a host: those of its installation, or else of another proxy.
  * @throws PlayError `input` if the host has the package, and the inventory describes a build without asking for one
@@ -56,9 +68,7 @@ fi`,
 async function keptValues(context: Context, host: HostView, settings: Settings): Promise<Values> {
   const { prefix } = settings;
   const has = (end: string) => isGiven(host, prefix + end);
-  const wanted = lazyVarsOf<Values>(host, settings)[`${prefix}install`];
-  const hasVersion = ['version', 'source', 'sha256', 'use_installed'].some(has);
-  if (has('install') && (wanted !== 'source' || hasVersion)) return {};
+  if (!isUndecided(host, settings)) return {};
   const own = (await context.query([host], askInstalled(settings))).get(host.name);
   const variable = givenBuildVariable(host, settings);
   if (!has('install') && own?.install === 'package' && variable !== undefined)
@@ -71,7 +81,7 @@ async function keptValues(context: Context, host: HostView, settings: Settings):
     ? own
     : [...(await context.query(context.playHosts, askInstalled(settings))).values()].find(fits);
   if (found?.install !== 'source') return {};
-  const version = hasVersion ? undefined : found.version;
+  const version = hasVersion(host, settings) ? undefined : found.version;
   return { [`${prefix}install`]: 'source', ...(version !== undefined && { [`${prefix}version`]: version }) };
 }
 
@@ -98,7 +108,11 @@ function withValues<V extends object>(host: RoleHost<V>, values: Values = {}): R
 export function keepingInstallation<V extends object>(settings: Settings): (original: Step<V>) => Step<V> {
   return (original) =>
     step<V>(nameOfStep(original) ?? 'install', async (context) => {
+      const early = context.hosts.some((host) => isUndecided(host, settings))
+        ? askEarly(original, context)
+        : [];
       const values = await byHost(context.hosts, (host) => keptValues(context, host, settings));
+      await Promise.all(early);
       const kept = (host: RoleHost<V>) => withValues(host, values.get(host.name));
       const layout = await original({ ...context, hosts: context.hosts.map(kept) });
       return (host) => layout(kept(host));
