@@ -25,12 +25,15 @@ stranded() ->
                                            Source =/= <<>>]]].
 
 %% A queue forwards only so many dead letters at a time. If that many are unconfirmed, all others wait behind them.
+%% Fewer count only if they have no target, as in a cycle of queues.
 waiting() ->
     Prefetch = application:get_env(rabbit, dead_letter_worker_consumer_prefetch, 32),
     {Tables, _} = rpc:multicall(cluster:up(), ets, tab2list, [queue_metrics], 2000),
+    Counts = [{Queue, Count} || Rows <- Tables, is_list(Rows), {Queue, Metrics, 0} <- Rows,
+                                {_, Count} <- [lists:keyfind(messages_dlx, 1, Metrics)], is_integer(Count), Count > 0],
+    Idle = case Counts of [] -> []; _ -> dead_letter_workers:idle_queues(cluster:up()) end,
     lists:usort([#{vhost => Vhost, name => Name}
-                 || Rows <- Tables, is_list(Rows), {{resource, Vhost, _, Name}, Metrics, 0} <- Rows,
-                    {_, Count} <- [lists:keyfind(messages_dlx, 1, Metrics)], is_integer(Count), Count >= Prefetch]).
+                 || {{resource, Vhost, _, Name} = Queue, Count} <- Counts, Count >= Prefetch orelse lists:member(Queue, Idle)]).
 
 %% RabbitMQ 4 has a limit by default. A negative limit means none, unless the policy or the argument sets another one.
 %% No message reaches 1000000000.

@@ -190,6 +190,24 @@ for (const image of (process.env['TS_PLAY_QUEUE_IMAGES'] ?? 'trixie,bookworm,for
       assert.deepEqual(await client('use', delays), [20, 20]);
     });
 
+    it('report a single dead letter without a target, and deliver it after the workers have crashed', async () => {
+      const declare = (name: string, more = {}) =>
+        api('PUT', `queues/%2F/${name}`, { durable: true, arguments: { 'x-queue-type': 'quorum', ...more } });
+      await declare('early', {
+        'x-message-ttl': 1,
+        'x-dead-letter-exchange': '',
+        'x-dead-letter-routing-key': 'late',
+      });
+      const message = { properties: {}, routing_key: 'early', payload: 'x', payload_encoding: 'string' };
+      await api('POST', 'exchanges/%2F/amq.default/publish', message);
+      await until(problems, (text) => /accumulating in these queues: [^\n]*early/.test(text), 60);
+      await declare('late');
+      const crash = 'supervisor:terminate_child(rabbit_sup, rabbit_fifo_dlx_sup).';
+      await Promise.all(BROKERS.map((host) => on(host, `rabbitmqctl -q eval '${crash}'`)));
+      const length = async () => JSON.parse(await api('GET', 'queues/%2F/late')).messages;
+      await until(length, (count) => count === 1, 30);
+    });
+
     it('keep a requeued message in a new virtual host even before site.ts runs', async () => {
       const trial: Trial = { vhost: 'newest', name: 'jobs', kind: 'requeued', type: 'quorum' };
       await addVhost(trial.vhost);

@@ -17,6 +17,19 @@ function refusal(policies: readonly object[], vars: object = {}): string {
   }
 }
 
+describe('a policy with keys that its targets do not have', () => {
+  it('is refused', () => {
+    assert.match(refusal([{ apply_to: 'exchanges' }]), /no effect, because an exchange has no message-ttl/);
+    for (const apply_to of ['quorum_queues', 'classic_queues'])
+      assert.match(refusal([{ apply_to, definition: { 'max-age': '1D' } }]), /only a stream has max-age/);
+  });
+
+  it('is accepted if it may reach a target that has them', () => {
+    assert.equal(refusal([{ apply_to: 'exchanges', definition: { 'alternate-exchange': 'x' } }]), '');
+    assert.equal(refusal([{ apply_to: 'queues', definition: { 'max-age': '1D' } }]), '');
+  });
+});
+
 describe('a policy with a length limit', () => {
   it('is refused unless it says what a full queue does', () => {
     for (const definition of [{ 'max-length': 3 }, { 'max-length-bytes': 3 }]) {

@@ -43,7 +43,7 @@ async function titles(
     },
     ...others,
   });
-  const layout = await definition.steps[1]?.(made);
+  const layout = await definition.steps[2]?.(made);
   assert.ok(layout);
   return { titles: hosts.map((each) => layout(each).map(({ title }) => title)), warnings };
 }

@@ -14,6 +14,9 @@ type Listed = Omit<Policy, 'applyTo'> & { readonly apply_to: string; readonly mi
 /** Keys that only streams have. */
 const OF_STREAMS = /^(max-age$|stream-|initial-cluster-size$)/;
 
+/** Keys that no exchange has. */
+const OF_QUEUES = /^(message-ttl$|expires$|overflow$|max-|dead-letter-|delivery-limit$|queue-|ha-)/;
+
 /** Stands for the names that clients can choose. */
 const ANY_NAME = '^(?!amq\\.).*';
 
@@ -26,7 +29,13 @@ const OF_EXCHANGES = /^(alternate-exchange|federation-)/;
  */
 export function faultOf(policy: Listed, all: readonly Listed[], host?: HostView): string | undefined {
   const { priority, apply_to, definition } = policy;
-  const isForStreams = apply_to === 'streams' || Object.keys(definition).some((key) => OF_STREAMS.test(key));
+  const keys = Object.keys(definition);
+  const streamKey = keys.find((key) => OF_STREAMS.test(key));
+  if (apply_to === 'exchanges' && keys.length > 0 && keys.every((key) => OF_QUEUES.test(key)))
+    return `would have no effect, because an exchange has no ${keys.join(' or ')}: set apply_to: queues`;
+  if (streamKey !== undefined && apply_to.endsWith('_queues'))
+    return `would have no effect, because only a stream has ${streamKey}: remove that key, or set apply_to: streams`;
+  const isForStreams = apply_to === 'streams' || streamKey !== undefined;
   if (dropsUnasked(definition) && !isForStreams)
     return `has a length limit and no overflow: ${OVERFLOW_CHOICE}, or set apply_to: streams`;
   const winner = all.find((other) => hides(other, policy)) ?? (host && replicationOver(policy, host));
