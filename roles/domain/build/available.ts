@@ -1,5 +1,7 @@
 import type { Gate, GateContext, HostView, RoleSettings, VarsSchema } from '../../../lib/index.ts';
+import { askEarly } from '../early-queries.ts';
 import { unavailable } from '../unavailable.ts';
+import { lazyVarsOf } from '../vars-of.ts';
 import { artifactFact, buildStateFact } from './build-state.ts';
 import { lookUp } from './cache.ts';
 import { keptVars } from './kept.ts';
@@ -24,7 +26,11 @@ export function packagesAvailable<V, S extends VarsSchema>(
     at: ['preflight'],
     async check(context) {
       const reasons = context.next.filter(isManaged).map(async (host) => {
-        const origin = originOf(await keptVars<V>(context, host, settings));
+        const listed = originOf(lazyVarsOf<V>(host, settings));
+        const early =
+          listed.kind === 'package' ? askEarly((own) => unavailable(own, host, listed.names), context) : [];
+        const [vars] = await Promise.all([keptVars<V>(context, host, settings), ...early]);
+        const origin = originOf(vars);
         if (origin.kind === 'installed') return [];
         const names = origin.kind === 'package' ? origin.names : await needed(context, host, origin.recipe);
         const problem = await unavailable(context, host, names);
