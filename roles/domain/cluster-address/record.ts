@@ -33,7 +33,9 @@ export const addressesRecorded = defineTask<{ readonly entries: readonly Entry[]
   diff: (recorded, { entries }) =>
     entries.flatMap((entry) => {
       const old = recorded.find(({ host }) => host === entry.host);
-      if (old && lineOf(old) === lineOf(entry)) return [];
+      // The prefix 32 says nothing about the subnet, so the recorded one may stay.
+      const isSame = entry.network === old?.network || entry.network === `${entry.address}/32`;
+      if (old?.address === entry.address && isSame) return [];
       return {
         what: entry.host,
         ...(old && old.address !== entry.address && { from: old.address }),
