@@ -44,7 +44,7 @@ describe('the commands of docs/upgrading.md, in projects from the init of 0.5.0 
     return found?.[1] ?? assert.fail(`"${heading}" has no ${language} block`);
   }
 
-  function replacePackage(project: string): void {
+  function replacePackage(project: string, furtherSteps = () => {}): void {
     const tarball = `ts-play-${version}.tgz`;
     const output = shell(project, block('Replace the package', 'sh').replace('URL', place.path(tarball)));
     assert.match(output, /^0\.5\.0\n/);
@@ -53,6 +53,7 @@ describe('the commands of docs/upgrading.md, in projects from the init of 0.5.0 
     assert.match(stopped, /unknown setting "strict"[\s\S]*CHANGELOG\.md/);
     const config = `${project}/ts-play.config.ts`;
     place.write({ [config]: read(config).replaceAll(/^ *(strict|secretStringMethods):.*\n/gm, '') });
+    furtherSteps();
     assert.match(shell(project, 'npm run schema; npm run check'), /no errors in site\.ts/);
     // The committed files must be enough for another machine.
     assert.equal(shell(project, 'npm ci >/dev/null; npx ts-play --version'), `${version}\n`);
@@ -70,17 +71,16 @@ describe('the commands of docs/upgrading.md, in projects from the init of 0.5.0 
   it('upgrade a cluster project, whose removed variables lint names', () => {
     const hosts = '--brokers mq1,mq2,mq3 --proxies mq1,mq2 --vip 192.0.2.200/24';
     shell('', `${oldCommand} init cluster --template rabbitmq ${hosts}; cd cluster; npm install`);
-    replacePackage('cluster');
-
-    const inventory = 'cluster/inventory.yml';
-    const lint = block('Update a cluster', 'sh');
-    const output = shell('cluster', `{\n${lint}\n} 2>&1 || echo refused`);
-    assert.match(output, /rabbit_defaults no longer exists.*refused/s);
-    const removed = [...output.matchAll(/variable (\w+) no longer exists/g)].map(([, name]) => name);
-    place.write({
-      [inventory]: read(inventory).replaceAll(RegExp(`^ *(${removed.join('|')}):.*\n`, 'gm'), ''),
+    replacePackage('cluster', () => {
+      const inventory = 'cluster/inventory.yml';
+      const lint = block('Update a cluster', 'sh');
+      const output = shell('cluster', `{\n${lint}\n} 2>&1 || echo refused`);
+      assert.match(output, /rabbit_defaults no longer exists.*refused/s);
+      const removed = [...output.matchAll(/variable (\w+) no longer exists/g)].map(([, name]) => name);
+      place.write({
+        [inventory]: read(inventory).replaceAll(RegExp(`^ *(${removed.join('|')}):.*\n`, 'gm'), ''),
+      });
+      shell('cluster', lint);
     });
-    shell('cluster', lint);
-    shell('cluster', 'npm run check');
   });
 });

@@ -8,7 +8,7 @@ import { leftOut } from '../../support/left-out.ts';
 import { backends, FRONT_PORT, PROXIES, VIP } from '../support/cluster.ts';
 import { reportFigure } from '../support/figures.ts';
 import { INVENTORY, LAB, lab, on, type Played, play, troubles, tsPlay } from '../support/lab.ts';
-import { assertRejected, assertUnchanged } from '../support/outcomes.ts';
+import { assertRejected, assertUnchanged, changedTasks } from '../support/outcomes.ts';
 import { buildEstate, ESTATE_PLUGIN, removeEstate, untouchedEstate, useEstate } from './support/estate.ts';
 import { FAULTS } from './support/faults.ts';
 import { killedRun } from './support/kills.ts';
@@ -179,6 +179,11 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x @full', function () {
   it('routes as the old cluster did, also what is published to the exchange of a moved message @ci', async () => {
     assert.deepEqual(await useEstate(NEW, 'estate'), await untouchedEstate(OLD));
     await removeEstate(NEW, 'estate');
+    // The record had the policies that every virtual host gets.
+    assert.match(await on(NEW, 'rabbitmqctl -q list_global_parameters'), /estate/);
+    assert.deepEqual(changedTasks(await succeeds('site')), [
+      `${NEW} | rabbit-leftovers | record of what ts-play made in the cluster`,
+    ]);
   });
 
   it('refuses to go back afterwards', async () => {
