@@ -26,10 +26,8 @@ export function describeMembership(): void {
       await underLoad(async () => {
         await succeeds('scale-in.ts', '--node', holder);
         const quorumQueues = 'rabbit_amqqueue:list_by_type(rabbit_quorum_queue)';
-        assert.deepEqual(
-          await hostsIn(SPARE, `[amqqueue:get_type_state(Q) || Q <- ${quorumQueues}]`),
-          members,
-        );
+        const lists = `lists:usort([lists:sort(maps:get(nodes, amqqueue:get_type_state(Q))) || Q <- ${quorumQueues}])`;
+        assert.deepEqual(await hostsIn(SPARE, lists), members);
       });
       await assertMembers(members);
       assert.deepEqual(Object.keys(await backends(await vipHolder())).sort(), members);
