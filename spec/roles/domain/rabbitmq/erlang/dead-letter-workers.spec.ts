@@ -49,6 +49,6 @@ describe('a dead-letter worker @ci', () => {
   for (const [reason, cluster] of Object.entries(others))
     it(`keeps running if ${reason}`, () => assert.equal(actions(cluster), '[]'));
 
-  it('gets a new supervisor if the supervisor has ended', () =>
-    assert.equal(actions({ connected: 'peer', supervisor: 'undefined' }), '[restart_child]'));
+  it('is started again with its supervisor if that has ended', () =>
+    assert.equal(actions({ connected: 'peer', supervisor: 'undefined' }), '[restart_child,setup]'));
 });
