@@ -47,7 +47,15 @@ describe('shared settings @ci', () => {
         { roles: ['keepalived-build'], hosts: ['one'] },
       );
       await run.rejection();
-      assert.deepEqual([...new Set([...run.queries].map((query) => query.split(':')[0]))], ['one']);
+      assert.deepEqual(
+        [...run.queries],
+        [
+          'one: deployed configuration of Keepalived',
+          'one: IPv4 addresses',
+          'one: recorded cluster addresses',
+          'one: VRRP settings in keepalived.conf',
+        ],
+      );
     });
 
     it('advises the roles and hosts that the first addition needs too', async () => {
