@@ -1,5 +1,6 @@
 // Bundles the compiled engine and the shipped roles into a few files: finding and reading hundreds of small modules takes
-// longer than checking a converged host. Only the command line contains other packages; the library imports them.
+// longer than checking a converged host. The command line contains most packages; the library imports its dependencies.
+// node-ssh is no dependency, and part of both: installed on its own, it would bring and load an older ssh2.
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
@@ -157,10 +158,10 @@ function library(root, programs, common) {
     ],
     // Classes keep their names, also where esbuild has to rename them.
     keepNames: true,
-    plugins: [printedCommands(root)],
+    plugins: [withoutUnused, printedCommands(root)],
     splitting: true,
     format: 'esm',
-    packages: 'external',
+    external: dependenciesOf(root),
     banner: { js: ADVISE_ESM_BUNDLE },
   });
 }
@@ -187,7 +188,6 @@ function commonJs(root, { outdir, ...common }) {
   const lines = entries.map(
     (entry) => `exports['${entry.out}'] = () => require(${JSON.stringify(entry.in)});`,
   );
-  const { dependencies, peerDependencies } = readJson(root, 'package.json');
   return build({
     ...common,
     stdin: { contents: lines.join('\n'), resolveDir: root },
@@ -195,13 +195,18 @@ function commonJs(root, { outdir, ...common }) {
     format: 'cjs',
     sourcemap: false,
     keepNames: true,
-    external: Object.keys({ ...dependencies, ...peerDependencies }).filter(
-      (name) => !ESM_ONLY.includes(name),
-    ),
+    plugins: [withoutUnused],
+    external: dependenciesOf(root).filter((name) => !ESM_ONLY.includes(name)),
     supported: { 'dynamic-import': false },
     define: { 'import.meta.url': 'bundledUrl' },
     banner: { js: `'use strict';\n${BUNDLED_URL}` },
   });
+}
+
+/** The packages that are installed together with ts-play. */
+function dependenciesOf(root) {
+  const { dependencies, peerDependencies } = readJson(root, 'package.json');
+  return Object.keys({ ...dependencies, ...peerDependencies });
 }
 
 /** The modules that package.json exports from the bundle. An entry with `*` stands for all files that match. */

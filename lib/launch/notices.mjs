@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 const INTRODUCTION = `The command line of ts-play (dist/bundle/cli.cjs) contains code of the packages below, in these versions.
-The library imports the installed packages instead. The build generates this file.`;
+The library contains node-ssh and its helpers, and imports the installed packages for the rest. The build generates this file.`;
 
 /**
  * The text of THIRD-PARTY-NOTICES.

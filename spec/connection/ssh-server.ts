@@ -21,6 +21,8 @@ export interface SshServer {
   readonly connections: number;
   /** The authentication methods that clients tried, in order: `publickey`, `password`, … */
   readonly offers: readonly string[];
+  /** The key exchange algorithm of each handshake. */
+  readonly exchanges: readonly string[];
   /** The addresses that clients connected to through the server: `host:port`. */
   readonly forwarded: readonly string[];
   /** Closes every connection. */
@@ -32,11 +34,13 @@ export interface SshServer {
 export async function startSshServer(options: SshServerOptions): Promise<SshServer> {
   const { authenticate = ({ method }) => method === 'publickey', methods = ['publickey'] } = options;
   const offers: string[] = [];
+  const exchanges: string[] = [];
   const forwarded: string[] = [];
   const sockets = new Set<Socket>();
   const children = new Set<number>();
   const server = new ssh2.Server({ hostKeys: [...options.hostKeys] }, (client) => {
     client.on('error', () => {});
+    client.on('handshake', ({ kex }) => exchanges.push(kex));
     client.on('authentication', (context) => {
       offers.push(context.method);
       const allowed = authenticate(context);
@@ -67,6 +71,7 @@ export async function startSshServer(options: SshServerOptions): Promise<SshServ
       return connections;
     },
     offers,
+    exchanges,
     forwarded,
     drop,
     async close() {

@@ -86,10 +86,11 @@ describe('an installation outside the checkout @full', function () {
   it('shows its packages to npm, imports them, and has their licences', async () => {
     const listed = await ok('moved', 'npm', 'ls', '--all', '--omit=dev');
     const notices = await readFile(join(home, 'moved/node_modules/ts-play/THIRD-PARTY-NOTICES'), 'utf8');
-    for (const name of ['node-ssh', 'ssh2', 'p-queue', 'yaml', 'ajv', 'listr2']) {
-      assert.match(listed, new RegExp(` ${name}@\\d`));
+    const imported = ['ssh2', 'p-queue', 'yaml', 'ajv', 'listr2'];
+    for (const name of imported) assert.match(listed, new RegExp(` ${name}@\\d`));
+    for (const name of [...imported, 'node-ssh'])
       assert.match(notices, new RegExp(`^${name} \\d+\\.\\d+\\.\\d+ \\(\\w+\\)\\n[^=]*Copyright`, 'm'));
-    }
+    assert.deepEqual(`${listed}${notices}`.match(/\bssh2[@ ]\d+/g), ['ssh2@2', 'ssh2 2']);
     await rm(join(home, 'moved/node_modules/yaml'), { recursive: true });
     const { stderr } = await command([process.execPath, 'program.mjs'], { cwd: join(home, 'moved') });
     assert.match(stderr, /Cannot find package 'yaml'/);

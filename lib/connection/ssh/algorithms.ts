@@ -13,14 +13,18 @@ const SIGNATURES = [
   'rsa-sha2-256',
 ];
 
-/** The algorithms that the built-in client uses. Group exchange comes last, because it takes seconds of CPU time. */
+/** It comes last, because it takes seconds of CPU time. */
+const GROUP_EXCHANGE = 'diffie-hellman-group-exchange-sha256';
+
+/** The algorithms that the built-in client uses. */
 const BUILT_IN: Readonly<Record<AlgorithmOption, readonly string[]>> = {
   KexAlgorithms: [
-    ...['curve25519-sha256@libssh.org', 'curve25519-sha256'],
+    ...['mlkem768x25519-sha256', 'curve25519-sha256@libssh.org', 'curve25519-sha256'],
     ...[256, 384, 521].map((bits) => `ecdh-sha2-nistp${bits}`),
-    ...['14-sha256', '16-sha512', '15-sha512', '17-sha512', '18-sha512', '-exchange-sha256'].map(
+    ...['14-sha256', '16-sha512', '15-sha512', '17-sha512', '18-sha512'].map(
       (group) => `diffie-hellman-group${group}`,
     ),
+    GROUP_EXCHANGE,
   ],
   Ciphers: [
     'aes128-gcm@openssh.com',
@@ -53,7 +57,10 @@ export function algorithmsOf(target: SshTarget) {
   for (const option of ['PubkeyAcceptedAlgorithms', 'CASignatureAlgorithms'] as const)
     if (excluded(option).length > 0) throw unsupported(target, option);
   return {
-    kex: BUILT_IN.KexAlgorithms.filter((name) => isAllowed(target, 'KexAlgorithms', name)),
+    kex: {
+      remove: [GROUP_EXCHANGE, ...excluded('KexAlgorithms')],
+      append: isAllowed(target, 'KexAlgorithms', GROUP_EXCHANGE) ? [GROUP_EXCHANGE] : [],
+    },
     cipher: { remove: excluded('Ciphers') },
     hmac: { remove: excluded('MACs') },
   };

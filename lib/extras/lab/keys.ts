@@ -6,10 +6,7 @@ import type { LabPaths } from '../../connection/lab/paths.ts';
 
 /** Creates an ed25519 key: the content of a private key file in OpenSSH's format, and one line of type, key and comment. */
 export function newKey(comment: string): { readonly private: string; readonly public: string } {
-  const pair = ssh2.utils.generateKeyPairSync('ed25519', { comment });
-  // ssh2 creates a wrong key in one case of 256: it drops a leading zero byte of the public key.
-  if (ssh2.utils.parseKey(pair.private) instanceof Error) return newKey(comment);
-  return { private: pair.private, public: pair.public };
+  return ssh2.utils.generateKeyPairSync('ed25519', { comment });
 }
 
 /** The public key for logins, created at the lab's first `up` and kept until its `down`. */

@@ -164,7 +164,7 @@ describe('connecting to a host with a problem @ci', () => {
     assert.match(next ?? '', /--private-key FILE/);
   });
 
-  for (const exchange of ['diffie-hellman-group1-sha1', 'mlkem768x25519-sha256']) {
+  for (const exchange of ['diffie-hellman-group1-sha1', 'sntrup761x25519-sha512']) {
     it(`names OpenSSH's client for a host that offers only ${exchange}`, async () => {
       const port = await listen((socket) => {
         socket.write('SSH-2.0-other\r\n');

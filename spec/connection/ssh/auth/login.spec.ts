@@ -102,6 +102,11 @@ describe('login @ci', () => {
     assert.equal(server.connections > 0, true);
   });
 
+  it('prefers the post-quantum key exchange', async () => {
+    await connects(['good']);
+    assert.equal(server.exchanges.at(-1), 'mlkem768x25519-sha256');
+  });
+
   it('does not try again after a refused login', async () => {
     const before = server.connections;
     await failure(['bad']);
