@@ -5,6 +5,8 @@ type CauseName =
   | 'wrong-password'
   /** The controller can no longer use a key or certificate. The subject says why. */
   | 'lost-credential'
+  /** The built-in SSH client cannot use a key that the system's `ssh` may use. */
+  | 'needs-openssh'
   | 'no-vault-password'
   | 'unknown-name'
   /** The subject is the rule that has failed a task. */

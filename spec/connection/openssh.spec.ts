@@ -245,13 +245,4 @@ describe(`the connection openssh${reason ? ` (skipped: ${reason})` : ''} @full`,
       what: '/nowhere/ssh is not installed on the controller',
     });
   });
-
-  it('is used instead of ssh for a security key @ci', () => {
-    const type = 'sk-ssh-ed25519@openssh.com';
-    const body = Buffer.from(`openssh-key-v1\0none${type}`).toString('base64');
-    const file = join(dir, 'id_sk');
-    writeFileSync(file, `-----BEGIN OPENSSH PRIVATE KEY-----\n${body}\n-----END OPENSSH PRIVATE KEY-----\n`);
-    const warnings = checkConnectionVars(host({ ansible_user: 'x', ansible_ssh_private_key_file: file }));
-    assert.match(warnings?.join() ?? '', /id_sk is on a security key, so the system's ssh is used/);
-  });
 });

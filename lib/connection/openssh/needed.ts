@@ -1,49 +1,60 @@
-import { existsSync, readFileSync } from 'node:fs';
+// The rule that hands a host from the built-in client to the system's `ssh`.
+import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { expandHome, homeDirectory } from '../../util/files/home.ts';
-import { orUndefined } from '../../util/or-undefined.ts';
+import { Cause } from '../../util/cause.ts';
+import { type ErrorCode, PlayError, unreachableError } from '../../util/errors.ts';
 import { perRun } from '../../util/run-scope.ts';
-import type { ConnectionDefaults, Route } from '../definition.ts';
-import { NAMES } from '../known-vars.ts';
-import { prepareOpenssh } from '../types/openssh.ts';
-import type { VarReader } from '../var-reader.ts';
+import { endpoint, type SshTarget } from '../ssh/target.ts';
 
-/** Names of the usual key files, in the folder `~/.ssh`. */
-const USUAL = ['id_ed25519', 'id_ecdsa', 'id_rsa'];
-const USUAL_SECURITY_KEYS = ['id_ed25519_sk', 'id_ecdsa_sk'];
+/** Which keys the built-in client cannot use: none, some, or those that the login depends on. */
+export type Unsupported = 'none' | 'some' | 'decisive';
 
-/** Whether a file has the key of a security key. */
-const known = perRun(() => new Map<string, boolean>());
+/** The failures that another key of each kind could prevent. */
+const FAILURES: Readonly<Record<'userKeys' | 'hostKeys', readonly (ErrorCode | undefined)[]>> = {
+  userKeys: ['login-refused', 'password-refused'],
+  hostKeys: ['host-key-rejected', 'host-key-changed'],
+};
+
+/** The logins in which the built-in client has failed. It does not repeat them, because sshd blocks an address that keeps failing. */
+const failed = perRun(() => new Set<string>());
 
 /**
- * The route with the system's `ssh`, for a host whose key is on a security key (FIDO), which the built-in client can't use.
- * `undefined` when the built-in client can do it, or when there is no `ssh`.
+ * Logs in with the built-in client, unless OpenSSH is installed and has keys that this client cannot use.
+ * @throws an error for which {@link needsOpenssh} is true: at once for decisive keys, and otherwise after a failure that they could prevent
  */
-export function opensshInstead(vars: VarReader, defaults: ConnectionDefaults): Route | undefined {
-  const given = vars.text(NAMES.keyFile) ?? defaults.privateKeyFile;
-  const file = given === undefined ? onlySecurityKey() : expandHome(given);
-  if (file === undefined) return undefined;
-  if (!known().getOrInsertComputed(file, () => hasSecurityKey(file)) || !isInstalled('ssh')) return undefined;
-  const route = prepareOpenssh(vars, defaults);
-  const text = `the key ${file} is on a security key, so the system's ssh is used; ansible_connection: openssh selects it without this message`;
-  return { ...route, warnings: [...(route.warnings ?? []), text] };
+export async function unlessOpensshNeeded<T>(
+  target: SshTarget,
+  unsupported: Readonly<Record<keyof typeof FAILURES, Unsupported>>,
+  logIn: () => Promise<T>,
+): Promise<T> {
+  const kinds = (['userKeys', 'hostKeys'] as const).filter((kind) => unsupported[kind] !== 'none');
+  if (kinds.length === 0 || !hasOpenssh()) return logIn();
+  const name = JSON.stringify([target.user, endpoint(target), target.through, target.privateKeyFiles]);
+  const cause = new Cause('needs-openssh');
+  if (failed().has(name) || kinds.some((kind) => unsupported[kind] === 'decisive'))
+    throw unreachableError(`the built-in SSH client cannot use the keys for ${target.host}`, {
+      code: 'connection-settings',
+      where: { host: target.host },
+      next: "use OpenSSH's client: ansible_connection: openssh",
+      cause,
+    });
+  try {
+    return await logIn();
+  } catch (error) {
+    if (!(error instanceof PlayError) || !kinds.some((kind) => FAILURES[kind].includes(error.code)))
+      throw error;
+    failed().add(name);
+    throw new PlayError({ ...error.toTrouble(), cause });
+  }
 }
 
-/** The usual file for a security key, if there is no other way to log in. */
-function onlySecurityKey(): string | undefined {
-  if (process.env['SSH_AUTH_SOCK']) return undefined;
-  const find = (names: readonly string[]) =>
-    names.map((name) => join(homeDirectory(), '.ssh', name)).find((file) => existsSync(file));
-  return find(USUAL) === undefined ? find(USUAL_SECURITY_KEYS) : undefined;
+/** Whether the system's `ssh` must repeat a login that has failed with this error. */
+export function needsOpenssh(error: unknown): boolean {
+  if (!(error instanceof PlayError)) return false;
+  if (error.cause instanceof Cause) return error.cause.name === 'needs-openssh';
+  return error.code === 'no-common-algorithm' && hasOpenssh();
 }
 
-/** The public part of a private key is never encrypted, and contains the type. */
-function hasSecurityKey(file: string): boolean {
-  const body = orUndefined(() => readFileSync(file, 'latin1'))?.replace(/-----[^-]+-----|\s/g, '') ?? '';
-  const key = Buffer.from(body, 'base64').toString('latin1');
-  return /sk-(?:ssh-ed25519|ecdsa-sha2-nistp256)@openssh\.com/.test(key);
-}
-
-export function isInstalled(program: string): boolean {
-  return (process.env['PATH'] ?? '').split(delimiter).some((folder) => existsSync(join(folder, program)));
+export function hasOpenssh(): boolean {
+  return (process.env['PATH'] ?? '').split(delimiter).some((folder) => existsSync(join(folder, 'ssh')));
 }

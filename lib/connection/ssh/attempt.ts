@@ -14,6 +14,9 @@ import { tune } from './ssh2-internals/tuning.ts';
 import { allowCertificates } from './ssh2-internals/user-certificate.ts';
 import { CONNECT_TIMEOUT_MS, KEEPALIVE_COUNT_MAX, KEEPALIVE_INTERVAL_MS, type SshTarget } from './target.ts';
 
+/** The time limit is counted in ticks. A time in which the controller is blocked, as by decrypting a key, then costs only one. */
+const TICKS = 50;
+
 /** The stage that an attempt reached: TCP connect, SSH handshake with the host key, login. */
 export type ConnectStage = 'dial' | 'handshake' | 'login';
 
@@ -51,7 +54,9 @@ export async function attempt(
 ): Promise<LoggedIn> {
   const algorithms = { ...algorithmsOf(target), serverHostKey: hostKey.algorithms } as Algorithms;
   const limit = new AbortController();
-  const timer = setTimeout(() => limit.abort(), target.connectTimeoutMs ?? CONNECT_TIMEOUT_MS);
+  let ticks = 0;
+  const tickMs = (target.connectTimeoutMs ?? CONNECT_TIMEOUT_MS) / TICKS;
+  const timer = setInterval(() => ++ticks === TICKS && limit.abort(), tickMs);
   const abandon = new AbortController();
   let stage: ConnectStage = 'dial';
   let destroy = () => {};
@@ -103,7 +108,7 @@ export async function attempt(
     signal?.throwIfAborted();
     throw new ConnectFailure(stage, error, limit.signal.aborted);
   } finally {
-    clearTimeout(timer);
+    clearInterval(timer);
   }
 }
 

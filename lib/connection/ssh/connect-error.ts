@@ -1,5 +1,6 @@
 import { type ErrorCode, PlayError, unreachableError } from '../../util/errors.ts';
 import { quote } from '../../util/sh.ts';
+import { hasOpenssh } from '../openssh/needed.ts';
 import type { ConnectFailure } from './attempt.ts';
 import type { Login } from './auth/login.ts';
 import { CONNECT_TIMEOUT_MS, endpoint, type SshTarget } from './target.ts';
@@ -145,8 +146,8 @@ function noCredentials(target: SshTarget, login: Login): Message {
 
 /** What to do about a login that the inventory's usual variables can't solve. */
 function specialLogin({ host, isJump }: SshTarget, login: Login): string | undefined {
-  if (login.needsOpenSsh())
-    return `load a plain key into the ssh-agent, or use OpenSSH's client: ansible_connection: openssh`;
+  if (login.unsupported !== 'none' && !hasOpenssh())
+    return 'install the OpenSSH client, which ts-play then uses for these keys';
   const locked = login.lockedKey();
   if (locked !== undefined)
     return `load the key into the ssh-agent: ssh-add ${quote(locked)}, or set ansible_private_key_passphrase`;

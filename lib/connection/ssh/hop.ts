@@ -56,6 +56,11 @@ export async function resolveHop(wanted: Wanted, run: SshRun, behind: readonly s
   };
 }
 
+/** The jump hosts in order, and then the host. */
+export function targetsOf({ target, via }: Hop): readonly SshTarget[] {
+  return via?.kind === 'jump' ? [...targetsOf(via.hop), target] : [target];
+}
+
 async function complete({ name, options: given }: Wanted, run: SshRun): Promise<SshOptions> {
   const { options, unsure } = configOf(run, given.configFile).for(name, given);
   if (unsure === undefined) return options;

@@ -1,10 +1,11 @@
 import { Socket } from 'node:net';
+import { unlessOpensshNeeded } from '../openssh/needed.ts';
 import { attempt, ConnectFailure, type LoggedIn } from './attempt.ts';
 import { firstLogin } from './auth/agent-list.ts';
-import { prepareLogin } from './auth/login.ts';
+import { type Login, prepareLogin } from './auth/login.ts';
 import { withLostCredential } from './auth/lost-credential.ts';
 import { connectError, isAgentRefusal, isDropped } from './connect-error.ts';
-import { checkHostKey } from './host-keys/host-key.ts';
+import { checkHostKey, type HostKeyCheck } from './host-keys/host-key.ts';
 import { withRetries } from './retry.ts';
 import { RETRY_MS, type SshTarget } from './target.ts';
 
@@ -23,6 +24,16 @@ export async function logIn(target: SshTarget, signal: AbortSignal | undefined):
     prepareLogin(target),
     firstLogin(target.agent),
   ]);
+  const unsupported = { userKeys: login.unsupported, hostKeys: hostKey.unsupported };
+  return unlessOpensshNeeded(target, unsupported, () => logInWith(target, hostKey, login, signal));
+}
+
+async function logInWith(
+  target: SshTarget,
+  hostKey: HostKeyCheck,
+  login: Login,
+  signal: AbortSignal | undefined,
+): Promise<LoggedIn> {
   let [tries, hasRefusedToSign] = [0, false];
   try {
     const loggedIn = await withRetries(

@@ -17,7 +17,6 @@ const newRun = (defaults: ConnectionDefaults) => ({
   asking: Promise.resolve(),
   /** Key files whose passphrase was not given. */
   refused: new Set<string>(),
-  keyStates: new Map<string, 'open' | 'locked' | 'unusable'>(),
 });
 
 const runs = new WeakMap<ConnectionDefaults, SshRun>();

@@ -26,6 +26,8 @@ export interface SharedSettings {
   readonly certificateFiles?: readonly string[] | undefined;
   /** Use only the agent's keys that are also among the files. */
   readonly identitiesOnly?: boolean | undefined;
+  /** A PKCS#11 library, whose keys only OpenSSH can use, or `none`. */
+  readonly keyProvider?: string | undefined;
   /** The name to look up in known_hosts instead of the address and the port. */
   readonly hostKeyAlias?: string | undefined;
   readonly algorithms?: AlgorithmLists | undefined;

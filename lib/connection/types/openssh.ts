@@ -34,7 +34,7 @@ export function prepareOpenssh(
   const seconds = vars.whole(NAMES.timeout, 1, 86_400) ?? (defaults.connectTimeoutMs ?? 0) / 1000;
   const password = vars.secret(NAMES.password) ?? defaults.password;
   const passphrase = extra.passphrase ?? vars.secret(NAMES.passphrase);
-  const options = [...optionsOf(vars, defaults, seconds || CONNECT_SECONDS), ...(extra.options ?? [])];
+  const options = [...(extra.options ?? []), ...optionsOf(vars, defaults, seconds || CONNECT_SECONDS)];
   const configured = (name: string) => configuredValues(name, { program, options, address })[0];
   const user = vars.text(NAMES.user) ?? defaults.user ?? configured('user') ?? localUser();
   return {

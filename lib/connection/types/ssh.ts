@@ -3,7 +3,7 @@ import { localUser } from '../../util/files/home.ts';
 import { defineConnection } from '../definition.ts';
 import { NAMES } from '../known-vars.ts';
 import { waitForAttempts } from '../login-wait.ts';
-import { isInstalled, opensshInstead } from '../openssh/needed.ts';
+import { hasOpenssh, needsOpenssh } from '../openssh/needed.ts';
 import type { SshConfig } from '../ssh/config/config.ts';
 import { configOf, type SshRun, sshRun } from '../ssh/run-context.ts';
 import { givenOptions, ignoredOptions, missingKeys, readSshVars, refuseKeyFile } from '../ssh/vars.ts';
@@ -16,8 +16,6 @@ const UNRESTRICTED_AGENT =
 export const sshConnection = defineConnection({
   names: ['ssh', 'smart', 'paramiko', 'paramiko_ssh', 'ansible.builtin.ssh'],
   prepare(reader, defaults) {
-    const openssh = opensshInstead(reader, defaults);
-    if (openssh !== undefined) return openssh;
     const vars = readSshVars(reader);
     if (defaults.privateKeyFile !== undefined && !vars.privateKeyFiles && !defaults.designOnly)
       refuseKeyFile(defaults.privateKeyFile);
@@ -36,7 +34,7 @@ export const sshConnection = defineConnection({
     const password = vars.password ?? defaults.password;
     const wanted = { host: reader.host.name, name, options: given, passphrase, password };
     const forwardsAgent = !/^(no|false)$/i.test(options.forwardAgent ?? 'no');
-    const mayUseOpenssh = (forwardsAgent || unsure !== undefined) && isInstalled('ssh');
+    const mayUseOpenssh = (forwardsAgent || unsure !== undefined) && hasOpenssh();
     const target = async () => (await (await import('../ssh/hop.ts')).resolveHop(wanted, run)).target;
     const withOpenssh = async (signal: AbortSignal | undefined) => {
       const { equivalentRoute } = await import('../openssh/equivalent-route.ts');
@@ -56,8 +54,7 @@ export const sshConnection = defineConnection({
         // Imported late, so that a run without SSH hosts does not load the SSH library.
         const { openSsh } = await import('../ssh/open.ts');
         return openSsh(wanted, run, signal).catch((error: unknown) => {
-          const needsOpenssh = error instanceof PlayError && error.code === 'no-common-algorithm';
-          if (needsOpenssh && isInstalled('ssh')) return withOpenssh(signal);
+          if (needsOpenssh(error)) return withOpenssh(signal);
           throw error;
         });
       },

@@ -6,12 +6,11 @@ import ssh2, {
   type SigningRequestOptions,
 } from 'ssh2';
 import { orUndefined } from '../../../util/or-undefined.ts';
-import { keyType } from '../host-keys/known-hosts.ts';
 import { certifiedKey, RSA_HASH } from '../ssh2-internals/user-certificate.ts';
 import type { SshTarget } from '../target.ts';
 import { type Identity, listIdentities } from './agent-list.ts';
 import { parseCertificate } from './certificate.ts';
-import { readKeyFile } from './keys.ts';
+import type { KeyFile } from './keys.ts';
 
 /** One key of an agent, wrapped in an agent that lists only this key, so that keys can be offered one by one. */
 export interface AgentKey {
@@ -31,18 +30,18 @@ export interface AgentKey {
 export interface HeldKeys {
   /** Certificates first. */
   readonly keys: readonly AgentKey[];
-  /** The types of keys that only OpenSSH's client can use, such as security keys. */
-  readonly unsupported: readonly string[];
+  /** The public keys that only OpenSSH's client can use, such as security keys. */
+  readonly unsupported: readonly Buffer[];
 }
 
 /** The keys of the agent at this socket. Rejects when no agent answers. */
 export async function agentKeys(socket: string): Promise<HeldKeys> {
   const agent = ssh2.createAgent(socket);
   const keys: AgentKey[] = [];
-  const unsupported: string[] = [];
+  const unsupported: Buffer[] = [];
   for (const identity of await listIdentities(socket)) {
     const key = agentKey(agent, identity);
-    if (key === undefined) unsupported.push(keyType(identity.blob) ?? 'an unknown type');
+    if (key === undefined) unsupported.push(identity.blob);
     else if (key.isCertificate) keys.unshift(key);
     else keys.push(key);
   }
@@ -107,11 +106,14 @@ class SingleKeyAgent extends ssh2.BaseAgent {
   }
 }
 
-/** Whether the ssh-agent probably has the key of a target: one of its key files, or any key if it has no own ones. */
-export async function agentHas({ agent, privateKeyFiles, hasOwnKeys }: SshTarget): Promise<boolean> {
-  if (agent === undefined) return false;
-  const { keys: held } = await agentKeys(agent).catch(() => ({ keys: [] }));
-  if (held.length === 0 || !hasOwnKeys) return held.length > 0;
-  const files = await Promise.all(privateKeyFiles.map((file) => readKeyFile(file, undefined)));
-  return files.some(({ publicKey }) => held.some((key) => publicKey?.equals(key.publicKey)));
+/** Whether the ssh-agent probably has the key of a target: one of its key files, or any usable key if it has no own ones. */
+export async function agentHas(
+  { agent, hasOwnKeys }: SshTarget,
+  files: readonly KeyFile[],
+): Promise<boolean> {
+  const held = agent === undefined ? undefined : await agentKeys(agent).catch(() => undefined);
+  if (held === undefined) return false;
+  if (!hasOwnKeys && held.keys.length > 0) return true;
+  const all = [...held.keys.map((key) => key.publicKey), ...held.unsupported];
+  return files.some(({ publicKey }) => all.some((key) => publicKey?.equals(key)));
 }

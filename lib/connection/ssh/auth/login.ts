@@ -1,7 +1,8 @@
 import type { AnyAuthMethod, AuthenticationType, KeyboardInteractiveAuthMethod } from 'ssh2';
 import type { Secret } from '../../../util/secrets/secret.ts';
+import type { Unsupported } from '../../openssh/needed.ts';
 import { shortKeyError } from '../algorithms.ts';
-import { fingerprint } from '../host-keys/known-hosts.ts';
+import { fingerprint, keyType } from '../host-keys/known-hosts.ts';
 import { certifiedKey } from '../ssh2-internals/user-certificate.ts';
 import type { SshTarget } from '../target.ts';
 import { type AgentKey, agentKeys, type HeldKeys } from './agent.ts';
@@ -32,11 +33,12 @@ export type Login = Awaited<ReturnType<typeof prepareLogin>>;
 export async function prepareLogin(target: SshTarget) {
   const problems: string[] = [];
   const { privateKeyFiles, certificateFiles = [], passphrase, passphrases } = target;
-  const [files, certificates, { keys: held, unsupported }] = await Promise.all([
+  const [files, certificates, ofAgent] = await Promise.all([
     Promise.all(privateKeyFiles.map((file) => readKeyFile(file, passphrases?.get(file) ?? passphrase))),
     readCertificates(certificateFiles, privateKeyFiles),
     target.agent ? askAgent(target.agent, problems) : { keys: [], unsupported: [] },
   ]);
+  const held = ofAgent.keys;
   const [tooShort] = [...files, ...held].flatMap(({ publicKey }) => shortKeyError(target, publicKey) ?? []);
   if (tooShort) throw tooShort;
   const all = [
@@ -88,11 +90,27 @@ export async function prepareLogin(target: SshTarget) {
     /** Whether the last attempt sent the password. */
     hasSentPassword: () => offers.some(({ kind, label }) => kind !== 'publickey' && tried.has(label)),
     /** An encrypted key without a passphrase, if there is one. */
-    lockedKey: () => files.find((file) => file.key === undefined && file.isLocked)?.file,
-    /** Whether there are keys that only OpenSSH's client can use. */
-    needsOpenSsh: () =>
-      unsupported.length > 0 || files.some((file) => file.key === undefined && file.isForOpenSsh),
+    lockedKey: () => files.find((file) => file.isLocked)?.file,
+    /** Which of the keys only OpenSSH's client can use. */
+    unsupported: unsupportedAmong(target, files, ofAgent, offers),
   };
+}
+
+/** Such keys are decisive if the first named key is one of them, or if there is no other key. */
+function unsupportedAmong(
+  { authentications, hasOwnKeys, keyProvider }: SshTarget,
+  files: readonly KeyFile[],
+  agent: HeldKeys,
+  offers: readonly Offer[],
+): Unsupported {
+  if (authentications?.includes('publickey') === false) return 'none';
+  const isUsable = ({ key, publicKey }: KeyFile) =>
+    key !== undefined || agent.keys.some((held) => publicKey?.equals(held.publicKey));
+  const usability = files.filter((file) => isUsable(file) || file.isForOpenSsh).map(isUsable);
+  const hasProvider = keyProvider !== undefined && keyProvider !== 'none';
+  if (!usability.includes(false) && agent.unsupported.length === 0 && !hasProvider) return 'none';
+  const hasOther = offers.some(({ kind }) => kind === 'publickey');
+  return hasOther && !(hasOwnKeys && usability[0] === false) ? 'some' : 'decisive';
 }
 
 async function askAgent(socket: string, problems: string[]): Promise<HeldKeys> {
@@ -100,7 +118,7 @@ async function askAgent(socket: string, problems: string[]): Promise<HeldKeys> {
     const held = await agentKeys(socket);
     if (held.unsupported.length > 0)
       problems.push(
-        `the ssh-agent has keys that only OpenSSH's client can use: ${[...new Set(held.unsupported)].join(', ')}`,
+        `the ssh-agent has keys that only OpenSSH's client can use: ${[...new Set(held.unsupported.map(keyType))].join(', ')}`,
       );
     else if (held.keys.length === 0) problems.push(`the ssh-agent at ${socket} has no keys`);
     return held;

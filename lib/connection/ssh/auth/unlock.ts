@@ -1,10 +1,10 @@
-import { readFileSync } from 'node:fs';
-import { orUndefined } from '../../../util/or-undefined.ts';
 import type { AskSecret } from '../../definition.ts';
 import type { Wanted } from '../config/settings.ts';
-import { type Hop, resolveHop } from '../hop.ts';
+import { resolveHop, targetsOf } from '../hop.ts';
 import type { SshRun } from '../run-context.ts';
 import type { SshTarget } from '../target.ts';
+import { agentHas } from './agent.ts';
+import { opens, readKeyFile } from './keys.ts';
 
 /** How often to ask for one passphrase. */
 const TRIES = 3;
@@ -24,20 +24,14 @@ export async function unlockKeys(wanted: Wanted, run: SshRun, ask: AskSecret): P
   await run.asking;
 }
 
-function targetsOf({ target, via }: Hop): readonly SshTarget[] {
-  return via?.kind === 'jump' ? [...targetsOf(via.hop), target] : [target];
-}
-
 async function unlock(target: SshTarget, run: SshRun, ask: AskSecret): Promise<void> {
-  const { privateKeyFiles: files, passphrase, password } = target;
-  const states = files.map((file) => ({ file, state: stateOf(file, run) }));
-  if (passphrase || password || !states.some(({ state }) => state === 'locked')) return;
-  if (states.some(({ file, state }) => state === 'open' || run.passphrases.has(file))) return;
-  const { agentHas } = await import('./agent.ts');
-  if (await agentHas(target)) return;
-  const { opens } = await import('./keys.ts');
-  for (const { file, state } of states) {
-    if (state !== 'locked' || run.refused.has(file)) continue;
+  const { privateKeyFiles, hasOwnKeys, passphrase, password } = target;
+  if (passphrase || password || privateKeyFiles.some((file) => run.passphrases.has(file))) return;
+  const files = await Promise.all(privateKeyFiles.map((file) => readKeyFile(file, undefined)));
+  const locked = files.filter(({ file, isLocked }) => isLocked && !run.refused.has(file));
+  const hasOpenKey = files.some(({ key }) => key) || (hasOwnKeys && files[0]?.isForOpenSsh);
+  if (locked.length === 0 || hasOpenKey || (await agentHas(target, files))) return;
+  for (const { file } of locked) {
     for (let tries = 1; tries <= TRIES; tries++) {
       const typed = await ask(tries === 1 ? `Passphrase for ${file}: ` : `Wrong. Passphrase for ${file}: `);
       if (typed === undefined) break;
@@ -47,22 +41,4 @@ async function unlock(target: SshTarget, run: SshRun, ask: AskSecret): Promise<v
     }
     run.refused.add(file);
   }
-}
-
-type KeyState = 'open' | 'locked' | 'unusable';
-
-/** Whether a private key is encrypted, without loading the SSH library. */
-function stateOf(file: string, { keyStates }: SshRun): KeyState {
-  return keyStates.getOrInsertComputed(file, () => readState(file));
-}
-
-function readState(file: string): KeyState {
-  const text = orUndefined(() => readFileSync(file, 'latin1'));
-  if (text === undefined) return 'unusable';
-  const [, body = ''] = /-----BEGIN OPENSSH PRIVATE KEY-----([\s\S]*?)-----END/.exec(text) ?? [];
-  // After the word openssh-key-v1 and a zero byte: the length and the name of the cipher.
-  if (body !== '')
-    return Buffer.from(body, 'base64').toString('latin1', 19, 23) === 'none' ? 'open' : 'locked';
-  if (!text.includes('PRIVATE KEY')) return 'unusable';
-  return text.includes('ENCRYPTED') ? 'locked' : 'open';
 }

@@ -11,8 +11,7 @@ import { absolute } from './paths.ts';
 import { listMatches } from './wildcard.ts';
 
 /** Unsupported options that decide whether or where a connection succeeds. Errors mention them. */
-const DECISIVE =
-  /^(BindAddress|BindInterface|KnownHostsCommand|PKCS11Provider|ProxyUseFdpass|SecurityKeyProvider)$/i;
+const DECISIVE = /^(BindAddress|BindInterface|KnownHostsCommand|ProxyUseFdpass)$/i;
 
 /** The settings of ssh_config for one host, added to those of the command line and the inventory. */
 export interface Configured {

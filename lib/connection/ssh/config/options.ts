@@ -100,6 +100,7 @@ const PLAIN: Readonly<Record<string, Setter>> = {
   identityfile: all('identityFiles'),
   certificatefile: all('certificateFiles'),
   identitiesonly: first('identitiesOnly', isYes),
+  pkcs11provider: first('keyProvider', String),
   identityagent: first('identityAgent', String),
   forwardagent: first('forwardAgent', String),
   userknownhostsfile: first('userKnownHostsFiles', (_value, _name, words) => words),

@@ -6,6 +6,9 @@ import type { SshTarget } from '../target.ts';
 import type { SshOptions } from './options.ts';
 import { expandPath, type Tokens } from './paths.ts';
 
+/** The key files that ssh looks for in `~/.ssh`. */
+const USUAL_KEYS = ['id_ed25519', 'id_ecdsa', 'id_rsa', 'id_mldsa44_ed25519', 'id_ed25519_sk', 'id_ecdsa_sk'];
+
 /** One host to connect to: the settings that override those of ssh_config. */
 export interface Wanted {
   /** For messages: the name in the inventory, or that of a jump host. */
@@ -46,10 +49,11 @@ export function targetOf(
     isJump,
     privateKeyFiles: options.identityFiles
       ? [...new Set(paths(options.identityFiles))]
-      : ['id_ed25519', 'id_ecdsa', 'id_rsa'].map((file) => join(ssh, file)).filter(existsSync),
+      : USUAL_KEYS.map((file) => join(ssh, file)).filter(existsSync),
     hasOwnKeys: options.identityFiles !== undefined,
     certificateFiles: options.certificateFiles && paths(options.certificateFiles),
     authentications: authenticationsOf(options),
+    keyProvider: options.keyProvider,
     identitiesOnly: options.identitiesOnly,
     agent: agentSocket(options.identityAgent, tokens),
     forwardedAgent: forwardedAgent(options, tokens),

@@ -2,11 +2,11 @@ import { type Found, isSupported, type SshOptions, setOption } from './options.t
 import { splitWords } from './words.ts';
 
 /** Short options that take a value, except those in `SHORT` and `-o`. */
-const TAKES_VALUE = new Set('BbDEeFILOPQRSWw');
+const TAKES_VALUE = new Set('BbDEeFLOPQRSWw');
 /** Options that can be ignored: they don't change the result of a connection, or only what ssh prints. */
 const HARMLESS_FLAGS = new Set('CqvTnx');
 const HARMLESS = new Set(
-  'controlmaster controlpath controlpersist compression loglevel batchmode tcpkeepalive visualhostkey requesttty forwardx11 gssapiauthentication numberofpasswordprompts addkeystoagent checkhostip updatehostkeys'.split(
+  'controlmaster controlpath controlpersist compression loglevel batchmode tcpkeepalive visualhostkey requesttty forwardx11 gssapiauthentication numberofpasswordprompts addkeystoagent checkhostip updatehostkeys securitykeyprovider'.split(
     ' ',
   ),
 );
@@ -14,6 +14,7 @@ const SHORT: Readonly<Record<string, string>> = {
   c: 'Ciphers',
   m: 'MACs',
   i: 'IdentityFile',
+  I: 'PKCS11Provider',
   p: 'Port',
   l: 'User',
   J: 'ProxyJump',

@@ -1,5 +1,6 @@
 import type { ServerHostKeyAlgorithm } from 'ssh2';
 import { type PlayError, unreachableError } from '../../../util/errors.ts';
+import type { Unsupported } from '../../openssh/needed.ts';
 import { isAllowed, shortKeyError } from '../algorithms.ts';
 import {
   type Certificate,
@@ -47,6 +48,8 @@ export async function checkHostKey(target: SshTarget) {
     certificateAlgorithms: known.some(({ isAuthority }) => isAuthority)
       ? Object.values(SIGNATURES).flat().map(certificateAlgorithm).filter(isOffered)
       : [],
+    /** Which of the known keys and authorities this client cannot use. */
+    unsupported: target.hostKeyChecking === 'off' ? 'none' : unsupportedAmong(known, ofDefaultPort),
     /** Whether the key is accepted; if not, `error` returns why. */
     verify(presented: Buffer): boolean {
       const same = ofDefaultPort.filter((each) => each.key.equals(presented));
@@ -90,6 +93,13 @@ function refusal(target: SshTarget, verdict: Verdict, key: Buffer): PlayError | 
   return isNew && target.hostKeyChecking === 'accept-new'
     ? undefined
     : unknownKey(target, verdict.others, key);
+}
+
+function unsupportedAmong(...lists: readonly KnownKey[][]): Unsupported {
+  const trusted = lists.flat().filter(({ revoked }) => !revoked);
+  const usable = trusted.filter(({ type }) => Object.hasOwn(SIGNATURES, type));
+  if (usable.length === trusted.length) return 'none';
+  return usable.length === 0 ? 'decisive' : 'some';
 }
 
 function inOrder(known: readonly KnownKey[]): ServerHostKeyAlgorithm[] {

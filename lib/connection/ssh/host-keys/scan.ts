@@ -31,6 +31,8 @@ export async function firstNewKey({ target, via }: Hop): Promise<NewKey | undefi
 
 async function newKeyOf(target: SshTarget): Promise<NewKey | undefined> {
   const [check, login] = await Promise.all([checkHostKey(target), prepareLogin(target)]);
+  // The host is known, by keys that only OpenSSH can check.
+  if (check.unsupported === 'decisive') return undefined;
   let isSeen = false;
   // Refusing the key ends the connection before the login.
   const verify = (presented: Buffer) => {

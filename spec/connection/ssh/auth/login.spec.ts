@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict';
 import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { createServer } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { AuthContext } from 'ssh2';
+import { mock } from 'node:test';
+import ssh2, { type AuthContext } from 'ssh2';
+import { needsOpenssh } from '../../../../lib/connection/openssh/needed.ts';
 import { wireString } from '../../../../lib/connection/ssh/auth/wire.ts';
 import { fingerprint } from '../../../../lib/connection/ssh/host-keys/known-hosts.ts';
 import { connectSsh, type SshTarget } from '../../../../lib/connection/ssh.ts';
 import { formatError, type PlayError } from '../../../../lib/util/errors.ts';
+import { inNewScope } from '../../../../lib/util/run-scope.ts';
 import { secret } from '../../../../lib/util/secrets/secret.ts';
 import { newKey, type SpecKey } from '../../keys.ts';
 import { type SshServer, startSshServer } from '../../ssh-server.ts';
@@ -142,7 +145,36 @@ describe('login @ci', () => {
     assert.ok(!formatError(wrong).includes('sesame'));
   });
 
-  it('advises to use OpenSSH for a security key, in a file or in an agent', async () => {
+  it('decrypts a key once in each run, and again if its file changes', async () => {
+    const other = newKey('ed25519', 'open sesame');
+    allowed = [locked, other];
+    const logIn = () => connects(['locked'], { passphrase: secret('open sesame') });
+    const parse = mock.method(ssh2.utils, 'parseKey');
+    try {
+      await inNewScope(() => Promise.all([logIn(), logIn(), logIn()]));
+      await inNewScope(async () => {
+        await logIn();
+        await writeFile(join(dir, 'locked'), other.pem);
+        await logIn();
+      });
+      assert.equal(parse.mock.calls.filter((call) => call.arguments[1] === 'open sesame').length, 3);
+      assert.deepEqual(seen, prints(locked, locked, locked, locked, other));
+    } finally {
+      parse.mock.restore();
+    }
+  });
+
+  it('does not count the time in which the controller decrypts the keys of other hosts', async () => {
+    const connectTimeoutMs = 1500;
+    const dial = async (host: string, port: number) => {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, connectTimeoutMs);
+      return connect({ host, port, noDelay: true });
+    };
+    await connects(['good'], { connectTimeoutMs, dial });
+    assert.deepEqual(seen, prints(good));
+  });
+
+  it('needs OpenSSH for a security key: at once for a file, and for an agent after the other keys', async () => {
     const type = 'sk-ssh-ed25519@openssh.com';
     const blob = wireString(wireString(type), wireString('x'.repeat(32)), wireString('ssh:'));
     const secrets = Buffer.concat([Buffer.alloc(8), wireString(type), Buffer.alloc(64)]);
@@ -152,20 +184,19 @@ describe('login @ci', () => {
     const pem = `-----BEGIN OPENSSH PRIVATE KEY-----\n${body.toString('base64')}\n-----END OPENSSH PRIVATE KEY-----\n`;
     await writeFile(join(dir, 'sk'), pem);
     const fromFile = await failure(['sk']);
-    assert.match(fromFile.why ?? '', /sk is a security key \(FIDO\), which only OpenSSH's client can use/);
-    assert.match(fromFile.next ?? '', /ansible_connection: openssh/);
+    assert.deepEqual([needsOpenssh(fromFile), seen], [true, []]);
     const answer = wireString(Buffer.from([12]), one, blob, wireString('a comment'));
     const agent = createServer((socket) => socket.on('error', () => {}).end(answer));
     await new Promise<void>((resolve) => {
       agent.listen(join(dir, 'sk-agent'), resolve);
     });
-    const fromAgent = await failure(['bad'], { agent: join(dir, 'sk-agent') });
+    const fromAgent = await inNewScope(() => failure(['bad'], { agent: join(dir, 'sk-agent') }));
     agent.close();
     assert.match(
       fromAgent.why ?? '',
       /the ssh-agent has keys that only OpenSSH's client can use: sk-ssh-ed25519/,
     );
-    assert.match(fromAgent.next ?? '', /ansible_connection: openssh/);
+    assert.deepEqual([needsOpenssh(fromAgent), seen], [true, prints(bad)]);
   });
 
   it('offers a password last, and only when one is set', async () => {
