@@ -32,7 +32,7 @@ describe('a policy with keys that its targets do not have', () => {
 
 describe('a policy with a length limit', () => {
   it('is refused unless it says what a full queue does', () => {
-    for (const definition of [{ 'max-length': 3 }, { 'max-length-bytes': 3 }]) {
+    for (const definition of [{ 'max-length': 3 }, { 'max-length-bytes': 3, 'dead-letter-exchange': 'x' }]) {
       assert.match(refusal([{ definition }]), /policy p on \/ .* no overflow: add overflow: reject-publish/);
       for (const name of ['ha_policy_definition', 'ha_policy_operator'])
         assert.throws(
@@ -42,8 +42,8 @@ describe('a policy with a length limit', () => {
     }
   });
 
-  it('is accepted with an overflow mode or a dead-letter exchange, and for streams', () => {
-    for (const more of [{ overflow: 'drop-head' }, { 'dead-letter-exchange': 'x' }, { 'max-age': '1D' }])
+  it('is accepted with an overflow mode, and for streams', () => {
+    for (const more of [{ overflow: 'drop-head' }, { 'max-age': '1D' }])
       assert.equal(refusal([{ definition: { 'max-length-bytes': 3, ...more } }]), '');
     assert.equal(refusal([{ apply_to: 'streams', definition: { 'max-length-bytes': 3 } }]), '');
     validatePolicy(

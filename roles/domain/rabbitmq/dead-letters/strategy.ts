@@ -16,14 +16,12 @@ export function hasConfirms(vars: Vars, version: string): boolean {
   );
 }
 
-/** Whether a policy has a length limit with which RabbitMQ removes the oldest messages, although it does not say so. */
-function hasUnsaidOverflow(definition: Readonly<Record<string, unknown>>): boolean {
-  return ('max-length' in definition || 'max-length-bytes' in definition) && !('overflow' in definition);
-}
-
-/** Whether these messages are lost, too. */
+/**
+ * Whether a policy has a length limit with which RabbitMQ removes the oldest messages, although it does not say so. A dead-letter
+ * exchange does not make that safe: RabbitMQ does not confirm these dead letters, and drops them if their target is missing or down.
+ */
 export function dropsUnasked(definition: Readonly<Record<string, unknown>>): boolean {
-  return hasUnsaidOverflow(definition) && !('dead-letter-exchange' in definition);
+  return ('max-length' in definition || 'max-length-bytes' in definition) && !('overflow' in definition);
 }
 
 /** What to do about {@link dropsUnasked}. */
@@ -32,6 +30,6 @@ export const OVERFLOW_CHOICE =
 
 /** Whether a policy can get the keys {@link CONFIRMED} without a change of its meaning. */
 export function canConfirm(definition: Readonly<Record<string, unknown>>): boolean {
-  if (hasUnsaidOverflow(definition)) return false;
+  if (dropsUnasked(definition)) return false;
   return Object.entries(CONFIRMED).every(([key, value]) => (definition[key] ?? value) === value);
 }
