@@ -1,12 +1,33 @@
-import { action, defineOperation, didYouMean, type NoVars, PlayError } from '../../../lib/index.ts';
+import {
+  action,
+  defineOperation,
+  didYouMean,
+  type HostView,
+  type NoVars,
+  PlayError,
+  type StepContext,
+} from '../../../lib/index.ts';
 import { failedError } from '../../domain/errors.ts';
 import { few } from '../../domain/few.ts';
 import { clusterStep } from '../../domain/rabbitmq/cluster-step.ts';
-import { askParked } from '../../domain/rabbitmq/dead-letters/parked.ts';
+import { askParked, type Parked } from '../../domain/rabbitmq/dead-letters/parked.ts';
 import { brokerWriter } from '../../domain/rabbitmq/erlang/call.ts';
 import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
 
 const resend = brokerWriter<[vhost: string, queue: string | null]>('resend:all', { isPublic: true });
+
+async function reportParked(
+  title: string,
+  { query, report }: StepContext<NoVars>,
+  host: HostView,
+  vhost: string | undefined,
+): Promise<readonly Parked[]> {
+  const all = (await query([host], askParked.certain())).get(host.name) ?? [];
+  const parked = all.filter((each) => each.vhost === (vhost ?? each.vhost));
+  const lines = parked.map((each) => `${each.vhost}: ${each.messages ?? 'unknown'}`);
+  report({ title, text: lines.join('\n') || 'none', data: parked });
+  return parked;
+}
 
 /** Sends parked messages back to their queues, and dead letters that matched no binding through their exchange again. */
 export const rabbitResend = defineOperation({
@@ -24,7 +45,7 @@ export const rabbitResend = defineOperation({
   steps: ({ vhost, queue }) => [
     clusterStep<NoVars>(
       'send the parked messages again',
-      async ({ host, live }, { query, report }) => {
+      async ({ host, live }, context) => {
         const vhosts = live?.vhosts ?? [];
         if (vhost !== undefined && !vhosts.includes(vhost)) {
           const next = didYouMean(vhost, vhosts) ?? `the cluster has ${few(vhosts)}`;
@@ -34,10 +55,7 @@ export const rabbitResend = defineOperation({
             next,
           });
         }
-        const all = (await query([host], askParked.certain())).get(host.name) ?? [];
-        const parked = all.filter((each) => each.vhost === (vhost ?? each.vhost));
-        const lines = parked.map((each) => `${each.vhost}: ${each.messages ?? 'unknown'}`);
-        report({ title: 'parked messages', text: lines.join('\n') || 'none', data: parked });
+        const parked = await reportParked('parked messages', context, host, vhost);
         return parked.map((each) =>
           action(
             {
@@ -56,5 +74,8 @@ export const rabbitResend = defineOperation({
         },
       },
     ),
+    clusterStep<NoVars>('count what stays parked', async ({ host }, context) => {
+      if (!context.check) await reportParked('still parked', context, host, vhost);
+    }),
   ],
 });
