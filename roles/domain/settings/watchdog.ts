@@ -16,6 +16,23 @@ export interface WatchdogOptions {
   readonly silent: number;
   /** The seconds after which it deletes the exclusive queues of a lost broker. */
   readonly exclusive: number;
+  /** False if ts-play sets no policy. */
+  readonly model: VhostModel | false;
+}
+
+/** The virtual host from which a new one gets its policies, with their names. */
+export interface VhostModel {
+  readonly vhost: string;
+  readonly policy: string;
+  readonly companion: string;
+  readonly noLimit: string;
+  /** The pattern of these policies, before any queue is exempted. */
+  readonly pattern: string;
+  /** The name and the priority of `policy` in other virtual hosts. */
+  readonly copy: string;
+  readonly priority: number;
+  /** Whether the default queue type becomes `quorum` where no policy mirrors. */
+  readonly isTyped: boolean;
 }
 
 export function isWatchdogAllowed({ setting }: Pick<HostView, 'setting'>): boolean {

@@ -43,8 +43,24 @@ has_messages(Queue) ->
 
 %% Neither command changes anything else. From 4.3, only news of a lost client counts as a use, and this process is no client.
 renew(Queue, Now) ->
+    spawn(fun() -> catch guard(amqqueue:get_pid(Queue), expiry(Queue)) end),
     case [list_to_integer(Part) || Part <- lists:sublist(string:lexemes(rabbit_misc:version(), "."), 2)] < [4, 3] of
         true -> spawn(fun() -> catch rabbit_quorum_queue:policy_changed(element(2, rabbit_amqqueue:lookup(amqqueue:get_name(Queue)))) end);
         false -> ra:pipeline_command(amqqueue:get_pid(Queue), {down, self(), noconnection})
     end,
     Now.
+
+%% A leader that was frozen for longer than the expiry deletes its queue as soon as it resumes, although another broker has
+%% renewed the queue since. Only its own process can notice the freeze in time: it ends, and restarts as a follower.
+%% Otherwise its events are never that far apart, because each round asks it for its length after a quarter of the expiry.
+guard(Leader, Expiry) ->
+    OnEvent = fun
+        (Last, {in, _, State}, _) ->
+            Now = erlang:monotonic_time(millisecond),
+            case whereis(ts_play_delay_queues) of
+                undefined -> done;
+                _ -> State =:= leader andalso Now - Last > Expiry div 2 + 1500 andalso exit(self(), kill), Now
+            end;
+        (Last, _, _) -> Last
+    end,
+    sys:install(Leader, {ts_play_delay_queues, OnEvent, erlang:monotonic_time(millisecond)}, 1000).

@@ -29,6 +29,7 @@ import { keptLast } from '../env-order.ts';
 import type { InitialMembers } from '../initial-members.ts';
 import type { PartitionFiles } from '../partition-files.ts';
 import { ENV } from '../paths.ts';
+import { vhostModel } from './vhost-model.ts';
 import { foundInDropIn } from './wanted.ts';
 
 /** Operators mostly set SERVER_ADDITIONAL_ERL_ARGS, which cannot replace this variable. */
@@ -102,6 +103,7 @@ export function watchdogTasks(
     peers: proxies.map(({ address }) => address).sort(),
     exclusive: host.setting(joinSettings, 'rabbit_watchdog_exclusive_seconds'),
     silent: host.setting(joinSettings, 'rabbit_watchdog_silent_seconds'),
+    model: vhostModel(host),
   };
   const running = watchdog(isAllowed ? { options } : {});
   const hasMembers = members.tasks.length > 0 || files?.members;

@@ -18,19 +18,40 @@ const POLICIES = {
   'own-ttl': { priority: 0, definition: { 'message-ttl': 3_600_000 } },
 };
 
-async function api(method: string, path: string, body?: object): Promise<string> {
+function curl(method: string, path: string, body?: object): string {
   const data = body ? `-d '${JSON.stringify(body)}'` : '';
   const url = `http://192.0.2.11:15672/api/${path}`;
-  return on(
-    'hadoop001',
-    `curl -fsS -u ${LOGIN} -H content-type:application/json -X ${method} ${url} ${data}`,
-  );
+  return `curl -fsS -u ${LOGIN} -H content-type:application/json -X ${method} ${url} ${data}`;
 }
 
+const api = (...request: Parameters<typeof curl>) => on('hadoop001', curl(...request));
+
+const permit = (vhost: string) =>
+  api('PUT', `permissions/${vhost}/admin`, { configure: '.*', write: '.*', read: '.*' });
+
+/** As the form of the management UI does. */
 async function addVhost(name: string): Promise<void> {
-  await api('PUT', `vhosts/${name}`, {});
-  await api('PUT', `permissions/${name}/admin`, { configure: '.*', write: '.*', read: '.*' });
+  await api('PUT', `vhosts/${name}`, { default_queue_type: 'classic' });
+  await permit(name);
 }
+
+const untilProtected = (vhost: string) =>
+  until(
+    () => api('GET', `policies/${vhost}`),
+    (all) => all.includes('"ha-all-fallback"'),
+    20,
+  );
+
+const queueOf = async (vhost: string, name: string) =>
+  JSON.parse(await api('GET', `queues/${encodeURIComponent(vhost)}/${name}`));
+
+const publish = (key: string) =>
+  api('POST', 'exchanges/%2F/amq.default/publish', {
+    properties: {},
+    routing_key: key,
+    payload: 'x',
+    payload_encoding: 'string',
+  });
 
 async function setPolicies(vhost: string, prefix: string): Promise<void> {
   for (const [name, policy] of Object.entries(POLICIES).filter(([each]) => each.startsWith(prefix)))
@@ -96,8 +117,9 @@ for (const image of (process.env['TS_PLAY_QUEUE_IMAGES'] ?? 'trixie,bookworm,for
 
     it('are replicated also in a virtual host that was made by hand, and need one run of site.ts', async () => {
       await addVhost('by-hand');
+      await untilProtected('by-hand');
+      assertUnchanged(await succeeds('site.ts', '--role', 'ha-policy'));
       await setPolicies('by-hand', 'own');
-      await succeeds('site.ts', '--role', 'ha-policy');
       for (const vhost of VHOSTS) await setPolicies(vhost, 'app');
       await client('declare', trials);
       assert.match(
@@ -116,8 +138,18 @@ for (const image of (process.env['TS_PLAY_QUEUE_IMAGES'] ?? 'trixie,bookworm,for
     });
 
     it('show a client the same as a plain broker, where that loses nothing', async () => {
-      await addVhost('plain');
-      // The only thing that ts-play does to a virtual host before site.ts runs.
+      // The watchdog leaves it alone, except for the default operator policy.
+      const definitions = JSON.stringify({ vhosts: [{ name: 'plain' }] });
+      await on(
+        'hadoop001',
+        `echo '${definitions}' >/tmp/plain.json; rabbitmqctl -q import_definitions /tmp/plain.json`,
+      );
+      await until(
+        () => api('GET', 'vhosts'),
+        (all) => all.includes('"plain"'),
+        20,
+      );
+      await permit('plain');
       await api('DELETE', 'operator-policies/plain/ha-all-no-limit').catch(String);
       await setPolicies('plain', '');
       await client('declare', plain);
@@ -153,7 +185,12 @@ for (const image of (process.env['TS_PLAY_QUEUE_IMAGES'] ?? 'trixie,bookworm,for
         await api('POST', `bindings/${encodeURIComponent(vhost)}/e/out.${name}/q/dead.${name}`, {
           routing_key: 'other',
         });
-      await succeeds('resend.ts');
+      const stillParked = async (...args: string[]) =>
+        (await succeeds('resend.ts', ...args)).events
+          .flatMap((event) => (event.type === 'report' && event.title === 'still parked' ? [event.text] : []))
+          .join();
+      assert.match(await stillParked('--queue', 'misspelt'), /: \d+/);
+      assert.equal(await stillParked(), 'none');
       const lost = [...ofKind('requeued'), ...ofKind('unroutable')];
       const unroutable = [...Array(5).fill('wanted'), ...Array(40).fill('other')];
       assert.deepEqual(
@@ -198,20 +235,89 @@ for (const image of (process.env['TS_PLAY_QUEUE_IMAGES'] ?? 'trixie,bookworm,for
         'x-dead-letter-exchange': '',
         'x-dead-letter-routing-key': 'late',
       });
-      const message = { properties: {}, routing_key: 'early', payload: 'x', payload_encoding: 'string' };
-      await api('POST', 'exchanges/%2F/amq.default/publish', message);
+      await publish('early');
       await until(problems, (text) => /accumulating in these queues: [^\n]*early/.test(text), 60);
       await declare('late');
       const crash = 'supervisor:terminate_child(rabbit_sup, rabbit_fifo_dlx_sup).';
       await Promise.all(BROKERS.map((host) => on(host, `rabbitmqctl -q eval '${crash}'`)));
-      const length = async () => JSON.parse(await api('GET', 'queues/%2F/late')).messages;
+      const length = async () => (await queueOf('/', 'late')).messages;
       await until(length, (count) => count === 1, 30);
     });
 
-    it('keep a requeued message in a new virtual host even before site.ts runs', async () => {
+    it('protect the queues of a new virtual host even before site.ts runs', async () => {
+      const created = `${curl('PUT', 'vhosts/newest', { default_queue_type: 'classic' })} && ${curl('PUT', 'queues/newest/first', { durable: true })}`;
+      await on('hadoop001', created);
+      await untilProtected('newest');
+      const replicas = ({ members, slave_nodes: mirrors = [] }: Record<string, string[]>) =>
+        members?.length ?? mirrors.length + 1;
+      await until(
+        () => queueOf('newest', 'first'),
+        (queue) => replicas(queue) === 3,
+        30,
+      );
       const trial: Trial = { vhost: 'newest', name: 'jobs', kind: 'requeued', type: 'quorum' };
-      await addVhost(trial.vhost);
       for (const phase of ['declare', 'use']) await client(phase, [trial]);
+      const { effective_policy_definition: keys } = await queueOf('newest', 'jobs');
+      assert.equal(keys['dead-letter-strategy'], 'at-least-once');
+      await succeeds('resend.ts');
       assert.deepEqual(await client('recover', [trial]), [['key']]);
+    });
+
+    it('leave the type of a virtual host that is imported with classic queues', async () => {
+      const queue = {
+        vhost: 'imported',
+        name: 'urgent',
+        durable: true,
+        auto_delete: false,
+        arguments: { 'x-max-priority': 5 },
+      };
+      await api('POST', 'definitions', { vhosts: [{ name: 'imported' }], queues: [queue] });
+      await untilProtected('imported');
+      await api('PUT', 'queues/imported/urgent', { durable: true, arguments: queue.arguments });
+      assert.equal((await queueOf('imported', 'urgent')).type, 'classic');
+      await api('DELETE', 'vhosts/imported');
+    });
+
+    it('keep a requeued message after the policy of an application has lost its dead-letter exchange', async () => {
+      const trial: Trial = { vhost: '/', name: 'bereft', kind: 'requeued', type: 'quorum' };
+      const setPolicy = (definition: object) =>
+        api('PUT', 'policies/%2F/bereft', { pattern: '^bereft$', priority: 5, definition });
+      await setPolicy({ 'dead-letter-exchange': 'amq.fanout' });
+      await client('declare', [trial]);
+      await succeeds('site.ts', '--role', 'ha-policy');
+      await setPolicy({ 'message-ttl': 3_600_000 });
+      await until(
+        () => queueOf('/', trial.name),
+        (queue) => !isFour || queue.operator_policy === 'ha-all-no-limit',
+        20,
+      );
+      await client('use', [trial]);
+      assert.deepEqual(await client('recover', [trial]), [['key']]);
+    });
+
+    it('keep a delay queue whose leader was frozen for longer than its expiry', async () => {
+      const delay = {
+        'x-expires': 12_000,
+        'x-message-ttl': 600_000,
+        'x-dead-letter-exchange': '',
+        'x-dead-letter-routing-key': 'late',
+      };
+      const args = { ...delay, 'x-queue-type': 'quorum', 'x-queue-leader-locator': 'client-local' };
+      await api('PUT', 'queues/%2F/frozen', { durable: true, arguments: args });
+      await publish('frozen');
+      const { leader } = await until(
+        () => queueOf('/', 'frozen'),
+        ({ messages }) => messages === 1,
+        20,
+      );
+      const signal = (name: string) => `systemctl kill -s ${name} rabbitmq-server`;
+      const host = String(leader).replace('rabbit@', '');
+      await on(host, `${signal('STOP')}; sleep 30; ${signal('CONT')}; sleep 20`);
+      const queue = await until(
+        () => queueOf('/', 'frozen').catch(() => ({})),
+        ({ online }) => online?.length === 3,
+        60,
+      );
+      assert.equal(queue.messages, 1);
     });
   });

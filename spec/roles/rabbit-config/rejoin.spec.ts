@@ -12,7 +12,7 @@ import { erl } from '../domain/rabbitmq/erlang/erl.ts';
 import { answer, down, running } from '../domain/rabbitmq/nodes.ts';
 import { argumentsOf as argumentsOfTask } from '../scene.ts';
 
-const OPTIONS = { partitions: true, peers: [], silent: 8, exclusive: 2 } as const;
+const OPTIONS = { partitions: true, peers: [], silent: 8, exclusive: 2, model: false } as const;
 
 interface Cluster {
   readonly names?: readonly string[];

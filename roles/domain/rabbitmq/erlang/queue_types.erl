@@ -1,6 +1,6 @@
 %% What depends on the default queue type of a virtual host.
 -module(queue_types).
--export([own/1, state/2, held/2, depending/1]).
+-export([own/1, state/2, held/2, depending/1, default_type/1]).
 
 %% The default type that a virtual host sets, or null. An export and import can store "no type" as a string.
 own(Vhost) ->
@@ -18,8 +18,8 @@ state(Vhost, Wanted) ->
 %% The queues that clients could not declare again if the default type became Wanted. If a declaration has
 %% no type, the broker adds the default type and compares the result with the existing queue. It does so
 %% only if that type can have such a queue: durable, not exclusive, not auto-delete. The broker doesn't
-%% record whether the client set the type. Clients can't declare names that begin with `amq.`. Only the
-%% broker's relaxed check accepts a quorum queue as a classic one.
+%% record whether the client set the type. Clients can't declare names that begin with `amq.`, and none
+%% declares the parking queue. Only the broker's relaxed check accepts a quorum queue as a classic one.
 held(Vhost, Wanted) ->
     Now = default_type(Vhost),
     IsRelaxed = application:get_env(rabbit, quorum_relaxed_checks_on_redeclaration, false) =:= true,
@@ -28,7 +28,7 @@ held(Vhost, Wanted) ->
                                 amqqueue:get_exclusive_owner(Queue) =:= none,
                                 not amqqueue:is_auto_delete(Queue), short(amqqueue:get_type(Queue)) =:= Now,
                                 {resource, _, _, Name} <- [amqqueue:get_name(Queue)],
-                                not prelude:has_prefix(Name, <<"amq.">>)]),
+                                not prelude:has_prefix(Name, <<"amq.">>), not prelude:has_prefix(Name, <<"ts-play.">>)]),
     #{vhost => Vhost, now => Now, total => length(Names), names => lists:sublist(Names, 10)}.
 
 %% The same for each virtual host that has no default type of its own.
