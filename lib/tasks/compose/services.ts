@@ -1,5 +1,7 @@
 // Takes what the task needs from the output of `docker compose config --format json`.
+
 import { sha256Of } from '../files/support/checksum.ts';
+import { inHashOrder } from './key-order.ts';
 import { type ByName, type Inspected, labelOf, parseConfig, type Rows } from './rows.ts';
 import { originalId } from './undo/blueprint.ts';
 
@@ -146,7 +148,13 @@ function hashOf(value: unknown): string {
 /** The labels that the versions of Compose give to this service, oldest version first. */
 function labelsOf(service: Hashed): readonly [string, string, string] {
   const deploy = service.deploy && { ...service.deploy, replicas: undefined };
-  const oldest = { ...service, build: undefined, pull_policy: undefined, scale: undefined, deploy };
+  const oldest = inHashOrder({
+    ...service,
+    build: undefined,
+    pull_policy: undefined,
+    scale: undefined,
+    deploy,
+  });
   const later = { ...oldest, depends_on: undefined };
   return [hashOf(oldest), hashOf(later), hashOf({ ...later, profiles: undefined })];
 }

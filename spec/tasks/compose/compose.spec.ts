@@ -103,20 +103,41 @@ describe('compose', () => {
     assert.deepEqual(changes({}, [row('db'), ignoring]), []);
   });
 
-  it('accepts the label that up gives to a service in the network of another service', () => {
-    const json = String.raw`{"image":"app:1","user":"\u0026$","network_mode":"container:vpn-id"}`;
+  /** The number of changes for a service in the network of another service, whose container has this label. */
+  function changesWithLabel(label: string, web: object): number {
     const inspected = (service: string) => {
-      const Labels = {
-        'com.docker.compose.service': service,
-        'com.docker.compose.config-hash': createHash('sha256').update(json).digest('hex'),
-      };
+      const Labels = { 'com.docker.compose.service': service, 'com.docker.compose.config-hash': label };
       const names = { Id: `${service}-id`, Name: `/shop-${service}-1` };
       return `inspected ${JSON.stringify({ ...names, Config: { Labels }, NetworkSettings: {} })}`;
     };
     const rows = [row('vpn'), row('web', { hash: 'label' }), inspected('vpn'), inspected('web')];
+    return changes({ vpn: {}, web: { ...web, network_mode: 'service:vpn' } }, rows).length;
+  }
+
+  it('accepts the label that up gives to a service in the network of another service', () => {
+    const json = String.raw`{"image":"app:1","network_mode":"container:vpn-id","user":"\u0026$"}`;
     const count = (user: string) =>
-      changes({ vpn: {}, web: { user, network_mode: 'service:vpn' } }, rows).length;
+      changesWithLabel(createHash('sha256').update(json).digest('hex'), { user });
     assert.deepEqual([count('&$$'), count('other')], [0, 1]);
+  });
+
+  it('accepts that label with the key order of Compose 5.6', () => {
+    // From `config --hash` of Compose 5.5.1. Later versions keep the hash.
+    const label = '7b0e50954583c1ecdddb269cc496d6a0790ee4529ce00ba49d65f15e1039fe5e';
+    const web = {
+      restart: 'always',
+      container_name: 'web',
+      post_start: [{ command: ['a'] }],
+      command: null,
+      entrypoint: null,
+      user: 'nobody',
+      healthcheck: { test: ['CMD', 'true'] },
+      tty: true,
+    };
+    assert.deepEqual(
+      [changesWithLabel(label, web), changesWithLabel(label, { ...web, restart: 'no' })],
+      [0, 1],
+    );
   });
 
   it('watches a service that has just crashed, and warns about repeated crashes', () => {

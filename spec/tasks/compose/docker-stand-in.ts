@@ -1,9 +1,11 @@
 // Imitates Docker and Compose for the project `shop`, whose Compose file is JSON in the form that `config` prints. It lists the changes.
+
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { dirname } from 'node:path';
+import { inHashOrder } from '../../../lib/tasks/compose/key-order.ts';
 
 export interface Definition {
   readonly image: string;
@@ -131,7 +133,7 @@ export class DockerStandIn {
 
   /** Compose's hash omits the number of replicas. */
   #label({ scale: _, ...definition }: Definition): string {
-    return hash(this.isOld ? definition : [definition]);
+    return hash(this.isOld ? inHashOrder(definition) : [definition]);
   }
 
   #log(change: string): void {

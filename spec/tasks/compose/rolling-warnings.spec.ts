@@ -14,6 +14,10 @@ describe("Traefik's labels @quick", () => {
     const proxy = labels({
       'middlewares.Again.Retry.Attempts': '3',
       'middlewares.once.retry.attempts': '1',
+      'middlewares.status.retry.attempts': '3',
+      'middlewares.status.retry.disableRetryOnNetworkError': 'True',
+      'middlewares.both.retry.attempts': '3',
+      'middlewares.both.retry.disableRetryOnNetworkError': 'false',
       'middlewares.all.chain.middlewares': 'all,again',
     });
     for (const [own, expected] of [
@@ -24,6 +28,8 @@ describe("Traefik's labels @quick", () => {
       [using('gzip, again@docker'), false],
       [using('all'), false],
       [using('once'), true],
+      [using('status'), true],
+      [using('both'), false],
       [using('again@file'), true],
       [{ ...using('again'), ...labels({ 'routers.other.rule': 'b' }) }, true],
     ] as const)

@@ -36,9 +36,10 @@ export function lacksRetry(own: Labels, all: readonly Labels[]): boolean {
         .replace(/@docker$/, '');
       const settings = defined.get(`http.middlewares.${name}`);
       if (!settings || seen.includes(name)) return false;
-      return (
-        Number(settings['retry.attempts']) > 1 || hasRetry(settings['chain.middlewares'], [...seen, name])
-      );
+      // A stopping container causes network errors, so a retry of HTTP statuses alone does not count.
+      const isOff = /^(?:1|t|true)$/i.test(settings['retry.disableretryonnetworkerror'] ?? '');
+      const retries = Number(settings['retry.attempts']) > 1 && !isOff;
+      return retries || hasRetry(settings['chain.middlewares'], [...seen, name]);
     });
   const objects = [...objectsOf(own)];
   const routers = objects.filter(([name]) => name.includes('.routers.'));
