@@ -1,4 +1,5 @@
 import { inputError, type Place, type PlayError } from '../util/errors.ts';
+import { LIMITS } from '../util/limits.ts';
 import type { Doubt, Value } from './inventory.ts';
 import { groupKeys } from './yaml/schema.ts';
 
@@ -47,6 +48,8 @@ export class Draft {
   /** What is suspicious but allowed, one sentence each. */
   readonly warnings: string[] = [];
   readonly doubts: Doubt[] = [];
+  /** Whether a host was rejected because of the limit. Reading on would only repeat that error. */
+  hasTooManyHosts = false;
 
   constructor() {
     link(this.all, this.ungrouped);
@@ -75,6 +78,7 @@ export class Draft {
   /**
    * The host of this name, added to the group; created when it is new.
    * @param port the port after the name, as in `web1:2222`. It counts only where the host is first named, as in Ansible
+   * @throws PlayError `input` above the limit of hosts
    */
   host(name: string, group: DraftGroup, place: Place, port?: number): DraftHost {
     if (groupKeys.includes(name) && !group.hosts.has(name)) {
@@ -86,6 +90,13 @@ export class Draft {
     group.hosts.add(name);
     const known = this.hosts.get(name);
     if (known !== undefined) return known;
+    if (this.hosts.size >= LIMITS.hosts) {
+      this.hasTooManyHosts = true;
+      throw inputError(`the inventory has more than ${LIMITS.hosts} hosts`, {
+        where: place,
+        next: 'correct the ranges in its host names, or split it into inventories for separate runs',
+      });
+    }
     const host: DraftHost = { name, place, vars: new Map() };
     if (port !== undefined) host.vars.set('ansible_port', { value: port, place });
     this.hosts.set(name, host);

@@ -36,7 +36,7 @@ export function draftOf(parts: readonly Part[]): Draft {
   }
   const draft = new Draft();
   const mistakes = new Mistakes();
-  for (const part of parts) mistakes.attempt(() => part.addTo(draft));
+  for (const part of parts) if (!draft.hasTooManyHosts) mistakes.attempt(() => part.addTo(draft));
   mistakes.refuse();
   return draft;
 }

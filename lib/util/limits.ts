@@ -7,6 +7,8 @@ const MiB = 1024 * KiB;
 export const LIMITS = {
   /** Levels of lists, maps, brackets and blocks, and of variables that use each other. */
   nesting: 200,
+  /** Hosts of all sources of an inventory. */
+  hosts: 500_000,
   /** Characters of one template. */
   templateLength: 1_000_000,
   /** Items of `range`, and items or characters of `*`. */

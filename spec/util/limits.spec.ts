@@ -30,6 +30,7 @@ const ALL = {
 const ROWS: Readonly<Record<keyof typeof ALL, string>> = {
   nesting: 'levels of lists',
   MAX_VALUES: 'values of a YAML file',
+  hosts: 'hosts of an inventory',
   MAX_HOSTS: 'hosts of a range',
   templateLength: 'characters of a template',
   templateItems: 'items from',

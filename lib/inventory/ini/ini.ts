@@ -63,7 +63,7 @@ class IniReader {
       else if (this.#kind === 'children') this.#child(trimmed);
       else this.#hostLine(text.trimEnd());
     } catch (error) {
-      if (!(error instanceof PlayError)) throw error;
+      if (!(error instanceof PlayError) || this.#draft.hasTooManyHosts) throw error;
       this.#mistakes.push(error.at(this.#place()));
     }
   }

@@ -12,7 +12,7 @@ export function isHostList(given: string): boolean {
 
 /**
  * The inventory of `-i web1,web2,`: these hosts, in the groups `all` and `ungrouped` unless other sources name them.
- * @throws PlayError of kind `input` for a malformed range or port, and for a list without hosts
+ * @throws PlayError of kind `input` for a list without hosts
  */
 export function hostListPart(given: string): Part {
   const file = `-i ${given}`;
@@ -23,9 +23,9 @@ export function hostListPart(given: string): Part {
   if (written.length === 0) {
     throw inputError('the list of hosts is empty', { where: { file }, next: 'name the hosts: -i web1,web2' });
   }
-  const hosts = written.map((each) => atPlace({ file }, () => expandHosts(each)));
   const addTo = (draft: Draft) => {
-    for (const { names, port } of hosts) {
+    for (const given of written) {
+      const { names, port } = atPlace({ file }, () => expandHosts(given));
       // As in Ansible, a host of an earlier source stays as it is.
       for (const name of names.filter((each) => !draft.hosts.has(each)))
         draft.host(name, draft.ungrouped, { file }, port);
