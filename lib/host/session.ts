@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { setImmediate as eventLoop } from 'node:timers/promises';
 import type { Connection } from '../connection/connection.ts';
 import { isLoss } from '../connection/renewable.ts';
@@ -312,7 +313,11 @@ export class HostSession {
       try {
         for (const upload of delivery.uploads) {
           const { code, stderr } = await this.#commands.upload(upload, folder.path, onTransfer);
-          if (code !== 0) throw this.#payloads.failed(`can't upload ${upload.from}`, stderr);
+          if (code !== 0)
+            throw this.#payloads.failed(
+              `can't upload ${upload.from} to ${posix.dirname(folder.path)}`,
+              stderr,
+            );
         }
         return folder;
       } catch (thrown) {

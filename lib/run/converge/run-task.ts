@@ -4,6 +4,7 @@ import { asPlayError } from '../../util/errors.ts';
 import { UNASSESSED } from '../predict/basis.ts';
 import { failInBlock } from './blocks.ts';
 import { withPending } from './failures.ts';
+import { withFullDisks } from './full-disks.ts';
 import { action } from './kinds/action.ts';
 import { call } from './kinds/call.ts';
 import { confirm } from './kinds/confirm.ts';
@@ -93,7 +94,7 @@ async function runOnce(entry: Entry, step: HostStep): Promise<Outcome> {
     return {
       status: 'failed',
       changes: [],
-      error: withPending(error, pendingBefore(entry, step.list), task),
+      error: withPending(await withFullDisks(error, task, step), pendingBefore(entry, step.list), task),
     };
   }
 }
