@@ -1,8 +1,9 @@
-import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { InventoryHost } from '../inventory/inventory.ts';
 import { withoutTemplates } from '../inventory/vars/templates.ts';
 import type { HostFacts } from '../model/vars/fact-types.ts';
+import { storeInCache } from '../util/files/cache-files.ts';
 import { orUndefined } from '../util/or-undefined.ts';
 import { sha256Of } from '../util/sha256.ts';
 
@@ -13,7 +14,7 @@ const VERSION = 1;
 export interface FactsCache {
   /** Undefined if there are none, or if they are too old. */
   read(host: InventoryHost): Promise<HostFacts | undefined>;
-  write(host: InventoryHost, facts: HostFacts): Promise<void>;
+  write(host: InventoryHost, facts: HostFacts): void;
 }
 
 /**
@@ -31,12 +32,8 @@ export function factsCache(cacheDir: string, maxAge: number): FactsCache {
         ? cached.facts
         : undefined;
     },
-    async write(host, facts) {
-      const path = join(folder, fileOf(host));
-      const part = `${path}.${process.pid}`;
-      await mkdir(folder, { recursive: true, mode: 0o700 });
-      await writeFile(part, JSON.stringify({ version: VERSION, at: Date.now(), facts }), { mode: 0o600 });
-      await rename(part, path);
+    write(host, facts) {
+      storeInCache(join(folder, fileOf(host)), JSON.stringify({ version: VERSION, at: Date.now(), facts }));
     },
   };
 }

@@ -22,7 +22,7 @@ export function factsWork(found: Map<string, HostFacts>, cache?: FactsCache): Ho
       if (typeof answer !== 'object') throw failedError('reading the facts timed out');
       const facts = hostFacts.parse(answer);
       found.set(host.name, facts);
-      await cache?.write(host, facts);
+      cache?.write(host, facts);
       return { status: 'ok' };
     },
   };

@@ -10,7 +10,7 @@ import { ownPlace } from '../util/stack.ts';
 import { didYouMean } from '../util/text/nearest.ts';
 import { loaderOptions } from '../util/tsconfig/loader-options.ts';
 import { type Tsconfig, type TsconfigLookup, tsconfigFor } from '../util/tsconfig/read.ts';
-import { codeCache, withPrivateCode } from './code-cache.ts';
+import { codeCache } from './code-cache.ts';
 import { loader, warnOnce } from './loader.ts';
 import { missingModule } from './missing-module.ts';
 import { importInRun, type RunModules } from './run-modules.ts';
@@ -53,12 +53,9 @@ export async function importCode(
   const load = last.then(async () => {
     const lookup = await tsconfigFor(path);
     warnOnce(lookup.problem);
-    const cache = codeCache(cacheDir, lookup.tsconfig);
-    const jiti = loaderFor(path, lookup.tsconfig, cache, modules);
+    const jiti = loaderFor(path, lookup.tsconfig, cacheDir, modules);
     try {
-      const loaded = await withPrivateCode(cache, () =>
-        loader().whileLoading(path, () => importInRun(jiti, path, run)),
-      );
+      const loaded = await loader().whileLoading(path, () => importInRun(jiti, path, run));
       const files = [...new Set([path, ...run.files])];
       if (lookup.tsconfig?.options.paths) {
         const { shadowedPackages } = await import('./shadowed-packages.ts');
@@ -80,7 +77,7 @@ export async function importerFor(
   modules: readonly Modules[],
 ): Promise<(name: string) => Promise<object>> {
   const { tsconfig } = await tsconfigFor(path);
-  const jiti = loaderFor(path, tsconfig, codeCache(cacheDir, tsconfig), modules);
+  const jiti = loaderFor(path, tsconfig, cacheDir, modules);
   return async (name) =>
     modulesOfRun().cache[fileURLToPath(jiti.esmResolve(name))]?.exports ?? jiti.import(name);
 }
@@ -88,14 +85,14 @@ export async function importerFor(
 function loaderFor(
   path: string,
   tsconfig: Tsconfig | undefined,
-  cache: string | false,
+  cacheDir: string,
   modules: readonly Modules[],
 ): Jiti {
   // The code must use this copy of the library, wherever it is: its tasks are instances of our classes.
   const virtualModules = { 'ts-play': library };
   for (const each of modules) Object.defineProperties(virtualModules, Object.getOwnPropertyDescriptors(each));
   return createJiti(pathToFileURL(path).href, {
-    ...loaderOptions(tsconfig, cache),
+    ...loaderOptions(tsconfig, codeCache(cacheDir)),
     moduleCache: false,
     virtualModules,
     // From their sources, so that they use this copy too.

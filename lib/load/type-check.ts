@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { filePlace, PlayError } from '../util/errors.ts';
-import { privateFolder, writePrivate } from '../util/files/private-file.ts';
+import { storeInCache } from '../util/files/cache-files.ts';
 import { packageRoot, refuseBundled, version } from '../util/package.ts';
 import { sha256Of } from '../util/sha256.ts';
 import { packageFolders } from '../util/tsconfig/compiler.ts';
@@ -44,16 +44,15 @@ export async function typeCheck(
   const entry = join(folder, `${keyOf(files, tsconfig)}.ok`);
   const cached = readPassed(entry);
   if (cached) return warnOnce(cached.warning);
-  privateFolder(folder);
   const { errors, files: read, warning } = await check(files, folder, tsconfig);
   warnOnce(warning);
   if (errors === '') {
     const digests = Object.fromEntries(read.map((file) => [file, sha256Of(readFileSync(file))]));
-    return writePrivate(entry, JSON.stringify({ digests, warning } satisfies Passed));
+    storeInCache(entry, JSON.stringify({ digests, warning } satisfies Passed));
+    return;
   }
   const list = join(folder, 'errors.txt');
-  writePrivate(list, `${errors}\n`);
-  const error = typeErrors(errors, list, misspelt);
+  const error = typeErrors(errors, storeInCache(list, `${errors}\n`) ? list : undefined, misspelt);
   if (tsconfig === undefined || error.next !== undefined) throw error;
   const settings = warning ?? `the type check used ${tsconfig.path}`;
   throw new PlayError({

@@ -31,7 +31,11 @@ const MISMATCH =
  * The errors of the compiler, each with its place and its reasons. `list` is a file that has all of them. `misspelt`
  * variables are added if the compiler does not name them.
  */
-export function typeErrors(output: string, list: string, misspelt: readonly MisspeltVar[] = []): PlayError {
+export function typeErrors(
+  output: string,
+  list: string | undefined,
+  misspelt: readonly MisspeltVar[] = [],
+): PlayError {
   const hidden = misspelt.filter(({ name }) => !output.includes(`'${name}'`) && !output.includes(`${name}:`));
   const errors = [...hidden.map(asError), ...explained(output)];
   const [first, ...others] = errors;
@@ -47,7 +51,7 @@ export function typeErrors(output: string, list: string, misspelt: readonly Miss
   return inputError(`${errors.length} type errors in the playbook`, {
     where: first.where,
     why: errors.slice(0, MOST).flatMap(inWords).join('\n'),
-    ...(left > 0 ? { next: `fix these first; ${left} more are in ${list}` } : {}),
+    ...(left > 0 ? { next: `fix these first; ${left} more ${list ? `are in ${list}` : 'follow'}` } : {}),
   });
 }
 

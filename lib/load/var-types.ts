@@ -1,9 +1,8 @@
 // The type check has the types of roles as their files are now, so a run does not depend on `ts-play types` for them.
-import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type RoleSource, rolesWithFiles } from '../model/vars/role-source.ts';
 import { findTypesFile } from '../run/prepare/vars/types/types-file.ts';
-import { privateFolder, writePrivate } from '../util/files/private-file.ts';
+import { cachedFile } from '../util/files/cache-files.ts';
 import { sha256Of } from '../util/sha256.ts';
 
 /** The roles with files of variables that these modules have defined. */
@@ -25,8 +24,5 @@ export async function varTypes(
   const { hostVarsPartOf, typesText } = await import('../run/prepare/vars/types/type-text.ts');
   const { readTypes } = await import('../run/prepare/vars/types/stale-types.ts');
   const text = typesText(roles, written === undefined ? '' : hostVarsPartOf(readTypes(written)));
-  const file = join(cacheDir, 'types', `vars-${sha256Of(text)}.d.ts`);
-  privateFolder(dirname(file));
-  if (!existsSync(file)) writePrivate(file, text);
-  return [file];
+  return [cachedFile(join(cacheDir, 'types'), `vars-${sha256Of(text)}.d.ts`, text)];
 }

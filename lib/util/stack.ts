@@ -7,6 +7,7 @@ import { originalLine, recordCaller } from './files/build-folders.ts';
 import { groupAdjacent } from './group-adjacent.ts';
 import { keepingErrorFields, newJiti } from './jiti.ts';
 import { packageRoot } from './package.ts';
+import { nodeSyntax } from './tsconfig/node-syntax.ts';
 
 /** A line of an error's stack that names a file. Lines and columns count from 1. */
 interface Frame {
@@ -157,6 +158,7 @@ function readSourceMap(file: string): SourceMap | undefined {
       fsCache: false,
       interopDefault: false,
       sourceMaps: true,
+      transformOptions: { babel: { plugins: [nodeSyntax] } },
     });
     const code = keepingErrorFields(() =>
       jiti.transform({

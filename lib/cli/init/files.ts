@@ -1,4 +1,5 @@
 import { ownManifest } from '../../util/package.ts';
+import { NODE_LANGUAGE } from '../../util/tsconfig/compiler.ts';
 
 /** What differs between the kinds of new projects. */
 export interface Project {
@@ -87,8 +88,7 @@ function manifest(name: string, tsPlay: string, scripts: Project['scripts']): ob
 
 const TSCONFIG = {
   compilerOptions: {
-    target: 'es2025',
-    lib: ['es2025'],
+    ...NODE_LANGUAGE,
     module: 'nodenext',
     strict: true,
     noEmit: true,

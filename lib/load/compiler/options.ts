@@ -2,7 +2,7 @@
 import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { exportedTypes, packageRoot } from '../../util/package.ts';
-import { hasStandardClassFields, packageFolders } from '../../util/tsconfig/compiler.ts';
+import { hasStandardClassFields, NODE_LANGUAGE, packageFolders } from '../../util/tsconfig/compiler.ts';
 import type { Tsconfig } from '../../util/tsconfig/read.ts';
 
 /** The options of a project that decide what a type means. Output, module format and style rules are the project's own concern. */
@@ -39,8 +39,7 @@ interface CompilerOptions {
 /** The options without a tsconfig.json. */
 export function defaultOptions(): CompilerOptions {
   return {
-    target: 'es2023',
-    lib: ['es2023'],
+    ...NODE_LANGUAGE,
     module: 'esnext',
     moduleResolution: 'bundler',
     allowImportingTsExtensions: true,
@@ -61,7 +60,7 @@ export function defaultOptions(): CompilerOptions {
   };
 }
 
-/** The options for a project. They include the libraries that the types of ts-play need. */
+/** The options for a project. Its code runs on ts-play's Node.js, whatever `lib` and `target` say. */
 export function projectOptions({ path, options, aliases }: Tsconfig): CompilerOptions {
   const defaults = defaultOptions();
   const absolute = (given: string): string => resolve(dirname(path), given);
@@ -76,7 +75,7 @@ export function projectOptions({ path, options, aliases }: Tsconfig): CompilerOp
     // Like the loader, it also accepts `import x = require('x')`.
     module: 'preserve',
     useDefineForClassFields: hasStandardClassFields(options),
-    lib: ['es2023', ...lib],
+    lib: [...NODE_LANGUAGE.lib, ...lib],
     types: types.includes('*') ? ['node', '*'] : ['node'],
     typeRoots: [...typeRoots.map(absolute), ...defaults.typeRoots],
     rootDirs: options.rootDirs?.map(absolute),

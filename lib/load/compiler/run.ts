@@ -1,20 +1,15 @@
 // Runs the compiler for a type check.
 
 import { execFile } from 'node:child_process';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { inputError } from '../../util/errors.ts';
+import { scratchFolder } from '../../util/files/cache-files.ts';
 import { endingWithRun } from '../../util/interrupt.ts';
 import { packageRoot } from '../../util/package.ts';
 import { packageFolders, tscScript } from '../../util/tsconfig/compiler.ts';
+
+const TYPES = 'tsconfig.types.ts';
 
 /** The compiler's output: its errors, and the user's files that it read. */
 export interface Compiled {
@@ -33,22 +28,22 @@ export async function compile(
   packages: readonly string[] = [],
   references: string = '',
 ): Promise<Compiled> {
-  const root = realpathSync(mkdtempSync(join(parent, 'check-')));
+  const nested = packages.map(() => 'project');
+  const root = realpathSync(
+    scratchFolder(parent, (root) => {
+      const folder = join(realpathSync(root), ...nested);
+      mkdirSync(folder, { recursive: true });
+      for (const [depth, each] of packages.toReversed().entries())
+        symlinkSync(each, join(root, ...nested.slice(0, depth), 'node_modules'));
+      const files = [...config.files, join(folder, TYPES)];
+      writeFileSync(join(folder, TYPES), references);
+      writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ ...config, files }));
+    }),
+  );
+  const folder = join(root, ...nested);
   try {
-    let folder = root;
-    for (const each of packages.toReversed()) {
-      symlinkSync(each, join(folder, 'node_modules'));
-      folder = join(folder, 'project');
-      mkdirSync(folder);
-    }
-    const types = join(folder, 'tsconfig.types.ts');
-    writeFileSync(types, references);
-    writeFileSync(
-      join(folder, 'tsconfig.json'),
-      JSON.stringify({ ...config, files: [...config.files, types] }),
-    );
     const { errors, files } = await runTsc(['-p', folder, '--listFiles']);
-    return { errors, files: files.filter((file) => file !== types) };
+    return { errors, files: files.filter((file) => file !== join(folder, TYPES)) };
   } finally {
     rmSync(root, { recursive: true, force: true });
   }

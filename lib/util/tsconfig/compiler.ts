@@ -5,6 +5,19 @@ import { dirname, join } from 'node:path';
 import type { TsConfigJson } from 'get-tsconfig';
 import { ancestors } from '../files/ancestors.ts';
 
+/** The language and the library of Node.js 26. The library `esnext` has functions that it lacks, such as `Iterator.zip`. */
+export const NODE_LANGUAGE = {
+  target: 'es2025',
+  lib: [
+    'es2026',
+    'esnext.date',
+    'esnext.disposable',
+    'esnext.intl',
+    'esnext.sharedmemory',
+    'esnext.temporal',
+  ],
+} as const;
+
 /** The script that starts the compiler of ts-play. */
 export function tscScript(): string {
   return join(dirname(createRequire(import.meta.url).resolve('typescript/package.json')), 'bin', 'tsc');

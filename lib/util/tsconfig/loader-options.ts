@@ -1,56 +1,56 @@
 // Applies a tsconfig.json to jiti, the loader of the user's code.
-import { existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import type { JitiOptions } from 'jiti';
-import { privateFolder, writePrivate } from '../files/private-file.ts';
+import { cachedFile, storeInCache } from '../files/cache-files.ts';
+import { orUndefined } from '../or-undefined.ts';
+import { version } from '../package.ts';
 import { sha256Of } from '../sha256.ts';
 import type { Aliases } from './aliases.ts';
 import type { Tsconfig } from './read.ts';
-import { emitOptions, transpiler, withBabel } from './transpile.ts';
+import { emitOptions, type Transform, transpiler, withBabel } from './transpile.ts';
 
-/** @param cache the folder for compiled code; its name must contain {@link loaderKey} */
+/** The version of the compiled code in the cache. */
+const FORMAT = 1;
+
+/** @param cache the folder for compiled code */
 export function loaderOptions(tsconfig: Tsconfig | undefined, cache: string | false): JitiOptions {
-  const options = { fsCache: cache, interopDefault: false };
-  if (tsconfig === undefined) return { ...options, transform: (file) => withBabel(file) };
+  const emit = tsconfig && emitOptions(tsconfig.options);
+  const transform: Transform = emit ? transpiler(emit) : (file) => withBabel(file);
   return {
-    ...options,
-    transform: transpiler(emitOptions(tsconfig.options)),
-    tsconfigPaths:
-      Object.keys(tsconfig.aliases).length > 0 && aliasFolder(tsconfig.aliases, cache || temporaryFolder()),
+    // jiti's own cache throws on a full disk, and its files are not private.
+    fsCache: false,
+    interopDefault: false,
+    transform: cache ? cached(transform, emit, cache) : transform,
+    ...(tsconfig && {
+      tsconfigPaths: Object.keys(tsconfig.aliases).length > 0 && aliasFolder(tsconfig.aliases, cache),
+    }),
   };
 }
 
-/** Differs for settings that compile the same source differently. */
-export function loaderKey({ options }: Tsconfig): string {
-  return sha256Of(JSON.stringify(emitOptions(options)), 16);
+/** An entry has the latest code of a file. Its last line identifies the source and the compilers. */
+function cached(transform: Transform, settings: unknown, folder: string): Transform {
+  const compilers = [FORMAT, version(), createRequire(import.meta.url)('jiti/package.json').version];
+  return (file) => {
+    const { source, ...options } = file;
+    const path = join(folder, `${sha256Of(JSON.stringify([options, settings]), 32)}.js`);
+    const end = `\n// ${sha256Of(`${compilers} ${source}`)}\n`;
+    const entry = orUndefined(() => readFileSync(path, 'utf8'));
+    if (entry?.endsWith(end)) return { code: entry.slice(0, -end.length) };
+    const result = transform(file);
+    if (!result.error) storeInCache(path, result.code + end);
+    return result;
+  };
 }
 
 /** jiti takes wildcard aliases only from a tsconfig.json, which it parses again for each module: this one has nothing else. */
-function aliasFolder(aliases: Aliases, parent: string): string {
+function aliasFolder(aliases: Aliases, cache: string | false): string {
   const withCode = Object.entries(aliases).map(([pattern, targets]) => [
     pattern,
     targets.filter((target) => !/\.d\.[cm]?ts$/.test(target)),
   ]);
   const paths = { ...Object.fromEntries(withCode), '/*': [], 'ts-play/playbooks/*': [] };
   const text = JSON.stringify({ compilerOptions: { paths } });
-  const file = join(parent, `aliases-${sha256Of(text, 16)}`, 'tsconfig.json');
-  if (!existsSync(file)) {
-    privateFolder(dirname(file));
-    // Another process may read it at the same time.
-    writePrivate(`${file}.${process.pid}`, text);
-    renameSync(`${file}.${process.pid}`, file);
-  }
-  return dirname(file);
-}
-
-let temporary: string | undefined;
-
-/** It lasts as long as the process, because loaded code can import more at any time. */
-function temporaryFolder(): string {
-  if (temporary !== undefined) return temporary;
-  const folder = mkdtempSync(join(tmpdir(), 'ts-play-aliases-'));
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
-  temporary = folder;
-  return folder;
+  return dirname(cachedFile(cache, join(`aliases-${sha256Of(text, 16)}`, 'tsconfig.json'), text));
 }

@@ -2,16 +2,17 @@
 // one with decorators, with JSX, or with class fields that are assigned instead of defined.
 
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { SourceMap } from 'node:module';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TsConfigJson } from 'get-tsconfig';
 import type { TransformOptions, TransformResult } from 'jiti';
+import { scratchFolder } from '../files/cache-files.ts';
 import { keepingErrorFields, newJiti } from '../jiti.ts';
-import { hasStandardClassFields, tscScript } from './compiler.ts';
+import { hasStandardClassFields, NODE_LANGUAGE, tscScript } from './compiler.ts';
+import { nodeSyntax } from './node-syntax.ts';
 
-type Transform = (file: TransformOptions) => TransformResult;
+export type Transform = (file: TransformOptions) => TransformResult;
 type EmitOptions = { readonly [Name in keyof TsConfigJson.CompilerOptions]?: unknown };
 
 /** A node of Babel's syntax tree. Lines count from 1, columns from 0. */
@@ -60,7 +61,7 @@ export function withBabel(file: TransformOptions, visit?: (node: SyntaxNode) => 
     pre: ({ ast }: { readonly ast: SyntaxNode }) => visit && types.traverseFast(ast, visit),
   });
   return keepingErrorFields(() =>
-    transform(visit ? { ...file, babel: { ...file.babel, plugins: [plugin] } } : file),
+    transform({ ...file, babel: { ...file.babel, plugins: [plugin, nodeSyntax] } }),
   );
 }
 
@@ -76,12 +77,10 @@ function withTsc(
   { source, filename }: TransformOptions,
   options: EmitOptions,
 ): { readonly code: string; readonly map: SourceMap } | undefined {
-  const folder = mkdtempSync(join(tmpdir(), 'ts-play-transpile-'));
   const name = filename?.endsWith('x') ? 'code.tsx' : 'code.ts';
   const compilerOptions = {
     ...options,
-    target: 'es2023',
-    lib: ['es2023'],
+    ...NODE_LANGUAGE,
     module: 'preserve',
     isolatedModules: true,
     noCheck: true,
@@ -89,9 +88,11 @@ function withTsc(
     removeComments: true,
     sourceMap: true,
   };
-  try {
+  const folder = scratchFolder(false, (folder) => {
     writeFileSync(join(folder, name), source);
     writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions, files: [name] }));
+  });
+  try {
     const { status, stdout, stderr, error } = spawnSync(
       process.execPath,
       [tscScript(), '--pretty', 'false'],

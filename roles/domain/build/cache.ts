@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
-import { readFile, rename, writeFile } from 'node:fs/promises';
+import { createReadStream, rmSync } from 'node:fs';
+import { mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 
@@ -25,8 +26,16 @@ export function cachePath(cacheDir: string, print: string): string {
   return join(cacheDir, 'builds', `${print}.tar.gz`);
 }
 
+/** By cache directory: where this process keeps the builds that the cache had no space for. */
+const spareDirs = new Map<string, string>();
+
 /** Finds a build in the cache. `damaged` if its checksum is wrong, undefined if there is none. */
 export async function lookUp(cacheDir: string, print: string): Promise<Artifact | 'damaged' | undefined> {
+  const spare = spareDirs.get(cacheDir);
+  return (spare && (await lookUpIn(spare, print))) || lookUpIn(cacheDir, print);
+}
+
+async function lookUpIn(cacheDir: string, print: string): Promise<Artifact | 'damaged' | undefined> {
   const path = cachePath(cacheDir, print);
   try {
     const label: unknown = JSON.parse(await readFile(labelPath(cacheDir, print), 'utf8'));
@@ -38,12 +47,33 @@ export async function lookUp(cacheDir: string, print: string): Promise<Artifact 
   }
 }
 
+/** Calls `store` with the cache directory. If that is full or read-only, it uses one that lasts as long as the process. */
+export async function withCacheSpace<T>(cacheDir: string, store: (dir: string) => Promise<T>): Promise<T> {
+  const spare = async (parent: string) => {
+    const dir = await mkdtemp(join(parent, 'ts-play-builds-'));
+    process.once('exit', () => rmSync(dir, { recursive: true, force: true }));
+    const stored = await store(dir);
+    spareDirs.set(cacheDir, dir);
+    return stored;
+  };
+  const orElse = (next: () => Promise<T>) => (error: NodeJS.ErrnoException) =>
+    error.syscall === undefined ? Promise.reject(error) : next();
+  // The temporary directory is often on the same disk.
+  return store(spareDirs.get(cacheDir) ?? cacheDir)
+    .catch(orElse(() => spare(tmpdir())))
+    .catch(orElse(() => spare('/dev/shm')));
+}
+
 /** Writes the label of the archive at {@link cachePath}. An archive without a label is ignored. */
 export async function keep(cacheDir: string, print: string, label: Label): Promise<Artifact> {
   const path = labelPath(cacheDir, print);
   const temporary = `${path}.${process.pid}-${Date.now()}`;
-  await writeFile(temporary, `${JSON.stringify(label)}\n`, { mode: 0o600 });
-  await rename(temporary, path);
+  try {
+    await writeFile(temporary, `${JSON.stringify(label)}\n`, { mode: 0o600 });
+    await rename(temporary, path);
+  } finally {
+    await rm(temporary, { force: true });
+  }
   return { path: cachePath(cacheDir, print), sha256: label.sha256 };
 }
 

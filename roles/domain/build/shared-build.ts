@@ -13,7 +13,7 @@ import {
 import { build } from './build.ts';
 import { artifactFact } from './build-state.ts';
 import { type Builder, chooseBuilder, type Place } from './builder.ts';
-import { type Artifact, cachePath, keep } from './cache.ts';
+import { type Artifact, cachePath, keep, withCacheSpace } from './cache.ts';
 import { refusal, type Trial, trialFact } from './download.ts';
 import { install } from './install.ts';
 import { buildState, cachedBuild, type HostPlan, missingBuilds } from './plan.ts';
@@ -181,14 +181,12 @@ async function fetchFrom<V>(
   const expected = (await context.query([{ name: host }], artifactFact(print))).get(host);
   if (expected === undefined) return `${host} should have built it, but has no archive of it`;
   try {
-    const sha256 = await context.download(
-      { name: host },
-      artifactPath(print),
-      cachePath(context.cacheDir, print),
-    );
-    if (sha256 !== expected) return `its archive changed during the download from ${host}: run again`;
-    const { name, version } = recipe;
-    return await keep(context.cacheDir, print, { name, version, platform: platformLabel(platform), sha256 });
+    return await withCacheSpace(context.cacheDir, async (dir) => {
+      const sha256 = await context.download({ name: host }, artifactPath(print), cachePath(dir, print));
+      if (sha256 !== expected) return `its archive changed during the download from ${host}: run again`;
+      const { name, version } = recipe;
+      return keep(dir, print, { name, version, platform: platformLabel(platform), sha256 });
+    });
   } catch (thrown) {
     if (thrown instanceof PlayError && thrown.kind === 'aborted') throw thrown;
     return `it could not be copied from ${host}: ${messageOf(thrown)}`;

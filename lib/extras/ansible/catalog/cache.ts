@@ -1,10 +1,9 @@
 // Starting Ansible takes longer than a converged run, so its answers are kept until a file that they depend on changes.
-import { readFileSync, renameSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { defaultCacheDir } from '../../../run/options.ts';
-import { privateFolder, writePrivate } from '../../../util/files/private-file.ts';
+import { storeInCache } from '../../../util/files/cache-files.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
-import { randomHex } from '../../../util/random-hex.ts';
 import { sha256Of } from '../../../util/sha256.ts';
 
 /** Raise it when the shape or the meaning of an entry changes. */
@@ -40,17 +39,9 @@ export function recall<T>(key: unknown): T | undefined {
 
 /** Stores a value, if the cache can be written. @returns the value */
 export function store<T>(key: unknown, { value, watched }: Computed<T>): T {
-  const file = fileOf(key);
   const stamps = Object.fromEntries(watched.map((path) => [path, stampOf(path)]));
   const entry: Entry<T> = { format: FORMAT, stamps, value };
-  const temporary = `${file}.${randomHex(6)}`;
-  try {
-    privateFolder(dirname(file));
-    writePrivate(temporary, JSON.stringify(entry));
-    renameSync(temporary, file);
-  } catch {
-    // The next run asks Ansible again.
-  }
+  storeInCache(fileOf(key), JSON.stringify(entry));
   return value;
 }
 

@@ -1,10 +1,11 @@
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import type { WorkerOptions as SdkOptions } from '@temporalio/worker';
 import { codeCache } from '../../../load/code-cache.ts';
 import { defaultCacheDir } from '../../../run/options.ts';
 import { onAbort } from '../../../util/abort.ts';
+import { storeInCache } from '../../../util/files/cache-files.ts';
 import { callback, checkKinds, count, having, object } from '../../../util/kinds.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
 import { packageRoot } from '../../../util/package.ts';
@@ -121,11 +122,6 @@ export async function workflowBundle(): Promise<{ readonly code: string }> {
   const cached = file && orUndefined(() => readFileSync(file, 'utf8'));
   if (cached) return { code: cached };
   const { code } = await bundleWorkflowCode({ workflowsPath, logger: new DefaultLogger('ERROR') });
-  try {
-    if (file) writeFileSync(`${file}.${process.pid}`, code, { mode: 0o600 });
-    if (file) renameSync(`${file}.${process.pid}`, file);
-  } catch {
-    // The next start bundles it again.
-  }
+  if (file) storeInCache(file, code);
   return { code };
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import {
@@ -80,9 +80,9 @@ class FakePlay {
         const { archive } = this.hosts[name] ?? {};
         assert.equal(path, artifactPath(print));
         if (archive === undefined) throw new PlayError({ kind: 'failed', what: 'could not read it' });
-        this.downloads.push(name);
         mkdirSync(dirname(to), { recursive: true });
         writeFileSync(to, archive);
+        this.downloads.push(name);
         return sum(archive);
       },
     };
@@ -143,6 +143,16 @@ describe('a shared build @ci', () => {
     assert.deepEqual(found, { path: cachePath(play.cacheDir, print), sha256: sum('built') });
     const made = tasks['b']?.[1]?.assess({ code: 0, stdout: '', stderr: '' }, []).apply();
     assert.deepEqual(made?.uploads, [{ from: cachePath(play.cacheDir, print), sha256: sum('built') }]);
+  });
+
+  it('reaches all hosts if the cache cannot be written, and is downloaded once', async () => {
+    playOn({ a: { archive: 'built' }, b: {} });
+    writeFileSync(join(play.cacheDir, 'builds'), '');
+    const { tasks } = await run();
+    const [upload] = tasks['b']?.[1]?.assess({ code: 0, stdout: '', stderr: '' }, []).apply().uploads ?? [];
+    assert.equal(readFileSync(upload?.from ?? '', 'utf8'), 'built');
+    await run();
+    assert.deepEqual(play.downloads, ['a']);
   });
 
   it('has the same titles in check mode, and downloads nothing', async () => {

@@ -63,8 +63,11 @@ def install(setup: Setup) -> None:
         with suppress(OSError):
             entry.parent.mkdir(0o700, parents=True, exist_ok=True)
             temporary = entry.with_suffix(f'.{os.getpid()}')
-            temporary.write_bytes(imports_of(tree))
-            temporary.replace(entry)
+            try:
+                temporary.write_bytes(imports_of(tree))
+                temporary.replace(entry)
+            finally:
+                temporary.unlink(missing_ok=True)
         return tree
 
     module_common.compile = parse
