@@ -257,8 +257,11 @@ for (const image of (process.env['TS_PLAY_QUEUE_IMAGES'] ?? 'trixie,bookworm,for
       );
       const trial: Trial = { vhost: 'newest', name: 'jobs', kind: 'requeued', type: 'quorum' };
       for (const phase of ['declare', 'use']) await client(phase, [trial]);
-      const { effective_policy_definition: keys } = await queueOf('newest', 'jobs');
-      assert.equal(keys['dead-letter-strategy'], 'at-least-once');
+      await until(
+        () => queueOf('newest', 'jobs'),
+        ({ effective_policy_definition: keys }) => keys?.['dead-letter-strategy'] === 'at-least-once',
+        20,
+      );
       await succeeds('resend.ts');
       assert.deepEqual(await client('recover', [trial]), [['key']]);
     });
