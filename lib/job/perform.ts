@@ -54,6 +54,11 @@ export async function perform(
   context: RequestContext,
   args: readonly string[] = [],
 ): Promise<RequestResult> {
+  const { select, ...selecting } = job;
+  if (select) {
+    const read = (own: Job) => perform(own, { ...context, reporters: [], onEvent() {} });
+    return perform({ ...selecting, ...(await select(read)) }, context, args);
+  }
   // The job has the playbook and the inventory, and the run has the vault passwords.
   const {
     reporters = [],

@@ -87,7 +87,7 @@ export function resumeRun(
 
 /**
  * Like `ts-play undo --yes`: rolls back a run. It uses the records on the hosts.
- * @param run its number, the path of its journal, or the name of its records; default: the last one that has changed something
+ * @param run its number, the path of its journal, or the name of its records; default: the last one that has changed the hosts
  * @param changes for example `check`, `limit`, or the `inventory` of a run without a journal
  * @throws PlayError `input`
  */
@@ -100,7 +100,7 @@ export function undoRun(
       readonly temporal?: RunStart['temporal'] | false;
     } = {},
 ): Promise<RequestResult> {
-  const { approve, force, login, serial, within, temporal, ...context } = options;
+  const { approve, onSelected, force, login, serial, within, temporal, ...context } = options;
   return performed('undo', context, async () =>
     (await import('./undo.ts')).openUndoing(run, withoutUndefined(changes), options as RequestContext),
   );

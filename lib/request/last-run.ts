@@ -1,8 +1,10 @@
 // Selects the run for `resume` and `undo`. A run on Temporal continues without its client, so its journal may be missing or incomplete.
 
+import { dirname } from 'node:path';
 import { listRuns } from '../journal/list.ts';
 import { readRun } from '../journal/read.ts';
 import { FOLLOW_ADVICE, lastUnrecorded } from '../journal/temporal-runs.ts';
+import type { RunStart } from '../model/results/recorded-run.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { hasChangedTask, type Journal, numberOf, placesOf } from '../undo/restore/attempts.ts';
 import { inputError } from '../util/errors.ts';
@@ -61,4 +63,13 @@ export async function lastRun(
     why: WHY,
     next: `ts-play attach ${id}, then ts-play ${command}${earlier ?? ''}`,
   });
+}
+
+/** The wanted runs in the directory of a journal, newest first, without dry runs. */
+export async function* runsBeside(
+  { file }: Journal,
+  isWanted: (start: RunStart) => boolean,
+): AsyncIterable<Journal> {
+  for (const { id, start } of await listRuns(dirname(file)))
+    if (!start.check && isWanted(start)) yield readRun(String(id), dirname(file));
 }

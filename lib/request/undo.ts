@@ -1,4 +1,3 @@
-import { dirname } from 'node:path';
 import { loadTemporalRollback } from '../extras/temporal/index.ts';
 import { fieldsIn, type RequestContext } from '../job/check-request.ts';
 import { isHidden } from '../job/hidden.ts';
@@ -7,6 +6,7 @@ import { listRuns } from '../journal/list.ts';
 import { readRun } from '../journal/read.ts';
 import { projectSettings } from '../load/configuration.ts';
 import { warnOnce } from '../load/loader.ts';
+import type { Playbook } from '../model/play.ts';
 import type { RecordPlace } from '../model/resources/undo.ts';
 import type { RecordedRun, RunStart } from '../model/results/recorded-run.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
@@ -14,17 +14,19 @@ import { attemptsOf, type Journal, numberOf, placesOf } from '../undo/restore/at
 import type { UndoOptions } from '../undo/restore/options.ts';
 import { type Target, undoPlays } from '../undo/restore/playbook.ts';
 import type { Procedures } from '../undo/restore/procedures.ts';
-import { inputError } from '../util/errors.ts';
+import { type Access, Survey } from '../undo/restore/survey.ts';
+import { inputError, PlayError } from '../util/errors.ts';
 import { quote } from '../util/sh.ts';
 import { someOf } from '../util/text/some-of.ts';
 import { withoutUndefined } from '../util/with-undefined.ts';
 import { workingDirectory } from '../util/working-directory.ts';
 import { type Opening, openJob } from './job.ts';
-import { lastRun, requireCompleteJournal } from './last-run.ts';
+import { lastRun, requireCompleteJournal, runsBeside } from './last-run.ts';
 import { hasUnknownConnection, playbookConnections } from './own-connections.ts';
 import { runsFolder } from './runs-folder.ts';
 import { requestOf, temporalOf } from './stored.ts';
 import { findTaskHandlers } from './task-handlers.ts';
+import { candidatesBeside, selectLast, selectNamed } from './undo-selection.ts';
 
 /** The fields of a run's request that say how to reach its hosts. */
 const ACCESS =
@@ -37,46 +39,99 @@ interface Undoing extends Opening, Omit<UndoOptions, 'id' | 'store'>, Pick<Reque
 }
 
 /**
- * The job that rolls a run back. A journal tells its hosts, its logins and its records. Without one, the hosts' records decide.
- * @param run the number or the path of a journal, or the name of the records; default: the last run that has changed something
+ * The job that rolls a run back. The records on the hosts select the run, unless it is named. Journals supply the logins, and tell
+ * which of this controller's runs belong together.
+ * @param run the number or the path of a journal, or the name of the records; default: the last run that has changed the hosts
  * @throws PlayError `input`
  */
 export async function openUndoing(
   run: number | string | undefined,
   changes: Partial<RunRequest>,
-  { approve, force, login, serial, within, temporal, ...opening }: Undoing,
+  { approve, onSelected, force, login, serial, within, temporal, ...opening }: Undoing,
 ): Promise<Job> {
   const name = run?.toString();
-  const isId = name !== undefined && /^[0-9a-f]{12,}$/.test(name);
-  const journal = isId ? undefined : name === undefined ? await lastOf(changes) : await named(name, changes);
+  const id = name !== undefined && /^[0-9a-f]{12,}$/.test(name) ? name : undefined;
+  const journal = id ? undefined : name === undefined ? await lastOf(changes) : await named(name, changes);
   const attempts = journal ? await attemptsOf(journal, runsBefore(journal), name !== undefined) : [];
   const places = attempts.flatMap((attempt) => attempt.places.toReversed());
-  const request = journal ? accessOf(journal, changes) : { playbook: 'undo', ...changes };
-  const id = isId ? name : places[0]?.id;
-  const isRolling =
-    places.some((place) => place.isRolling) && places.some(({ host }) => host !== places[0]?.host);
-  const open = (some: readonly RecordPlace[], store?: string, procedures?: Procedures) =>
+  const logins = journal ?? (opening.inventory ? undefined : await withInventory(changes));
+  const request = logins ? accessOf(logins, changes) : { playbook: 'undo', ...changes };
+  const options = { approve, onSelected, force, login, serial, within };
+  const playsOf = (some: readonly RecordPlace[], store?: string, procedures?: Procedures) =>
     undoPlays(
-      journal ? targetsOf(some) : [{ hosts: 'all' }],
-      { id, store, approve, force, login, serial: procedures || isRolling ? (serial ?? 1) : serial, within },
+      journal ? targetsOf(accessTo(some)) : [{ hosts: 'all' }],
+      {
+        ...options,
+        id: id ?? places[0]?.id,
+        store,
+        serial: serial ?? (procedures ? 1 : defaultSerial(places, places)),
+      },
       attempts,
       procedures,
     );
-  const job = await openJob({ ...request, journal: false }, { ...opening, playbook: open(places) });
-  const { undo } = job.request;
-  const hosts = places.map(({ host }) => host);
-  const own = hasUnknownConnection(job, hosts, opening.connections) && {
-    connections: await playbookConnections(job, opening.playbook),
-  };
+  const job = await openJob({ ...request, journal: false }, { ...opening, playbook: playsOf(places) });
+  const store = typeof job.request.undo === 'string' ? job.request.undo : undefined;
   const procedures = places.some((place) => place.hasTaskHandlers)
     ? await findTaskHandlers(job, opening.playbook)
     : undefined;
+  const jobOf = (playbook: Playbook, hosts: readonly { readonly host: string }[]) =>
+    withAccess(job, playbook, hosts, logins, { ...opening, temporal });
+  const own = await jobOf(playsOf(inInventory(places, job), store, procedures), places);
+  if (name !== undefined && (journal || !logins)) return own;
+
+  const select: Job['select'] = async (read) => {
+    const survey = new Survey(await candidatesBeside(journal));
+    const known = accessTo(journal ? places : logins ? placesOf(logins) : []);
+    const surveyOf = async (hosts: readonly Access[], targets: readonly Target[]) => {
+      const { request, ...rest } = await jobOf(survey.playbook(targets, store), hosts);
+      return read({
+        ...rest,
+        request: withoutUndefined({ ...request, report: undefined, junit: undefined }),
+      });
+    };
+    const users = new Set([...known.map(({ become }) => become), undefined, false]);
+    const everywhere = [...users].flatMap((become) =>
+      ['all', ...known.flatMap(({ host }) => (host === 'localhost' ? host : []))].map((host) => ({
+        host,
+        become,
+      })),
+    );
+    const hosts = [...job.options.inventory.hosts.keys()].map((host) => ({ host }));
+    const result = await surveyOf(hosts, targetsOf(everywhere)).catch((thrown: unknown) => {
+      if (!journal || !(thrown instanceof PlayError) || thrown.kind !== 'input') throw thrown;
+      // A mistake in the settings of another host must not prevent a rollback.
+      warnOnce(
+        `undo looks for newer runs only on the hosts of run ${numberOf(journal.file)}: ${thrown.what}`,
+      );
+      return surveyOf(known, targetsOf(accessTo(inInventory(places, job))));
+    });
+    survey.hosts = Object.keys(result.hosts);
+    const { runs, access } = (id ? selectNamed(survey, id) : selectLast(survey, journal, attempts)) ?? {};
+    if (!runs || !access) return own;
+    const selected = { ...options, id, ids: runs.map((each) => each.id), store };
+    return jobOf(
+      undoPlays(targetsOf(access), { ...selected, serial: serial ?? defaultSerial(runs, access) }),
+      access,
+    );
+  };
+  return { ...own, select };
+}
+
+/** The job that runs a playbook on these hosts, with the connections and the Temporal server of a run. */
+async function withAccess(
+  job: Job,
+  playbook: Playbook,
+  hosts: readonly { readonly host: string }[],
+  journal: Journal | undefined,
+  { temporal, ...opening }: Omit<Undoing, keyof UndoOptions>,
+): Promise<Job> {
+  const names = hosts.map(({ host }) => host);
+  const own = hasUnknownConnection(job, names, opening.connections) && {
+    connections: await playbookConnections(job, opening.playbook),
+  };
   const direct = {
     ...job,
-    playbook: {
-      ...open(inInventory(places, job), typeof undo === 'string' ? undo : undefined, procedures),
-      ...own,
-    },
+    playbook: { ...playbook, ...own },
     options: { ...job.options, playbookName: 'undo' },
   };
   // Workers cannot use what exists only in the calling program.
@@ -86,16 +141,30 @@ export async function openUndoing(
   return (await loadTemporalRollback())(direct, {
     temporal: { ...recorded, ...withoutUndefined<object>(temporal ?? {}) },
     isExplicit: temporal !== undefined,
-    controllerQueue: places.find(({ queue }) => queue)?.queue,
+    controllerQueue: journal && placesOf(journal).find(({ queue }) => queue)?.queue,
   });
 }
 
-function targetsOf(places: readonly RecordPlace[]): readonly Target[] {
+/** One host at a time, if a play has changed several hosts in turns. */
+function defaultSerial(
+  runs: readonly Pick<RecordPlace, 'isRolling'>[],
+  hosts: readonly Pick<Access, 'host'>[],
+): 1 | undefined {
+  return runs.some(({ isRolling }) => isRolling) && hosts.some(({ host }) => host !== hosts[0]?.host)
+    ? 1
+    : undefined;
+}
+
+function accessTo(places: readonly RecordPlace[]): readonly Access[] {
+  return places.map(({ host, become = false }) => ({ host, become }));
+}
+
+function targetsOf(access: readonly Access[]): readonly Target[] {
   // The implicit localhost can't be part of a pattern with other hosts.
-  const groups = Map.groupBy(places, ({ become = '', host }) => `${become} ${host === 'localhost'}`);
+  const groups = Map.groupBy(access, ({ become, host }) => `${become} ${host === 'localhost'}`);
   return [...groups.values()].map((some) => ({
     hosts: [...new Set(some.map(({ host }) => host))].join(','),
-    become: some[0]?.become ?? false,
+    ...(some[0]?.become !== undefined && { become: some[0].become }),
   }));
 }
 
@@ -114,11 +183,22 @@ function inInventory(places: readonly RecordPlace[], { options, request }: Job):
 }
 
 /** The earlier runs with the same working directory and inventory, newest first. */
-async function* runsBefore({ file, start: own }: Journal): AsyncIterable<Journal> {
-  for (const { id, start } of await listRuns(dirname(file))) {
-    const isRelated = start.folder === own.folder && String(start.inventory) === String(own.inventory);
-    if (isRelated && !start.check && start.started < own.started) yield readRun(String(id), dirname(file));
-  }
+function runsBefore(journal: Journal): AsyncIterable<Journal> {
+  const own = journal.start;
+  return runsBeside(
+    journal,
+    ({ folder, inventory, started }) =>
+      folder === own.folder && String(inventory) === String(own.inventory) && started < own.started,
+  );
+}
+
+/** The last run in this folder, if nothing else names an inventory. */
+async function withInventory(changes: Partial<RunRequest>): Promise<Journal | undefined> {
+  const { inventory, journal } = { ...(await projectSettings('.')), ...changes };
+  if (inventory !== undefined || journal === false) return undefined;
+  const folder = journal || (await runsFolder());
+  const last = (await listRuns(folder)).find(({ start }) => start.folder === workingDirectory());
+  return last && readRun(String(last.id), folder);
 }
 
 async function named(run: string, { journal }: Partial<RunRequest>): Promise<Journal> {

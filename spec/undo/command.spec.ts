@@ -69,6 +69,17 @@ describe('ts-play undo @full', () => {
     assert.equal(world().sh('cat f'), 'old');
   });
 
+  it('names the run and a newer run in its first line', async () => {
+    await write('one');
+    await write('two', { journal: false });
+    const run = 'site, run by \\S+@\\S+ at 20\\S+ \\(\\w{12}\\)';
+    assert.match(command('--check'), new RegExp(`^undo: ${run}\\nCHECK MODE`, 'm'));
+    assert.match(
+      command('1', '--check'),
+      new RegExp(`undo: ${run}; a newer run exists: ${run}\\nCHECK MODE`),
+    );
+  });
+
   it('ends with the trash and the counts @ci', async () => {
     await write('new');
     const [, trash] = /files are in (.*)\nundo: 1 restored, 0 remaining\n$/.exec(command('--yes')) ?? [];

@@ -211,12 +211,18 @@ describe('the answers of a host to undo @ci', () => {
 
   it('list the complete runs, and whether root has records', () => {
     const { parse } = storeFact(undefined);
-    assert.deepEqual(parse(reply('/s\nid\nroot\n{"id":"a"}\n{"id":\n{}x\nx{}')), {
-      directory: '/s',
-      identity: 'id',
-      hasRoots: true,
-      runs: [{ id: 'a' }],
-    });
+    const times =
+      'time root 7 1970-01-01 00:00:07\ntime a/run 5 1970-01-01 00:00:05.250000000 +0000\ntime now 9 0.%N';
+    const {
+      runs,
+      rootsChanged = 0,
+      ...rest
+    } = parse(reply(`/s\nid\n{"id":"a"}\n{"id":\n{}x\nx{}\n${times}`));
+    assert.deepEqual(rest, { directory: '/s', identity: 'id', hasRoots: true });
+    assert.deepEqual(
+      runs.map(({ id, began }) => [id, rootsChanged - began]),
+      [['a', 1750]],
+    );
     assert.equal(parse(reply('/s\nid\n')).hasRoots, false);
     assert.throws(() => parse(reply('', 1)), /denied/);
   });

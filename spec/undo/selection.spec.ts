@@ -189,7 +189,7 @@ function fleet(
           directory: '/store',
           identity: name,
           hasRoots,
-          runs: hosts[name]?.map(({ run }) => run),
+          runs: hosts[name]?.map(({ run }) => ({ ...run, began: Date.parse(run.since) })),
         }),
         'records of a run': () => hosts[name]?.find(({ run }) => String(fact.script).includes(`/${run.id} `)),
         'state of what a run has changed': () => planFor([], now).current,
@@ -291,7 +291,7 @@ describe('the runs that undo selects @ci', () => {
     await assert.rejects(fleet({ a: [] }, { hasRoots: true }).undo(), { next: /add -b$/ });
     await assert.rejects(fleet({ a: [recordsOf(1), recordsOf(2)] }, { hasRoots: true }).undo({ id: 'x' }), {
       what: /the run x$/,
-      why: /\nr2: site by me.*\nr1: /,
+      why: /\nsite, run by me .*\(r2\)\n.*\(r1\)$/,
       next: /undo x -b/,
     });
   });

@@ -10,6 +10,7 @@ import type { PathDifference } from './differences.ts';
 const defineRestoreTimes = sh`# shellcheck disable=SC2086
 restore_times() (
   cd -P "$1" && [ "$PWD" = "$1" ] || exit
+  export TZ=UTC0
   old=$2 names=; shift 2
   for row; do names=$names./\${row#*/}$nl; done
   found=$(stat -c '%s:%y %n' $names); names=

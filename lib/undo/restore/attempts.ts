@@ -17,6 +17,8 @@ export interface Attempt {
   readonly relation: 'selected' | 'resumed' | 'retried' | 'previous';
   readonly number: number;
   readonly failedHosts: readonly string[];
+  /** The hosts on which every change has failed. A refused change leaves no records. */
+  readonly unchangedHosts?: ReadonlySet<string>;
   /** The number of a failed run shortly before, which stays because this run did other work. */
   leaves?: number;
   /** Whether the latest run has failed, and belongs to another playbook. */
@@ -33,6 +35,20 @@ export function placesOf({ events }: RecordedRun): readonly RecordPlace[] {
 /** The names of the records, newest first. A Temporal run of an earlier version has several. */
 export function idsOf(places: readonly RecordPlace[]): readonly string[] {
   return [...new Set(places.map(({ id }) => id))].reverse();
+}
+
+/** The places on a host that must have records. */
+export function changedPlaces({ places, unchangedHosts }: Attempt, host: string): readonly RecordPlace[] {
+  return unchangedHosts?.has(host) ? [] : places.filter((place) => place.host === host);
+}
+
+function unchangedHosts(run: RecordedRun): ReadonlySet<string> {
+  const failed = new Set(tasksWith(run, 'failed').map(({ id }) => id));
+  const changing = run.events.flatMap(({ event }) =>
+    event.type === 'applying' && event.record && !failed.has(event.id) ? event.record.host : [],
+  );
+  const changed = new Set([...changing, ...tasksWith(run, 'changed').map(({ host }) => host)]);
+  return new Set(placesOf(run).map(({ host }) => host)).difference(changed);
 }
 
 /** The tasks of a handler only finish the change that has notified it. */
@@ -58,6 +74,7 @@ export async function attemptsOf(
     relation,
     number: numberOf(run.file),
     failedHosts: hostsWith(run, 'failed', 'unreachable'),
+    unchangedHosts: unchangedHosts(run),
     isForeign: selected.latest !== undefined && isForeign(run, selected.latest),
   });
   const first = attemptOf(selected, 'selected');

@@ -1,6 +1,8 @@
 import type { Login } from '../../model/flow/confirmation.ts';
 import type { Change } from '../../model/task.ts';
 
+export type UndoneRun = UndoProposal['run'];
+
 /** What undo would do on one host. */
 export interface UndoProposal {
   readonly host: string;
@@ -27,12 +29,19 @@ export interface UndoOptions {
    * must stay. What has changed since the run still stays.
    */
   readonly force?: boolean | undefined;
-  /** Roll back this many hosts at a time, and stop after a batch in which a host fails. Default: all hosts at once, or 1 if the run's journal shows a play with `serial` or `throttle`. */
+  /** Roll back this many hosts at a time, and stop after a batch in which a host fails. Default: all hosts at once, or with `undoRun` 1 if the run has a play with `serial` or `throttle`. */
   readonly serial?: number | undefined;
   /** The login that must work afterwards, if the rollback changes the SSH user, port or address. */
   readonly login?: Login | undefined;
   /** Seconds that a rollback which may affect logins has until the host cancels it, from 5 to 3600. Default: 60, and more for a large rollback. */
   readonly within?: number | undefined;
+  /** Called once, also in check mode, with the selected run and the runs that have changed its hosts since, newest first. */
+  readonly onSelected?:
+    | ((run: UndoProposal['run'], newer: readonly UndoProposal['run'][]) => void)
+    | undefined;
   /** Called before the first change, but not in check mode. If the result is false, nothing is changed. */
   readonly approve?: ((proposals: readonly UndoProposal[]) => boolean | Promise<boolean>) | undefined;
 }
+
+/** With `ids`, a survey has selected these runs. */
+export type RollbackOptions = UndoOptions & { readonly ids?: readonly string[] | undefined };

@@ -7,7 +7,7 @@ import { confirmed } from '../../tasks/commands/confirmed.ts';
 import { inputError } from '../../util/errors.ts';
 import { perRun } from '../../util/run-scope.ts';
 import type { Attempt } from './attempts.ts';
-import type { UndoOptions } from './options.ts';
+import type { RollbackOptions } from './options.ts';
 import type { Procedures } from './procedures.ts';
 import type { Context } from './recorded-runs.ts';
 import { Rollback } from './rollback.ts';
@@ -24,7 +24,7 @@ type TasksByHost = ReadonlyMap<string, readonly Task[]>;
  */
 export function undoPlays(
   targets: readonly Target[],
-  options: UndoOptions,
+  options: RollbackOptions,
   attempts: readonly Attempt[] = [],
   procedures?: Procedures,
 ): Playbook {
@@ -62,7 +62,8 @@ export function undoPlays(
   return { name: 'undo', plays: [...readingPlays.slice(1), ...plays] };
 }
 
-function playOf(
+/** A play with one step that returns the tasks of each host. */
+export function playOf(
   name: string,
   roleName: string,
   target: Target,

@@ -8,15 +8,23 @@ import { parseSnapshot, type Snapshot } from '../store/parse-snapshot.ts';
 import { findStore, UNSAFE } from '../store/store.ts';
 import { fromFormat1 } from './format-1.ts';
 
+/** A run as one host knows it. */
+export interface HostRun extends StoredRun {
+  /** When it began to change the host: its age by the host's clock, converted to milliseconds of this machine's clock. */
+  readonly began: number;
+}
+
 /** The records of one user on a host. */
 export interface Store {
   /** Empty if there is none. */
   readonly directory: string;
   /** The boot id, device and inode of the directory. They differ on a clone of the machine. */
   readonly identity: string;
-  readonly runs: readonly StoredRun[];
+  readonly runs: readonly HostRun[];
   /** Whether root has records that this user can't read. */
   readonly hasRoots: boolean;
+  /** When these records last changed, like {@link HostRun.began}. */
+  readonly rootsChanged?: number | undefined;
 }
 
 export interface RecordedEntry {
@@ -52,12 +60,28 @@ export function storeFact(custom: string | undefined): Fact<Store> {
     script: sh`${findStore(custom)}
 [ -n "$store" ] || [ -z "$unsafe" ] || { printf '%s: %s; its records may be forged\n' ${UNSAFE} "$unsafe" >&2; exit 1; }
 printf '%s\n' "$store" "$(cat /proc/sys/kernel/random/boot_id 2>/dev/null) $(stat -c %d:%i -- "$store" 2>/dev/null)"
-[ ! -d ${STORE} ] || [ -x ${STORE} ] || echo root
-[ -z "$store" ] || for run in "$store"/*/run; do [ ! -f "$run" ] || cat "$run"; done`,
+[ ! -d ${STORE} ] || [ -x ${STORE} ] || stat -c 'time root %Y %y' ${STORE}
+set -- "$store"/*/run
+if [ -n "$store" ] && [ -f "$1" ]; then cat "$@"; (cd "$store" && stat -c 'time %n %Y %y' -- */run); fi
+date '+time now %s 0.%N'`,
     parse(reply) {
       const [directory = '', identity = '', ...rest] = linesOf(reply);
+      const times = new Map(
+        rest.flatMap((line) => {
+          const [, name, seconds, fraction = ''] = /^time (\w+)\S* (\d+)[^.]*(\.\d+)?/.exec(line) ?? [];
+          return name ? [[name, Number(seconds + fraction) * 1000] as const] : [];
+        }),
+      );
+      const offset = Date.now() - (times.get('now') ?? 0);
+      const timeOf = (name: string) => (times.get(name) ?? 0) + offset;
       const runs = rest.filter((line) => /^\{.*\}$/.test(line)).map((line): StoredRun => JSON.parse(line));
-      return { directory, identity, runs, hasRoots: rest[0] === 'root' };
+      return {
+        directory,
+        identity,
+        runs: runs.map((run) => ({ ...run, began: timeOf(run.id) })),
+        hasRoots: times.has('root'),
+        rootsChanged: times.has('root') && custom === undefined ? timeOf('root') : undefined,
+      };
     },
   });
 }

@@ -10,7 +10,11 @@ import type { StoredRun } from '../store/format.ts';
 import { type Attempt, idsOf, RETRY_MS } from './attempts.ts';
 import { type History, hasChanges, historyOf, isValueChanged } from './history.ts';
 import { isRestoredWithout } from './milestones.ts';
-import { type Records, recordsFact, type Store, storeFact } from './read.ts';
+import { type HostRun, type Records, recordsFact, type Store, storeFact } from './read.ts';
+import { describeRun, newestFirst } from './run-order.ts';
+
+/** The most runs that an error lists. */
+const MAX_LISTED = 20;
 
 export type Context = Pick<StepContext<unknown>, 'query' | 'warn' | 'report' | 'check' | 'group'> & {
   readonly hosts: readonly { readonly name: string }[];
@@ -26,22 +30,50 @@ export interface Account {
   readonly aliasOf?: string | undefined;
 }
 
+/** Whether undo may select a run of a host by itself. */
+export type IsCandidate = (host: string, run: StoredRun) => boolean;
+
 /** @param ids the runs to load; default: the newest run that has changed a host, and the runs after it */
 export async function loadAccounts(
   { hosts, query }: Context,
   custom: string | undefined,
   ids: readonly string[],
+  isCandidate: IsCandidate = () => true,
 ): Promise<readonly Account[]> {
   const stores = await query(hosts, storeFact(custom));
-  if (ids.length > 0) return accountsWith(ids, stores, query);
-  const recorded = [...new Set(newestFirst([...stores.values()]).map(({ id }) => id))];
-  for (let count = 1; ; count += 1) {
-    const accounts = await accountsWith(recorded.slice(0, count), stores, query);
-    const hasChanged = accounts.some(({ store, records }) =>
-      [...records.values()].some((each) => hasEffect(historyOf(store.directory, [each]))),
-    );
-    if (hasChanged || count >= recorded.length) return accounts;
+  const wanted = [...ids];
+  let accounts = await accountsWith(wanted, stores, query);
+  if (ids.length > 0) return accounts;
+  for (const { id } of candidatesIn(accounts, isCandidate)) {
+    wanted.push(id);
+    accounts = await accountsWith(wanted, stores, query);
+    if (mayHaveEffect(id, accounts)) break;
   }
+  return accounts;
+}
+
+/** The candidates up to the newest that has changed a host, newest first. */
+export function lastRuns(accounts: readonly Account[], isCandidate: IsCandidate): readonly HostRun[] {
+  const runs: HostRun[] = [];
+  for (const run of candidatesIn(accounts, isCandidate)) {
+    runs.push(run);
+    if (mayHaveEffect(run.id, accounts)) break;
+  }
+  return runs;
+}
+
+function candidatesIn(accounts: readonly Account[], isCandidate: IsCandidate): Iterable<HostRun> {
+  return newestFirst(
+    accounts.map(({ host, store }) => ({ runs: store.runs.filter((run) => isCandidate(host, run)) })),
+  );
+}
+
+/** Records that were not read must not lead to an older run. */
+function mayHaveEffect(id: string, accounts: readonly Account[]): boolean {
+  return accounts.some(({ store, records }) => {
+    const own = records.get(id);
+    return own ? hasEffect(historyOf(store.directory, [own])) : store.runs.some((run) => run.id === id);
+  });
 }
 
 /** Also counts restarts, and changes that undo does not cover. A retry that fails like the run before it has no effect. */
@@ -86,10 +118,6 @@ function withAliases(accounts: readonly Account[]): readonly Account[] {
   });
 }
 
-function newestFirst(stores: readonly Pick<Store, 'runs'>[]): readonly StoredRun[] {
-  return stores.flatMap(({ runs }) => runs).sort((a, b) => (a.since < b.since ? 1 : -1));
-}
-
 /** The runs to roll back, newest first. @throws PlayError `failed` if no host has records of the selected run */
 export function runsToUndo(
   accounts: readonly Account[],
@@ -101,7 +129,7 @@ export function runsToUndo(
     accounts.flatMap(({ records }) => [...records].map(([name, { run }]) => [name, run] as const)),
   );
   if (loaded.size === 0) throw noRecords(accounts, id);
-  if (attempts.length === 0) return newestFirst([{ runs: [...loaded.values()] }]);
+  if (attempts.length === 0) return [...candidatesIn(accounts, (_, run) => loaded.has(run.id))];
   const runs: StoredRun[] = [];
   let left = attempts[0]?.leaves;
   for (const { places, relation, number } of attempts) {
@@ -182,16 +210,14 @@ export function historyIn({ store, records }: Account, runs: readonly StoredRun[
 
 function noRecords(accounts: readonly Account[], id: string | undefined): PlayError {
   const stores = accounts.map(({ store }) => store);
-  const known = new Set(
-    newestFirst(stores).map((run) => `${run.id}: ${run.playbook} by ${run.who} at ${run.since}`),
-  );
+  const known = newestFirst(stores).take(MAX_LISTED).map(describeRun).toArray();
   // With a journal, undo uses become only where the run used it.
   const byName =
     id === undefined
       ? ''
       : `, and name the records: ts-play undo ${id} -b${inventoryOption() || ' -i INVENTORY'}`;
   return failedError(`the hosts have no records of ${id === undefined ? 'a run' : `the run ${id}`}`, {
-    why: known.size > 0 ? `they have:\n${[...known].join('\n')}` : 'records expire, and can be switched off',
+    why: known.length > 0 ? `they have:\n${known.join('\n')}` : 'records expire, and can be switched off',
     next: stores.some(({ hasRoots }) => hasRoots) ? `root has records: add -b${byName}` : undefined,
   });
 }

@@ -8,10 +8,10 @@ import { sh } from '../../util/sh.ts';
 import type { StoredRun } from '../store/format.ts';
 import { customStore } from '../store/location.ts';
 import { actionsOf, changesOf } from './actions.ts';
-import { type Attempt, idsOf } from './attempts.ts';
+import { type Attempt, changedPlaces, idsOf } from './attempts.ts';
 import { currentFact } from './current.ts';
 import { isRemovedWithoutCopy } from './history.ts';
-import type { UndoOptions, UndoProposal } from './options.ts';
+import type { RollbackOptions, UndoneRun, UndoProposal } from './options.ts';
 import { type Plan, planOf } from './plan.ts';
 import { isProcedure, type Procedures, procedureError } from './procedures.ts';
 import { restartsWithMixedFiles, timerSeconds } from './protection.ts';
@@ -26,6 +26,7 @@ import {
   runsToUndo,
 } from './recorded-runs.ts';
 import { describeResults, failureOf, missedRestarts, resultOf, sumOf, type UndoResult } from './result.ts';
+import { runsAfter } from './run-order.ts';
 import { tasksOf } from './tasks.ts';
 import { withSpaceForTimer } from './timer-space.ts';
 import { urgencyOf } from './urgency.ts';
@@ -36,7 +37,7 @@ const MAX_SECONDS = 3600;
 
 /** One `ts-play undo`: loads the records, plans, asks, and collects the results of each host. */
 export class Rollback {
-  readonly #options: UndoOptions;
+  readonly #options: RollbackOptions;
   readonly #attempts: readonly Attempt[];
   readonly #procedures: Procedures | undefined;
   /** By the index of the target. */
@@ -54,15 +55,15 @@ export class Rollback {
   /** Newest first. */
   #runs: readonly StoredRun[] = [];
 
-  constructor(options: UndoOptions, attempts: readonly Attempt[], procedures?: Procedures) {
+  constructor(options: RollbackOptions, attempts: readonly Attempt[], procedures?: Procedures) {
     this.#procedures = procedures;
     this.#options = options;
     this.#attempts = attempts;
   }
 
   async load(target: number, context: Context): Promise<readonly Account[]> {
-    const { id, store } = this.#options;
-    const ids = [id ?? [], ...this.#attempts.map(({ places }) => idsOf(places))].flat();
+    const { id, ids: selected = [], store } = this.#options;
+    const ids = [id ?? [], selected, ...this.#attempts.map(({ places }) => idsOf(places))].flat();
     for (const { name } of context.hosts) this.#selected.add(name);
     const accounts = await loadAccounts(context, customStore(store), ids);
     this.#accounts.set(target, accounts);
@@ -143,9 +144,19 @@ export class Rollback {
   }
 
   #selectRuns({ group, hosts, warn }: Context): void {
-    const { id, force, serial } = this.#options;
+    const { id, force, serial, onSelected } = this.#options;
     const accounts = [...this.#accounts.values()].flat();
     const runs = runsToUndo(accounts, this.#attempts, id, warn);
+    if (runs[0]) {
+      const later = runsAfter(
+        runs[0].id,
+        accounts.map(({ store }) => store),
+      );
+      onSelected?.(
+        summaryOf(runs[0]),
+        later.filter((each) => !runs.some((run) => run.id === each.id)).map(summaryOf),
+      );
+    }
     const excluded = new Set(group('all').flatMap(({ name }) => (this.#selected.has(name) ? [] : name)));
     for (const text of checkExcludedHosts(accounts, runs, excluded, force)) warn(text);
     for (const run of runs) {
@@ -178,7 +189,7 @@ export class Rollback {
   #withoutRecords({ host }: Account, { warn }: Context): readonly Task[] {
     const [selected] = this.#attempts;
     if (!selected && this.#options.id !== undefined) warn(`${host} ${NO_RECORDS}`);
-    const users = new Set(selected?.places.flatMap((place) => (place.host === host ? [place.become] : [])));
+    const users = new Set(selected && changedPlaces(selected, host).map(({ become }) => become));
     return users.size > this.#recordedOn(host).length ? [fail(`the host ${NO_RECORDS}`)] : [];
   }
 
@@ -250,8 +261,8 @@ export class Rollback {
     this.#unreported.delete(host);
     const plans = [...this.#results].flatMap(([each, own]) => (each.host === host ? own.plan : []));
     const sum = sumOf(finished.map((each) => each.result));
-    const places = this.#attempts.flatMap(({ places, relation }) => (relation === 'previous' ? [] : places));
-    const expired = idsOf(places.filter((place) => place.host === host))
+    const attempts = this.#attempts.filter(({ relation }) => relation !== 'previous');
+    const expired = idsOf(attempts.flatMap((attempt) => changedPlaces(attempt, host)))
       .filter((id) => !accounts.some(({ records }) => records.has(id)))
       .map((id) => `the part ${id} of this run: its records have expired, or were never written`);
     const data = { host, ...sum, remaining: [...sum.remaining, ...missedRestarts(plans), ...expired] };
@@ -281,12 +292,16 @@ function guardError({ playbook, guard, isOwnGuard }: StoredRun): PlayError {
   });
 }
 
-function proposalOf(host: string, { id, playbook, who, since }: StoredRun, plan: Plan): UndoProposal {
+function summaryOf({ id, playbook, who, since }: StoredRun): UndoneRun {
+  return { id, playbook, who, since };
+}
+
+function proposalOf(host: string, run: StoredRun, plan: Plan): UndoProposal {
   const actions = actionsOf(plan);
   const { remaining, irreversible } = resultOf(host, plan);
   return {
     host,
-    run: { id, playbook, who, since },
+    run: summaryOf(run),
     changes: actions.filter(({ title }) => title !== RECORDS_UPDATE).flatMap(changesOf),
     handlers: [...new Set(actions.toReversed().flatMap(({ handlers }) => handlers.map(({ name }) => name)))],
     refused: remaining,

@@ -4,7 +4,7 @@ export interface Node {
   readonly mode: string;
   readonly uid: string;
   readonly gid: string;
-  /** The size, and the time of the last change. */
+  /** The size, and the time of the last change in UTC. */
   readonly stamp: string;
   /** False if only the attributes were recorded. */
   readonly hasContent: boolean;
@@ -50,7 +50,7 @@ export function parseSnapshot(lines: readonly string[]): Snapshot {
         mode,
         uid,
         gid,
-        stamp,
+        stamp: inUtc(stamp),
         hasContent: scope === 'c' || nodes.get(path)?.hasContent === true,
         links: Number(links),
         inode: inode ?? nodes.get(path)?.inode,
@@ -69,6 +69,17 @@ export function parseSnapshot(lines: readonly string[]): Snapshot {
     }
   }
   return { nodes, unlisted, unmanaged, checksums, values };
+}
+
+/** Releases before 0.6.0 have stored local times. */
+function inUtc(stamp: string): string {
+  return stamp.replace(
+    /(\d{4}-\d\d-\d\d) ([\d:]{8})(\.\d+) (?!\+0000)([+-]\d\d)(\d\d)/,
+    (_, day, time, fraction, hours, minutes) => {
+      const utc = new Date(`${day}T${time}${hours}:${minutes}`).toISOString();
+      return `${utc.slice(0, 19).replace('T', ' ')}${fraction} +0000`;
+    },
+  );
 }
 
 export function typeOf(node: Node | undefined): string {

@@ -41,8 +41,8 @@ snapshot() {
   items= files=
   [ -z "$1" ] || items=$(expand "$1")
   [ -n "$items" ] || return 0
-  case $nl$items in *"$nl"a*) stat -c 'a:%f:%u:%g:%s:%y %n' -- $(pick a a) || return ;; esac
-  case $nl$items in *"$nl"[cs]*) stat -c 'c:%f:%u:%g:%s:%y #%h#%i %n' -- $(pick c s) || return; files=$(hashed) ;; esac
+  case $nl$items in *"$nl"a*) TZ=UTC0 stat -c 'a:%f:%u:%g:%s:%y %n' -- $(pick a a) || return ;; esac
+  case $nl$items in *"$nl"[cs]*) TZ=UTC0 stat -c 'c:%f:%u:%g:%s:%y #%h#%i %n' -- $(pick c s) || return; files=$(hashed) ;; esac
   for item in $items; do
     p=\${item#?}
     case $item in '!'*) printf '! %s\n' "$p"; continue ;; esac

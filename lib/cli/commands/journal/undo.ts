@@ -2,7 +2,7 @@ import { Command, InvalidArgumentError } from 'commander';
 import { printable } from '../../../report/text/printable.ts';
 import { openUndoing } from '../../../request/undo.ts';
 import { describeChange } from '../../../run/converge/outcome.ts';
-import type { UndoProposal } from '../../../undo/restore/options.ts';
+import type { UndoOptions, UndoProposal } from '../../../undo/restore/options.ts';
 import { inputError } from '../../../util/errors.ts';
 import { withoutSecrets } from '../../../util/secrets/redact.ts';
 import { type AdHocFlags, withRunOptions } from '../../ad-hoc.ts';
@@ -11,7 +11,7 @@ import { ask } from '../../process/ask.ts';
 import { failedCommand } from '../../process/failed.ts';
 import { writeErr } from '../../process/terminal.ts';
 import { runCommand } from '../../run-command.ts';
-import { undoReporter } from './undo-reporter.ts';
+import { headingOf, undoReporter } from './undo-reporter.ts';
 
 /** The most lines of one kind that are shown for a host. */
 const MAX_LINES = 200;
@@ -32,7 +32,7 @@ export function undoCommand({ args, exit }: CommandContext): Command {
   const command = new Command('undo')
     .argument(
       '[run]',
-      'the number of a run, or the name of its undo records; default: the last run that changed something',
+      'the number of a run, or the name of its undo records; default: the last run that changed the hosts',
     )
     .option('-y, --yes', 'do not ask')
     .option(
@@ -65,6 +65,11 @@ export function undoCommand({ args, exit }: CommandContext): Command {
           ? undefined
           : server !== false && { address: server, namespace, queue };
       const login = (user ?? port ?? address) === undefined ? undefined : { user, port, address };
+      const selection = new EventTarget();
+      const onSelected: UndoOptions['onSelected'] = (...runs) => {
+        writeErr(`${printable(withoutSecrets(headingOf(...runs)))}\n`);
+        selection.dispatchEvent(new Event('selected'));
+      };
       let isUnasked = false;
       const approve = async (proposals: readonly UndoProposal[]) => {
         writeErr(`${proposals.flatMap(linesOf).map(withoutSecrets).map(printable).join('\n')}\n`);
@@ -74,7 +79,7 @@ export function undoCommand({ args, exit }: CommandContext): Command {
       const code = await runCommand('undo', flags, {
         args,
         usage: 'ts-play undo',
-        reporter: undoReporter,
+        reporter: (options) => undoReporter(options, selection),
         open: ({ playbook: _, ...changes }, { playbook: _none, ...opening }) =>
           openUndoing(run, changes, {
             ...opening,
@@ -83,6 +88,7 @@ export function undoCommand({ args, exit }: CommandContext): Command {
             within,
             login,
             approve: yes ? undefined : approve,
+            onSelected,
             temporal,
           }),
       });
@@ -100,13 +106,13 @@ function integer(text: string): number {
   return Number(text);
 }
 
-function linesOf({ host, run, changes, handlers, refused, lost }: UndoProposal): readonly string[] {
+function linesOf({ host, changes, handlers, refused, lost }: UndoProposal): readonly string[] {
   const some = (verb: string, all: readonly string[]) =>
     [...all.slice(0, MAX_LINES), ...(all.length > MAX_LINES ? [`${all.length - MAX_LINES} more`] : [])].map(
       (text) => `  ${verb} ${text}`,
     );
   return [
-    `${host}: ${run.playbook}, run by ${run.who} at ${run.since} (${run.id})`,
+    `${host}:`,
     ...some('restore', changes.map(describeChange)),
     ...some('run the handler', handlers),
     ...some('keep', refused),

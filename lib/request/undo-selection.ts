@@ -1,0 +1,96 @@
+// Decides from the records of the hosts whether undo rolls back the run of a journal, or another run.
+import { basename, resolve } from 'node:path';
+import { warnOnce } from '../load/loader.ts';
+import type { RunStart } from '../model/results/recorded-run.ts';
+import { type Attempt, idsOf, type Journal, numberOf, placesOf } from '../undo/restore/attempts.ts';
+import type { HostRun } from '../undo/restore/read.ts';
+import type { IsCandidate } from '../undo/restore/recorded-runs.ts';
+import { describeRun, newestFirst } from '../undo/restore/run-order.ts';
+import type { Access, Survey } from '../undo/restore/survey.ts';
+import { inputError } from '../util/errors.ts';
+import { someOf } from '../util/text/some-of.ts';
+import { runsBeside } from './last-run.ts';
+
+/** Runs that the journal does not lead to. */
+export interface Selection {
+  /** Newest first. */
+  readonly runs: readonly HostRun[];
+  readonly access: readonly Access[];
+}
+
+/** Omits the runs of this controller with another inventory, and other projects on `localhost`. */
+export async function candidatesBeside(journal: Journal | undefined): Promise<IsCandidate> {
+  if (!journal) return () => true;
+  const inventoryOf = ({ folder, inventory }: RunStart) =>
+    String(inventory.map((path) => resolve(folder, path)));
+  const others = new Set<string>();
+  const isOther = (start: RunStart) =>
+    start.started > journal.start.started &&
+    start.folder === journal.start.folder &&
+    inventoryOf(start) !== inventoryOf(journal.start);
+  for await (const run of runsBeside(journal, isOther)) for (const { id } of placesOf(run)) others.add(id);
+  const isLocal = placesOf(journal).every(({ host }) => host === 'localhost');
+  return (host, { id, playbook }) =>
+    !others.has(id) &&
+    (host !== 'localhost' || (isLocal && basename(playbook) === basename(journal.start.playbook)));
+}
+
+/** The records with this name, if a host has them. */
+export function selectNamed(survey: Survey, id: string): Selection | undefined {
+  const run = newestFirst(survey.stores).find((each) => each.id === id);
+  return run && selectionOf(survey, [run]);
+}
+
+/**
+ * The last runs on the hosts, unless they are those of the journal.
+ * @throws PlayError `input` if it is not certain which run is the last
+ */
+export function selectLast(
+  survey: Survey,
+  journal: Journal | undefined,
+  attempts: readonly Attempt[],
+): Selection | undefined {
+  const runs = survey.lastRuns();
+  const last = runs.at(-1);
+  if (!last) return undefined;
+  const orOwn = journal ? `; to roll back your own last run: ts-play undo ${numberOf(journal.file)}` : '';
+  const roots = [...survey.unreadRoots].flatMap(([host, changed]) => (changed > last.began ? host : []));
+  if (roots.length > 0)
+    throw inputError(`root has newer undo records on ${someOf(roots, 5)}, which this user cannot read`, {
+      next: `add -b${orOwn || `; to roll back the last run of this user: ts-play undo ${last.id}`}`,
+    });
+  if (journal && !isAfter(last, journal, attempts, survey)) {
+    const changed = new Set(attempts.flatMap(({ places }) => places.map(({ host }) => host)));
+    const unread = survey.unread.filter((host) => !changed.has(host));
+    if (unread.length > 0) warnOnce(`undo can't tell whether a newer run has changed ${someOf(unread, 5)}`);
+    return undefined;
+  }
+  if (journal && survey.accessTo([last.id]).every(({ host }) => host === 'localhost'))
+    throw inputError('a newer run has changed localhost, and may belong to another project', {
+      why: describeRun(last),
+      next: `to roll it back: ts-play undo ${last.id}${orOwn}`,
+    });
+  return selectionOf(survey, runs);
+}
+
+/** Whether a run of another controller has changed the hosts after one of the attempts. */
+function isAfter(
+  run: HostRun,
+  { start }: Journal,
+  attempts: readonly Attempt[],
+  { stores }: Survey,
+): boolean {
+  const own = attempts.flatMap(({ places }) => idsOf(places));
+  if (own.includes(run.id)) return false;
+  const order = [...newestFirst(stores)].map(({ id }) => id);
+  // Newer runs may have displaced the records of the attempts.
+  if (!own.some((id) => order.includes(id))) return run.began > Date.parse(start.started);
+  return own.some((id) => order.indexOf(id) > order.indexOf(run.id));
+}
+
+/** The runs may have changed a host that has not answered, so the rollback must fail there. */
+function selectionOf(survey: Survey, runs: readonly HostRun[]): Selection {
+  const access = survey.accessTo(runs.map(({ id }) => id));
+  const become = access[0]?.become;
+  return { runs, access: [...access, ...survey.unread.map((host) => ({ host, become }))] };
+}

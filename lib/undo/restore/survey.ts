@@ -1,0 +1,74 @@
+// Any controller may have made the last run, so undo reads the records of all hosts before it chooses the hosts to roll back.
+import type { Playbook } from '../../model/play.ts';
+import { asPlayError, type PlayError } from '../../util/errors.ts';
+import { customStore } from '../store/location.ts';
+import { playOf, type Target } from './playbook.ts';
+import type { HostRun } from './read.ts';
+import { type Account, type IsCandidate, lastRuns, loadAccounts } from './recorded-runs.ts';
+
+/** A host, and the user to become there. Without `become`, the options of the run decide. */
+export interface Access {
+  readonly host: string;
+  readonly become?: Target['become'];
+}
+
+/** The records that several users can read on the hosts. */
+export class Survey {
+  readonly #found: (Account & Access)[] = [];
+  /** The hosts of its run, including those that have not answered. */
+  hosts: readonly string[] = [];
+  readonly #isCandidate: IsCandidate;
+  #error: PlayError | undefined;
+
+  constructor(isCandidate: IsCandidate) {
+    this.#isCandidate = isCandidate;
+  }
+
+  /** The playbook that reads the records. */
+  playbook(targets: readonly Target[], store?: string): Playbook {
+    const plays = targets.map((target, i) => ({
+      ...playOf(`find records ${i + 1}`, 'undo-records', target, async (context) => {
+        try {
+          const accounts = await loadAccounts(context, customStore(store), [], this.#isCandidate);
+          for (const account of accounts) this.#found.push({ ...account, become: target.become });
+        } catch (thrown) {
+          this.#error ??= asPlayError(thrown, 'failed');
+        }
+        return new Map();
+      }),
+      // A host that rejects one user may accept the next.
+      always: true,
+    }));
+    return { name: 'undo', plays };
+  }
+
+  /** The candidates up to the newest that has changed a host, newest first. @throws PlayError for unreadable records */
+  lastRuns(): readonly HostRun[] {
+    if (this.#error) throw this.#error;
+    return lastRuns(this.#found, this.#isCandidate);
+  }
+
+  get stores(): readonly Account['store'][] {
+    return this.#found.map(({ store }) => store);
+  }
+
+  /** The hosts that have not answered at all. */
+  get unread(): readonly string[] {
+    return [...new Set(this.hosts).difference(new Set(this.#found.map(({ host }) => host)))];
+  }
+
+  /** The hosts on which no user could read root's records, each with the time of their last change. */
+  get unreadRoots(): ReadonlyMap<string, number> {
+    const read = new Set(this.#found.flatMap(({ host, store }) => (store.hasRoots ? [] : host)));
+    return new Map(
+      this.#found.flatMap(({ host, store }) => (read.has(host) ? [] : [[host, store.rootsChanged ?? 0]])),
+    );
+  }
+
+  /** Where these runs have records. Of the users who share a store, the first one counts. */
+  accessTo(ids: readonly string[]): readonly Access[] {
+    const recorded = this.#found.filter(({ store }) => store.runs.some(({ id }) => ids.includes(id)));
+    const byStore = Map.groupBy(recorded, ({ host, store }) => `${host} ${store.directory}`);
+    return [...byStore.values()].flatMap(([first]) => first ?? []);
+  }
+}
