@@ -1,12 +1,17 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isLoss } from '../connection/renewable.ts';
 import type { Reply } from '../model/fact.ts';
 import { attempts } from '../util/attempts.ts';
 import type { PlayError } from '../util/errors.ts';
-import { sh } from '../util/sh.ts';
+import { lines, sh } from '../util/sh.ts';
 import { readCaveats } from './caveats.ts';
 import { isLog } from './lease/apply-log.ts';
-import { type ApplyRecord, readUnderway, type Underway } from './lease/apply-record.ts';
+import {
+  type ApplyRecord,
+  type Author,
+  type EntryTerms,
+  readUnderway,
+  type Underway,
+} from './lease/apply-record.ts';
 import {
   describeUnderway,
   isDead,
@@ -17,6 +22,7 @@ import {
 } from './lease/busy.ts';
 import { CAVEATS, IDENTITY, REFUSED } from './lease/guard.ts';
 import { withReceipt } from './lease/receipt.ts';
+import { refuseLeaseOf } from './lease/stamps.ts';
 import type { Part } from './payload.ts';
 import type { HostPayloads, PayloadOptions } from './payloads.ts';
 import type { PayloadResult } from './shell/shell.ts';
@@ -27,8 +33,6 @@ const WAIT_SECONDS = 30;
 const CLOSING_SECONDS = 2;
 /** How long the lease of a run without a connection is awaited in any case, in seconds. */
 const LOST_SECONDS = 45;
-/** The longest random pause after a wait, in milliseconds. Runs that try at the same moment refuse each other. */
-const JITTER_MS = 300;
 /** The time between two probes of a host that restarts. */
 const RESTART_SECONDS = 1;
 /** Time limit for a probe of such a host, in seconds. */
@@ -47,14 +51,33 @@ export interface Shared {
   /** The warnings about the host that were given. */
   readonly caveats: Set<string>;
   hasChanged: boolean;
+  /** Whether the run has the result of another run's change. */
+  hasFollowed?: boolean;
+  /** The host's stamps before the run's first probe. */
+  stamps?: readonly string[] | undefined;
 }
 
 export function newShared(): Shared {
   return { followed: new Set(), caveats: new Set(), hasChanged: false };
 }
 
+/** A change that needs its host. */
+export interface Applicant
+  extends Pick<WaitOptions, 'signal' | 'waitsUntil'>,
+    Pick<ChangeOptions, 'isRelayed'> {
+  /** Sends the change. @returns what other runs have on the host, if it is refused */
+  send(terms: EntryTerms): Promise<PayloadResult | Underway[]>;
+  /** With `--follow`, shows the output of their applies. @throws Waited with the reply, if one makes the same change */
+  join(found: readonly Underway[]): Promise<void>;
+  /** Waits for them in the change's own shell. @throws Waited, or the refusal */
+  outlast(found: readonly Underway[]): Promise<never>;
+}
+
 export interface ChangesOptions {
+  /** Sends a change when the run may make it. Without this, the session deals with other runs by itself. */
+  readonly admit?: ((applicant: Applicant) => Promise<PayloadResult>) | undefined;
   readonly host: string;
+  readonly author: Author;
   /** What to do when another run is changing the host. A session refuses by default. */
   readonly patience: Patience;
   /** Called with a text for the user when a change waits for another run, or the host weakens a guarantee. */
@@ -64,15 +87,17 @@ export interface ChangesOptions {
   readonly beforeChange?: (() => Promise<void>) | undefined;
 }
 
-interface WaitOptions extends PayloadOptions {
-  /** The change that was refused. */
-  readonly record?: ApplyRecord | undefined;
+export interface WaitOptions extends PayloadOptions {
+  /** After so many seconds of waiting, the caller looks again. */
+  readonly roundSeconds?: number | undefined;
   /** Until when to wait for other runs without `--wait`, as a value of `performance.now()`. */
   readonly waitsUntil?: number | undefined;
 }
 
 export interface ChangeOptions extends WaitOptions {
   readonly record: ApplyRecord;
+  /** Whether it is a command of another program. */
+  readonly isRelayed?: boolean;
   /** The identity that this change would have in another run. The play's user is the same: only that user's logs are read. */
   identify(run: string): string;
 }
@@ -115,26 +140,40 @@ export class HostChanges {
   }
 
   async #make(parts: readonly Part[], limitSeconds: number, options: ChangeOptions): Promise<PayloadResult> {
-    const { host, shared, onWait } = this.#options;
+    const { host, shared, admit } = this.#options;
     const made = [...shared.followed].find((each) => isSame(each, options));
     if (made && shared.followed.delete(made)) throw new Waited(made.reply);
     shared.followed.clear();
-    const result = await this.#payloads.run(parts, limitSeconds, options);
+    const { signal, waitsUntil, isRelayed = false } = options;
+    const send = (terms: EntryTerms) =>
+      this.#send(parts, limitSeconds, { ...options, record: { ...options.record, terms } });
+    const join = (found: readonly Underway[]) => this.#join(found, options);
+    const outlast = async (found: readonly Underway[]): Promise<never> => {
+      if (await this.outlast(found, options)) throw new Waited();
+      throw stillUnderway(host, found, shared.hasChanged ? 'this host' : 'other hosts');
+    };
+    if (admit) return admit({ signal, waitsUntil, isRelayed, send, join, outlast });
+    const sent = await send({});
+    if (!Array.isArray(sent)) return sent;
+    await join(sent);
+    return outlast(sent);
+  }
+
+  async #send(...given: Parameters<HostPayloads['run']>): ReturnType<Applicant['send']> {
+    const { shared, onWait } = this.#options;
+    const result = await this.#payloads.run(...given);
     const refused = result.frames.reply(REFUSED);
-    if (refused === undefined) {
-      shared.hasChanged = true;
-      for (const text of readCaveats(result.frames.reply(CAVEATS)?.stdout ?? '')) {
-        if (!shared.caveats.has(text)) onWait?.(text);
-        shared.caveats.add(text);
-      }
-      return result;
+    if (refused !== undefined) {
+      // Its lease would block the other run.
+      await this.#payloads.lease.release();
+      return [...readUnderway(refused.stdout)];
     }
-    // Its lease would block the other run.
-    await this.#payloads.lease.release();
-    const found = readUnderway(refused.stdout);
-    const reply = await this.#join(found, options);
-    if (reply !== undefined || (await this.outlast(found, options))) throw new Waited(reply);
-    throw stillUnderway(host, found, shared.hasChanged);
+    shared.hasChanged = true;
+    for (const text of readCaveats(result.frames.reply(CAVEATS)?.stdout ?? '')) {
+      if (!shared.caveats.has(text)) onWait?.(text);
+      shared.caveats.add(text);
+    }
+    return result;
   }
 
   /** Runs a payload that restarts the host, and waits until the host accepts commands again. @returns the reply of a failure */
@@ -163,44 +202,49 @@ export class HostChanges {
   }
 
   /**
-   * Waits until other runs have ended, if that is what the user wants. The end of an idle run is awaited for a moment in any
-   * case: its connection may just be closing. So is the end of a lease whose run may still connect again. Changes that
-   * begin together refuse each other, so the earliest one waits in the same way until the others have given up.
+   * Waits until other runs have ended, if that is what the user wants. Their end is awaited for a moment in any case: they may
+   * be closing, or giving up. So is the end of a lease whose run may still connect again.
    * @returns false if the user must decide
    */
   async outlast(
     found: readonly Underway[],
-    { signal, waitsUntil = 0, record }: WaitOptions = {},
+    { signal, waitsUntil = 0, roundSeconds }: WaitOptions = {},
   ): Promise<boolean> {
-    const { patience, onWait } = this.#options;
-    if (found.length === 0) return sleep(Math.random() * JITTER_MS, true);
+    const { patience, onWait, author } = this.#options;
+    if (found.length === 0) return true;
     const secondsLeft = () =>
       patience === 'refuse' ? Math.ceil((waitsUntil - performance.now()) / 1000) : Infinity;
     const waits = secondsLeft() > 0;
     const limit = waits && patience === 'refuse' ? ` up to ${secondsLeft()} s` : '';
-    const isAhead = ({ task, since, run }: Underway) =>
-      task !== undefined && !(record && since + run > record.since + record.run);
-    if (!waits && found.some(isAhead)) return false;
+    if (!waits && found.some(({ isAbandoned, task }) => isAbandoned && task !== undefined)) return false;
     const isLost = found.every(({ isAbandoned }) => isAbandoned);
     if (waits || (isLost && !found.every(isDead)))
       onWait?.(`waiting${limit} for the end of ${summarizeUnderway(found)}`);
     const seconds = waits
-      ? Math.min(WAIT_SECONDS, Math.max(1, secondsLeft()))
+      ? Math.min(roundSeconds ?? WAIT_SECONDS, Math.max(1, secondsLeft()))
       : isLost
         ? LOST_SECONDS
         : CLOSING_SECONDS;
+    // A change with the lease is not giving up.
+    const changing = found.flatMap(({ run, task }) => (task === undefined ? [] : run));
     for (;;) {
-      const part = { id: 'wait', script: waitScript(found, seconds) };
+      const part = {
+        id: 'wait',
+        script: lines(!waits && refuseLeaseOf(changing, author), waitScript(found, seconds)),
+      };
       const { frames } = await this.#payloads.run([part], 2 * seconds, { signal });
-      if (frames.reply(part.id)?.code === 0) return sleep(Math.random() * JITTER_MS, true);
+      if (frames.reply(part.id)?.code === 0) return true;
       if (secondsLeft() <= 0) return false;
+      if (roundSeconds !== undefined) return true;
     }
   }
 
   /** Reads the output of another run's apply up to its end. If that run is dead, an equal change of this one gets its reply. */
   async follow(other: Underway, options: PayloadOptions): Promise<void> {
     const followed = await this.#read(other, options);
-    if (other.isAbandoned && followed) this.#options.shared.followed.add(followed);
+    if (!other.isAbandoned || !followed) return;
+    this.#options.shared.followed.add(followed);
+    this.#options.shared.hasFollowed = true;
   }
 
   /** Reads the result of a change that an earlier process of this run has sent. @returns undefined if the host does not have it */
@@ -214,9 +258,8 @@ export class HostChanges {
       : undefined;
   }
 
-  /** With `--follow`, shows the output of another run's apply. @returns its reply, if it makes the same change */
-  async #join(found: readonly Underway[], options: ChangeOptions): Promise<Reply | undefined> {
-    if (this.#options.patience !== 'follow') return undefined;
+  async #join(found: readonly Underway[], options: ChangeOptions): Promise<void> {
+    if (this.#options.patience !== 'follow') return;
     let reply: Reply | undefined;
     // Its output must not pass for that of this run's own payload.
     const onLine: ChangeOptions['onLine'] = (id, ...line) => options.onLine?.(`${id}.other`, ...line);
@@ -224,7 +267,9 @@ export class HostChanges {
       const followed = await this.#read(each, { ...options, onLine });
       if (followed && isSame(followed, options)) reply = followed.reply;
     }
-    return reply;
+    if (reply === undefined) return;
+    this.#options.shared.hasFollowed = true;
+    throw new Waited(reply);
   }
 
   async #read(

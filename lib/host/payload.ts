@@ -4,9 +4,10 @@ import { lines, type Script, sh } from '../util/sh.ts';
 import { callAs, defineAs, defineSudoOnTerminal } from './become/as-user.ts';
 import { defineBoot } from './boot.ts';
 import { claimPayload, endPayload, relayed } from './lease/apply-log.ts';
-import { type ApplyRecord, markShell, recordedShell } from './lease/apply-record.ts';
+import { type ApplyRecord, type Author, markShell, recordedShell } from './lease/apply-record.ts';
 import { guard, nameChange } from './lease/guard.ts';
 import { writeReceipt } from './lease/receipt.ts';
+import { readStamps } from './lease/stamps.ts';
 import type { FrameReader } from './shell/frame.ts';
 import { checkNeeds } from './shell/needs.ts';
 import type { Repetition } from './shell/repetition.ts';
@@ -58,7 +59,7 @@ answer() {
 export function payloadScript(
   mark: string,
   parts: readonly Part[],
-  { record, isFirst, isNew, needs, password, log }: PayloadScriptOptions = {},
+  { record, isFirst, isNew, needs, password, log, stampsOf }: PayloadScriptOptions = {},
 ): Script {
   const hasHostSettings = parts.some((part) => part.hasHostSettings);
   return lines(
@@ -68,6 +69,7 @@ export function payloadScript(
     parts.some(({ as }) => as !== undefined) && defineAs(mark, hasHostSettings),
     parts.some(({ hasTerminal }) => hasTerminal) && defineSudoOnTerminal,
     isNew ? lines(defineBoot, sh`boot; group; unset first`) : sh`boot=; group`,
+    stampsOf && lines(readStamps(stampsOf), sh`mark stamps $stamps; unset stamps`),
     record && lines(sh`owner=$1`, markShell),
     record && isFirst && guard(record, log),
     record && nameChange(record),
@@ -89,6 +91,8 @@ export interface PayloadScriptOptions {
   readonly isFirst?: boolean;
   /** For the first payload of a shell: it reports the host's boot. */
   readonly isNew?: boolean;
+  /** For the first payload of a run on a host: it reports the stamps that concern this run. */
+  readonly stampsOf?: Author | undefined;
   /** Which needs are checked: those of all payloads, or only those of its own scripts. */
   readonly needs?: 'all' | 'own' | undefined;
   /** What sudo may ask for when a script runs as another user than the payload. */

@@ -58,6 +58,8 @@ export interface PayloadsOptions extends LeaseOptions {
   readonly onScript?: OnScript | undefined;
   readonly notices?: Notices | undefined;
   readonly renew?: Renew | undefined;
+  /** Gets the host's stamps, unless another session has already read them. */
+  readonly shared?: { stamps?: readonly string[] | undefined } | undefined;
 }
 
 export interface PayloadOptions {
@@ -128,17 +130,19 @@ export class HostPayloads {
     limitSeconds: number,
     { onLine = () => {}, signal = this.#options.signal, record, restartSeconds }: PayloadOptions = {},
   ): Promise<PayloadResult> {
-    const { redactor, sudoPassword, onScript } = this.#options;
+    const { redactor, sudoPassword, onScript, shared, author } = this.#options;
     for (const { script } of parts) redactor.add(...script.secrets);
     const password = parts.some(({ as }) => as !== undefined) ? sudoPassword?.() : undefined;
     if (password !== undefined) redactor.add(password);
     if (signal?.aborted) throw interrupted(signal);
     this.count += 1;
-    const options = { limitSeconds, onLine, signal, record, password };
+    const stampsOf = shared && !shared.stamps ? author : undefined;
+    const options = { limitSeconds, onLine, signal, record, password, stampsOf };
     const notices = this.count === 1 ? this.#options.notices : undefined;
     const extra: Part[] = notices ? [{ id: 'notices', script: notices.script, aside: 'notices' }] : [];
     const result = await this.#complete([...parts, ...extra], options, restartSeconds);
     const { frames, ending } = result;
+    if (shared) shared.stamps ??= frames.stamps;
     for (const text of frames.notices) notices?.onNotice(text);
     this.boot = frames.boot ?? this.boot ?? '';
     for (const part of parts) if (!part.aside && !part.isPrivate) onScript?.(part, frames.reply(part.id));

@@ -73,8 +73,8 @@ export interface RelayOptions extends Pick<ApplyOptions, 'title' | 'as'> {
 }
 
 export interface SessionOptions
-  extends Partial<Omit<PayloadsOptions, 'host' | 'connection' | 'redactor' | 'follows'>>,
-    Partial<Omit<ChangesOptions, 'host'>> {
+  extends Partial<Omit<PayloadsOptions, 'host' | 'connection' | 'redactor' | 'follows' | 'shared'>>,
+    Partial<Omit<ChangesOptions, 'host' | 'author'>> {
   /** Shared by all sessions of a run. */
   readonly epoch?: Epoch;
   /** Time limit of one probe set, in seconds. */

@@ -7,7 +7,7 @@ import type { Probe, Reply } from '../model/fact.ts';
 import type { Redactor } from '../util/secrets/redact.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
 import { AnswerCache, type CacheView } from './answer-cache.ts';
-import { type ChangeOptions, HostChanges, newShared, Waited } from './changes.ts';
+import { type ChangeOptions, HostChanges, newShared, Waited, type WaitOptions } from './changes.ts';
 import { type Held, HostCommands } from './commands.ts';
 import { keepLog } from './lease/apply-log.ts';
 import { type Author, makeAuthor, makeRecord, type Underway } from './lease/apply-record.ts';
@@ -84,7 +84,7 @@ export class HostSession {
       follows: patience === 'follow',
       author,
     });
-    this.#changes = new HostChanges(this.#payloads, { ...options, host: name, patience, shared });
+    this.#changes = new HostChanges(this.#payloads, { ...options, host: name, author, patience, shared });
   }
 
   /**
@@ -291,7 +291,13 @@ export class HostSession {
     this.#countChange();
     try {
       const result = await (isChange
-        ? this.#changes.make(parts, RELAY_SECONDS, { record, identify: () => '', signal, waitsUntil })
+        ? this.#changes.make(parts, RELAY_SECONDS, {
+            record,
+            identify: () => '',
+            signal,
+            waitsUntil,
+            isRelayed: true,
+          })
         : this.#payloads.run(parts, RELAY_SECONDS, { signal }));
       return result.frames.reply('relay') ?? cutIn(result);
     } catch (thrown) {
@@ -363,8 +369,8 @@ export class HostSession {
   }
 
   /** Waits for the end of what other runs do on the host. @returns false if the user must decide that */
-  outlast(found: readonly Underway[]): Promise<boolean> {
-    return this.#changes.outlast(found);
+  outlast(found: readonly Underway[], options?: WaitOptions): Promise<boolean> {
+    return this.#changes.outlast(found, options);
   }
 
   /** Copies a file from the host to `to` on the controller, atomically. @returns its SHA-256 */

@@ -4,6 +4,8 @@ import { lines, type Script, sh } from '../util/sh.ts';
 
 /** Prefix of the folders with a shell's output. They are in memory, so a restart of the host removes them. */
 export const LOGS = '/dev/shm/ts-play-log-';
+/** Prefix of the empty files that tell which runs have last held the host. It ends with the version of their names. */
+export const STAMPS = '/dev/shm/ts-play-stamp-1.';
 /** Prefixes of the folders for uploads. The first writable place is used. */
 export const UPLOADS = ['/var/tmp/ts-play-', '/tmp/ts-play-'] as const;
 /** Root's markers of pending handlers. Don't rename it: hosts may have files of earlier runs there. */

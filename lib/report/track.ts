@@ -1,5 +1,5 @@
 import type { GateMoment } from '../model/flow/gate.ts';
-import type { EventError, RunEvent, TaskRef } from '../model/results/events.ts';
+import { type EventError, isRestart, type RunEvent, type TaskRef } from '../model/results/events.ts';
 import { predictionNotes, unlistedNote } from './notes.ts';
 import {
   type FirstError,
@@ -37,6 +37,7 @@ export class Tracker {
   recap: RecapEvent | undefined;
   /** The role whose report states its result. */
   #reportingRole: string | undefined;
+  #planned: EventOf<'run'>['plays'] = [];
 
   /** Several plays can check the same gate in the preflight. Omits the reasons that another play has already given. */
   newReasons({ play, gate, moment, reasons }: EventOf<'gate'>): readonly string[] {
@@ -51,6 +52,7 @@ export class Tracker {
     switch (event.type) {
       case 'run':
         this.check = event.check;
+        this.#planned = event.plays;
         for (const { play, hosts } of event.plays) this.plays.push(newPlay(play, hosts));
         return;
       case 'play':
@@ -66,6 +68,7 @@ export class Tracker {
         this.#markUnreachable(event);
         return;
       case 'warning':
+        if (isRestart(event)) this.#restart();
         this.warnings.push(event);
         if (event.host !== undefined) this.notices.set(event.host, event.text);
         return;
@@ -150,6 +153,13 @@ export class Tracker {
   /** The names of the plays that are running. */
   get running(): readonly string[] {
     return this.plays.filter(isRunning).map(({ play }) => play);
+  }
+
+  #restart(): void {
+    this.plays.splice(0, Infinity, ...this.#planned.map(({ play, hosts }) => newPlay(play, hosts)));
+    this.firstErrors.clear();
+    this.stops.length = 0;
+    this.reports.length = 0;
   }
 
   #trackQuery({ host, fact, durationMs, hasEnded }: EventOf<'slow-query'>, now: number): void {

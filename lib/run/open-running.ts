@@ -18,13 +18,14 @@ import { runTags } from './prepare/steps/unknown-tags.ts';
 import { markingPlaybook } from './schedule/hosts/orphaned-handlers.ts';
 import { Pool, type PoolOptions } from './schedule/hosts/pool.ts';
 import { onceRecords } from './schedule/once-records.ts';
+import { FORKS } from './schedule/play-hosts.ts';
 import type { Running } from './schedule/running.ts';
 import { unseenFollowUps } from './schedule/unseen-follow-ups.ts';
 
 /** What an executor adds that runs only a part of a run in this process. */
 export type RunHooks = Pick<PoolOptions, 'onSession' | 'beforeChange'> & {
   readonly mayWaitFor?: (host: string) => boolean;
-} & Partial<Pick<Running, 'author' | 'around' | 'aroundBatch' | 'aroundGate' | 'forks' | 'once'>>;
+} & Partial<Pick<Running, 'author' | 'around' | 'aroundBatch' | 'aroundGate' | 'forks' | 'ids' | 'once'>>;
 
 /** The name of a run in its output and on its hosts. */
 export function runName({ options, playbook }: PreparedRun): string {
@@ -96,6 +97,8 @@ export function openRunning(
     emit,
     redactor,
     author,
+    forks: options.forks ?? FORKS,
+    playbookFolder: options.inventory.playbookFolder,
     sudoPassword: (host) => sudoPassword(host, prepared),
     run: options,
     onSession,

@@ -10,11 +10,17 @@ export class HostOutcomes {
   readonly #flags = new Map<string, number>();
   /** By name, the hosts of each planned play that has not ended. */
   readonly #plays = new Map<string, (readonly string[])[]>();
+  #start: RunEvent | undefined;
 
   listen(event: RunEvent): void {
-    if (event.type === 'run')
+    if (event.type === 'run') {
+      this.#start = event;
       for (const { play, hosts } of event.plays) this.#plays.getOrInsertComputed(play, () => []).push(hosts);
-    else if (event.type === 'role' || event.type === 'applying') this.#add([event.host], FLAGS.started);
+    } else if (event.type === 'warning' && event.code === 'host-changed' && this.#start) {
+      this.#flags.clear();
+      this.#plays.clear();
+      this.listen(this.#start);
+    } else if (event.type === 'role' || event.type === 'applying') this.#add([event.host], FLAGS.started);
     // Only a play's `undo` is not planned.
     else if (event.type === 'play' && !this.#plays.has(event.play)) this.#add(event.hosts, FLAGS.incomplete);
     else if (event.type === 'play-end') {

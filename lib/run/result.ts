@@ -1,7 +1,14 @@
 import { setTimeout } from 'node:timers/promises';
 import { isPromise } from 'node:util/types';
 import { OutputCap } from '../journal/output-cap.ts';
-import type { HostResult, Listener, RunError, RunEvent, TaskRef } from '../model/results/events.ts';
+import {
+  type HostResult,
+  isRestart,
+  type Listener,
+  type RunError,
+  type RunEvent,
+  type TaskRef,
+} from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import { asPlayError, failedError, messageOf, type PlayError } from '../util/errors.ts';
 import { atOneTime } from '../util/event-clock.ts';
@@ -87,6 +94,7 @@ export async function resultOf(
   const emit: Listener = (received) => {
     // The pending queries of a failed host can end later. Readers of the journal and of JSON expect the recap last.
     if (recap || hasEnded) return;
+    if (isRestart(received)) for (const list of [errors, tasks.all]) list.length = 0;
     outcomes.listen(received);
     const event = received.type === 'recap' ? summarized(received) : received;
     tasks.take(event);

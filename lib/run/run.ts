@@ -2,7 +2,7 @@ import { wholeRunOf } from '../model/external.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { Listener } from '../model/results/events.ts';
 import { EXIT, exitCodeOf } from '../model/results/exit-code.ts';
-import { asPlayError } from '../util/errors.ts';
+import { asPlayError, PlayError } from '../util/errors.ts';
 import { unlessAborted } from '../util/interrupt.ts';
 import { repeatLateWarnings } from '../util/late-warnings.ts';
 import { runRedactor } from '../util/secrets/redact.ts';
@@ -14,11 +14,13 @@ import { checkOptions } from './option-table.ts';
 import type { RunOptions } from './options.ts';
 import { withExternalPrograms } from './prepare/external-playbooks.ts';
 import { type PreparedRun, prepareRun } from './prepare/prepare.ts';
+import { hasSideEffects } from './prepare/steps/planned-step.ts';
 import { taskCache } from './prepare/steps/task-cache.ts';
 import { type RunResult, resultOf } from './result.ts';
 import { resumeHandlers } from './schedule/external/pending-handlers.ts';
 import { withLock } from './schedule/hosts/lock.ts';
 import { runPlays } from './schedule/run-plays.ts';
+import type { Running } from './schedule/running.ts';
 import { stopOf, unbegunEvents } from './stop.ts';
 import { Tally } from './tally.ts';
 
@@ -58,28 +60,39 @@ async function runPrepared(
   signal: AbortSignal,
   started: number,
 ): Promise<void> {
-  const tally = new Tally();
+  let tally = new Tally();
   const counted: Listener = (event) => {
     tally.listen(event);
     taskCache().listen(event);
     listener(event);
   };
-  const running = openRunning(prepared, counted, signal);
-  const { options, warnings, plays, emit, pool, tags, omissions } = running;
+  let running = openRunning(prepared, counted, signal);
+  const { warnings, emit } = running;
 
   emit(runEvent(prepared));
   for (const warning of warnings.events) emit(warning);
-  if (options.syntaxCheck) return emit({ type: 'recap', exitCode: EXIT.ok, durationMs: 0, hosts: {} });
-  const refuseLostHandlers = resumeHandlers(running);
-  let aborted = false;
-  try {
-    await withLock(running, () => runPlays(plays, running));
-  } catch (thrown) {
-    if (!options.signal?.aborted && asPlayError(thrown, 'failed').kind !== 'aborted') throw thrown;
-    aborted = true;
-  } finally {
-    await closeRunning(running, !aborted && tally.exitCode === EXIT.ok);
+  if (prepared.options.syntaxCheck)
+    return emit({ type: 'recap', exitCode: EXIT.ok, durationMs: 0, hosts: {} });
+  let refuseLostHandlers = resumeHandlers(running);
+  let changedHost: string | undefined;
+  const restart = (host: string) => {
+    if (!canRestart(running, tally)) return;
+    changedHost = host;
+    running.stop(new PlayError({ kind: 'aborted', what: 'the run starts again' }));
+  };
+  let aborted = await runAndClose(running, tally, { restart });
+  if (changedHost !== undefined && !signal.aborted) {
+    for (const ref of tally.inProgress) emit({ type: 'applied', ...ref });
+    const text = 'another run has changed this host since this run began to read it; starting again';
+    emit({ type: 'warning', code: 'host-changed', host: changedHost, text });
+    tally = new Tally();
+    tally.listen(runEvent(prepared));
+    temporaryStates().clear();
+    running = openRunning(prepared, counted, signal, { author: running.author, ids: running.ids });
+    refuseLostHandlers = resumeHandlers(running);
+    aborted = await runAndClose(running, tally, { isRestarted: true });
   }
+  const { options, pool, tags, omissions } = running;
   for (const text of temporaryStates().values()) emit({ type: 'warning', code: 'temporary-state', text });
   if (!aborted && tally.exitCode === EXIT.ok) refuseLostHandlers();
   const stop = stopOf(options.signal);
@@ -95,4 +108,32 @@ async function runPrepared(
   };
   const interrupted = tally.inProgress;
   emit({ type: 'recap', ...result, ...(aborted || interrupted.length > 0 ? { interrupted } : {}) });
+}
+
+/** @returns whether the run was aborted */
+async function runAndClose(
+  running: Running,
+  tally: Tally,
+  how: Parameters<typeof runPlays>[2],
+): Promise<boolean> {
+  let aborted = false;
+  try {
+    await withLock(running, () => runPlays(running.plays, running, how));
+  } catch (thrown) {
+    if (!running.options.signal?.aborted && asPlayError(thrown, 'failed').kind !== 'aborted') throw thrown;
+    aborted = true;
+  } finally {
+    await closeRunning(running, !aborted && tally.exitCode === EXIT.ok);
+  }
+  return aborted;
+}
+
+/** Whether the run has done nothing so far, on the controller either, that it must not repeat. */
+function canRestart({ controllerWrites, steps }: Running, tally: Tally): boolean {
+  const hasChanged = Object.values(tally.recap(() => 0)).some(({ changed }) => changed > 0);
+  return (
+    !hasChanged &&
+    controllerWrites.length === 0 &&
+    !steps.some(({ plannedStep }) => hasSideEffects(plannedStep))
+  );
 }

@@ -1,5 +1,6 @@
 // @ts-check
 // The environment and the root hooks of all specs. With `--parallel`, Mocha runs the hooks for each file.
+import { globSync, lstatSync, rmSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { inspect } from 'node:util';
 import { HOST_SPECS } from '../host-specs.mjs';
@@ -14,6 +15,14 @@ process.env['TS_PLAY_JOURNAL'] = 'false';
 process.env['TS_PLAY_UNDO'] = 'false';
 // Workers and separate test runs change this machine side by side, so each process has its own leases.
 process.env['TS_PLAY_APPLY_NAME'] = `tsp${process.pid}`;
+process.on('exit', () => {
+  const stamps = [process.pid, process.pid.toString(36)].map(
+    (id) => `/dev/shm/ts-play-stamp-1.tsp${id}[.-]*`,
+  );
+  for (const stamp of globSync(stamps))
+    if (lstatSync(stamp, { throwIfNoEntry: false })?.uid === process.getuid?.())
+      rmSync(stamp, { force: true });
+});
 
 // Mocha sends SIGTERM to a worker that needs more than a second to exit, and writing its coverage takes longer.
 if (process.env['NODE_V8_COVERAGE']) process.on('exit', () => process.on('SIGTERM', () => {}));

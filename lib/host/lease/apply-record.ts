@@ -15,16 +15,24 @@ export interface Author {
   readonly playbook: string;
   /** The name of the playbook's lock, if it has one. */
   readonly lock?: string | undefined;
+  /** Only on `localhost`, where the runs of different projects ignore each other. */
+  readonly project?: string | undefined;
   /** When it began, as an ISO time. */
   readonly since: string;
 }
 
+/** What the run knows of a host before it takes the lease there. */
+export interface EntryTerms {
+  /** The process of its claim. While that lasts, the run gets the lease. */
+  readonly claim?: number | undefined;
+  /** The stamps at its first probe. If there is a new one, the change is refused. */
+  readonly seen?: readonly string[] | undefined;
+}
+
 /** How a shell takes the lease with its first change. */
-export interface LeaseTerms {
+export interface LeaseTerms extends EntryTerms {
   /** For how long the host keeps the lease after the connection is lost. */
   readonly graceSeconds: number;
-  /** The log of an earlier shell of the run. While that one has the lease, this one gets it, too. */
-  readonly after?: string | undefined;
   /** If it is refused, the run reads the logs of the others. */
   readonly follows?: boolean | undefined;
 }
@@ -36,12 +44,12 @@ export interface ApplyRecord extends Author {
   readonly change: string;
   /** Whether other runs may show its output. They can't mask this run's secrets, so it must have none. */
   readonly isPublic?: boolean | undefined;
-  readonly terms?: LeaseTerms;
+  readonly terms?: Partial<LeaseTerms>;
   /** The id of its receipt. */
   readonly receipt?: string | undefined;
 }
 
-/** What another run has on a host: an apply that is running, or, without a task, its lease. */
+/** What another run has on a host: an apply that is running, or, without a task, its lease or its claim. */
 export interface Underway extends Author, Pick<ApplyRecord, 'isPublic'> {
   readonly task?: string | undefined;
   /** Where the host keeps what it prints, and the mark of its payload there. */
@@ -50,12 +58,14 @@ export interface Underway extends Author, Pick<ApplyRecord, 'isPublic'> {
   /** The process id of its shell, and the process group of all its processes. */
   readonly pid: number;
   readonly group: number;
+  /** Its run has this host, and waits for another one. */
+  readonly isWaiting?: boolean | undefined;
   /** Its run has lost the host, or has ended. */
   readonly isAbandoned: boolean;
 }
 
 /** The version of the records in command lines. Those of earlier releases have none. */
-const VERSION = 2;
+const VERSION = 3;
 /** The most characters of a task's title; people read command lines. */
 const MAX_TITLE = 200;
 
@@ -74,11 +84,11 @@ export function makeRecord(author: Author, title: string, change: string): Apply
 }
 
 /** The argument by which other runs recognise a shell. */
-function recordWord(
-  { run, who, process, playbook, lock, since }: Author,
-  apply?: Pick<Underway, 'task' | 'log' | 'mark' | 'isPublic'>,
+export function recordWord(
+  { run, who, process, playbook, lock, project, since }: Author,
+  apply?: Pick<Underway, 'task' | 'log' | 'mark' | 'isPublic' | 'isWaiting'> & { readonly claim?: string },
 ): string {
-  return `${applyName()} ${run} ${JSON.stringify({ version: VERSION, who, process, playbook, lock, since, ...apply })}`;
+  return `${applyName()} ${run} ${JSON.stringify({ version: VERSION, who, process, playbook, lock, project, since, ...apply })}`;
 }
 
 /**
@@ -194,6 +204,7 @@ export function readUnderway(printed: string): readonly Underway[] {
       log: field('log'),
       mark: field('mark'),
       ...(given['isPublic'] === true && { isPublic: true }),
+      ...(given['isWaiting'] === true && { isWaiting: true }),
       isAbandoned: abandoned === '1',
     };
   });

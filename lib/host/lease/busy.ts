@@ -37,18 +37,37 @@ export function worthNaming(found: readonly Underway[]): readonly Underway[] {
   return found.filter(({ task, run }) => task !== undefined || !left.some((each) => each.run === run));
 }
 
-/** The error when another run is changing the host. @param hasChanged whether this run has had the lease before */
-export function stillUnderway(host: string, all: readonly Underway[], hasChanged = false): PlayError {
+/** The refusals, by what this run has changed before. */
+const REFUSALS = {
+  nothing: 'another run is changing this host; this run has changed no host',
+  'other hosts': 'another run is changing this host; this run has not changed it',
+  'this host':
+    'another run has begun to change this host while the connection was lost; this run has made only a part of its changes',
+};
+
+/** The error when another run is changing the host. */
+export function stillUnderway(
+  host: string,
+  all: readonly Underway[],
+  changed: keyof typeof REFUSALS = 'other hosts',
+): PlayError {
   const found = worthNaming(all);
   return new PlayError({
     kind: 'failed',
     code: 'locked',
-    what: hasChanged
-      ? 'another run has begun to change this host while the connection was lost; this run has made only a part of its changes'
-      : 'another run is changing this host; this run has not changed it',
+    what: REFUSALS[changed],
     why: found.map(describeUnderway).join('\n'),
     next: howToEnd(found),
     where: { host },
+  });
+}
+
+/** The error of the later one of two runs that have changed hosts, and could wait for each other. */
+export function mutualWait(host: string, found: readonly Underway[]): PlayError {
+  return new PlayError({
+    ...stillUnderway(host, found).toTrouble(),
+    what: 'an earlier run has this host and waits for another one, so this run gives way',
+    next: 'run the playbook again with --wait',
   });
 }
 

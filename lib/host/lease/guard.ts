@@ -3,7 +3,8 @@ import { lines, type Script, sh } from '../../util/sh.ts';
 import { findCaveats } from '../caveats.ts';
 import { sweepScript } from '../uploads.ts';
 import { keepLog, sweepLogs } from './apply-log.ts';
-import { type ApplyRecord, defineAlive, defineUnderway } from './apply-record.ts';
+import { type ApplyRecord, type Author, defineUnderway, type EntryTerms } from './apply-record.ts';
+import { findNewStamp, readStamps, writeStamp } from './stamps.ts';
 
 /** The id of the reply of a payload that was refused: it lists what other runs have on the host. */
 export const REFUSED = 'refused';
@@ -19,28 +20,65 @@ export function nameChange({ change }: ApplyRecord): Script {
   return sh`mark begin ${IDENTITY}; echo ${change}; mark end ${IDENTITY} 0`;
 }
 
+/** Which processes of other runs count. */
+export interface Rivals extends Pick<EntryTerms, 'claim'> {
+  /** The runs that have ended, so that their claims mean nothing. */
+  readonly dead?: readonly Pick<Author, 'run' | 'process'>[] | undefined;
+}
+
 /**
- * Begins the first change of a shell. Refuses it while another run is changing the host; otherwise confirms the lease, and
- * removes the files of interrupted runs.
+ * Sets `$stamps`, and `$others` to the lines of `underway` that keep this run from the host. There are none while the run
+ * has its claim or a lease with a stamp: the others can then only be runs that are being refused. It looks twice, because
+ * one look can miss both a process that ends and the one that takes over from it.
  */
-export function guard({ run, terms }: ApplyRecord, log = ''): Script {
+export function findOthers({ run, project }: Author, { claim, dead = [] }: Rivals = {}): Script {
   return lines(
     defineUnderway(),
-    sh`underway`,
-    // The others can only be runs that are being refused.
-    terms?.after !== undefined &&
-      sh`${defineAlive}
-log=${terms.after}
-if own "$log" && [ -e "$log/held" ] && read -r shell parents <"$log/shell" && alive "$shell"; then all=; fi`,
-    sh`if [ -n "$all" ] && others=$(printf %s "$all" | grep -v ${`^[0-9]* [0-9]* [01] ${run} `}); then`,
-    terms?.follows &&
-      sh`for log in ${LOGS}*; do case $others in *"$log\",\"mark"*) ${keepLog(run)} ;; esac; done`,
-    sh`mark begin ${REFUSED}; printf '%s\n' "$others"; mark end ${REFUSED} ${REFUSED_CODE}; exit 0
+    sh`others= held= newline='
+'
+for look in 1 2; do
+  underway
+  ${readStamps({ project })}
+  while [ -n "$all" ]; do
+    line=\${all%%"$newline"*}; all=\${all#*"$newline"}; by=\${line#* }; pid=\${by%% *}; by=\${by#* * }
+    case $by in`,
+    sh`${`${run} `}*) case "$stamps "${`${run}.${claim}.`} in *${` ${run}`}".$pid."*) held=1 ;; esac; continue ;;`,
+    ...dead.map((each) => sh`${`${each.run} `}*${`"process":"${each.process}"`}*'"claim":"'*) continue ;;`),
+    project !== undefined && sh`*${`"project":"${project}"`}*) ;; *'"project":"'*) continue ;;`,
+    sh`esac
+    others=$others$line$newline
+  done
+  [ -z "$others$held" ] || break
+done
+[ -z "$held" ] || others=`,
+  );
+}
+
+/** Keeps the logs of `$others` for a run that follows them. */
+export function keepLogsOfOthers(run: string): Script {
+  return sh`for log in ${LOGS}*; do case $others in *"$log\",\"mark"*) ${keepLog(run)} ;; esac; done`;
+}
+
+/**
+ * Begins the first change of a shell. Refuses it while another run has the host, or if one has had it since this run's first
+ * probe; otherwise confirms the lease, and removes the files of interrupted runs.
+ */
+export function guard(record: ApplyRecord, log = ''): Script {
+  const { run, terms } = record;
+  return lines(
+    findOthers(record, terms),
+    sh`outdated=`,
+    terms?.seen && findNewStamp(terms.seen, run),
+    sh`if [ -n "$others$outdated" ]; then`,
+    terms?.follows && keepLogsOfOthers(run),
+    sh`mark begin ${REFUSED}; printf %s "$others"; mark end ${REFUSED} ${REFUSED_CODE}; exit 0
 fi
 log=${log}; ! own "$log" || true >"$log/held"
+${writeStamp(record)}
 mark begin ${CAVEATS}; ${findCaveats}; mark end ${CAVEATS} 0`,
     sweepScript(run),
     sweepLogs(),
     sh`unset all locks others at pid line left name of by shell parents group abandoned log chain was stat`,
+    sh`unset held newline look stamps outdated`,
   );
 }

@@ -158,7 +158,7 @@ export class Lease {
   #withTerms(record: ApplyRecord): ApplyRecord {
     const { reconnectSeconds = 0, follows } = this.#options;
     const graceSeconds = reconnectSeconds > 0 ? reconnectSeconds + SPARE_SECONDS : 0;
-    return { ...record, terms: { graceSeconds, follows, after: this.#held } };
+    return { ...record, terms: { ...record.terms, graceSeconds, follows } };
   }
 
   async #endPrevious(): Promise<void> {

@@ -34,6 +34,8 @@ export class FrameReader {
   group: number | undefined;
   /** Identifies the host's boot, in the first payload of a shell; see {@link defineBoot}. */
   boot: string | undefined;
+  /** The host's stamps before the payload, if it has read them. */
+  stamps: readonly string[] | undefined;
   /** The arguments of each `mark notice`. */
   readonly notices = new Set<string>();
   /** What the host lacks, if it has refused the payload for that reason. */
@@ -146,6 +148,7 @@ export class FrameReader {
       if (stream === 'stdout') this.#unfinished.delete(reader.id);
       reader.id = '';
     } else if (verb === 'lacks') this.lacks = id.split(',');
+    else if (verb === 'stamps') this.stamps = words;
     else if (verb === 'notice') this.notices.add(words.join(' '));
     else if (verb === 'end') {
       if (reader.isSwitching && stream === 'stdout' && code !== '0') this.#refused.add(id);

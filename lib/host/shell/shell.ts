@@ -10,7 +10,13 @@ import { runAs } from '../become/become.ts';
 import type { BecomeUser } from '../become/become-user.ts';
 import { type Logged, newLog } from '../lease/apply-log.ts';
 import { type ApplyRecord, type Author, leaseShell } from '../lease/apply-record.ts';
-import { type Part, payloadLine, payloadScript, posixPayloadLine } from '../payload.ts';
+import {
+  type Part,
+  type PayloadScriptOptions,
+  payloadLine,
+  payloadScript,
+  posixPayloadLine,
+} from '../payload.ts';
 import { shellEnded } from './channel.ts';
 import { endGroup, GRACE_SECONDS } from './end-group.ts';
 import { FrameReader, type OnLine } from './frame.ts';
@@ -29,7 +35,7 @@ export interface PayloadResult {
   readonly ending: 'done' | 'late' | 'died';
 }
 
-export interface ShellOptions {
+export interface ShellOptions extends Pick<PayloadScriptOptions, 'stampsOf'> {
   readonly limitSeconds: number;
   readonly onLine: OnLine;
   readonly signal?: AbortSignal | undefined;
@@ -159,7 +165,7 @@ export class HostShell {
    */
   async run(
     parts: readonly Part[],
-    { limitSeconds, onLine, signal, record: change, password }: ShellOptions,
+    { limitSeconds, onLine, signal, record: change, password, stampsOf }: ShellOptions,
   ): Promise<PayloadResult> {
     const record = this.#isPosixOnly ? undefined : change;
     if (signal?.aborted) throw interrupted(signal);
@@ -191,7 +197,8 @@ export class HostShell {
       // An ad hoc command runs anyway: it may install what is missing.
       const needs = parts[0]?.id === 'exec' ? undefined : this.#isSupported ? 'own' : 'all';
       const users = [...new Set(parts.flatMap(({ as }) => as ?? []))];
-      const payload = () => payloadScript(mark, parts, { record, isFirst, isNew, needs, password, log });
+      const payload = () =>
+        payloadScript(mark, parts, { record, isFirst, isNew, needs, password, log, stampsOf });
       const line = this.#isPosixOnly
         ? posixPayloadLine(mark, parts, password)
         : payloadLine(mark, payload(), { limitSeconds, record, log, isFirst, needs, users, password });

@@ -314,3 +314,8 @@ export function countTask(counts: TaskCounts, task: Extract<RunEvent, { type: 't
   if (task.auxiliary && isRecordsUpdate(task)) return;
   counts[task.status === 'would change' ? 'changed' : task.status] += 1;
 }
+
+/** Whether the run starts again with this event. It has changed nothing, and its earlier results no longer count. */
+export function isRestart(event: RunEvent): boolean {
+  return event.type === 'warning' && event.code === 'host-changed';
+}

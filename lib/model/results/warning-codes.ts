@@ -264,6 +264,9 @@ export const WARNING_CODES = {
   'connection-setting': { cause: 'A connection setting is unsupported or has no effect.' },
   deprecated: { cause: 'The project uses the former name of a variable.' },
   'gate-query': { cause: 'A failed gate could not read a fact of a host.' },
+  'host-changed': {
+    cause: 'Another run has changed a host that this run had only read, so this run starts again.',
+  },
   'host-lease': { cause: 'The run waits for another run that is changing the host.' },
   'host-order': { cause: 'A play with `serial` begins with a host that has failed in that play.' },
   'host-pattern': { cause: 'A part of a host pattern matches no host.' },

@@ -1,4 +1,4 @@
-import type { RunEvent } from '../../model/results/events.ts';
+import { isRestart, type RunEvent } from '../../model/results/events.ts';
 import type { RecordedRun, RunStart } from '../../model/results/recorded-run.ts';
 import { predictionNotes } from '../notes.ts';
 import type { RecapEvent } from '../state.ts';
@@ -38,7 +38,8 @@ export function recordOf({ start, events }: RecordedRun): RunRecord {
   const reports: { readonly title: string; readonly text: string }[] = [];
   let run: Extract<RunEvent, { type: 'run' }> | undefined;
   let recap: RecapEvent | undefined;
-  for (const { at, event } of events) {
+  const restart = events.findIndex(({ event }) => isRestart(event));
+  for (const { at, event } of events.filter((each, i) => i >= restart || each.event.type === 'run')) {
     const result = results.take(event, at);
     const problem = problemOf(event);
     if (problem !== undefined) problems.push({ ...problem, result, output: results.detail(result)?.output });

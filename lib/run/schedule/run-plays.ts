@@ -3,10 +3,13 @@ import { externalPlayOf } from '../../model/external.ts';
 import { allEnded } from '../../util/all-ended.ts';
 import { prioritized } from '../prepare/pace.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
+import { workOf } from '../prepare/work.ts';
 import { BatchLoop, warnOfStop } from './batch-loop.ts';
 import { batchWork } from './batch-work.ts';
 import { type BranchOf, type Section, sectionsOf } from './branches.ts';
 import { putFailedTurnsFirst } from './failed-turns.ts';
+import type { Scope } from './leases/admission.ts';
+import { targetsOf } from './leases/targets.ts';
 import { preflight } from './play-gates.ts';
 import type { Running } from './running.ts';
 
@@ -19,6 +22,10 @@ interface OtherPlays {
   /** The hosts that earlier plays have reached. */
   readonly reached: ReadonlySet<string>;
   readonly later: readonly PlannedPlay[];
+  /** See {@link Scope.restart}. */
+  readonly restart: Scope['restart'];
+  /** Whether the run has started again, and so claims its hosts before it reads them. */
+  readonly isRestarted: boolean;
 }
 
 /**
@@ -28,8 +35,20 @@ interface OtherPlays {
 export async function runPlays(
   plays: readonly PlannedPlay[],
   running: Running,
-  { removed = new Set(), isOver = false, reached = new Set(), later = [] }: Partial<OtherPlays> = {},
+  {
+    removed = new Set(),
+    isOver = false,
+    reached = new Set(),
+    later = [],
+    restart,
+    isRestarted,
+  }: Partial<OtherPlays> = {},
 ): Promise<boolean> {
+  const { admission } = running.pool;
+  // An ad hoc command treats each host by itself.
+  if (!plays.some(({ play }) => workOf(play)))
+    admission.expect({ targets: (first) => targetsOf(plays, running, first), restart });
+  if (isRestarted) await admission.claimNow();
   const holds = await preflight(plays, running);
   if (!holds)
     running.emit({

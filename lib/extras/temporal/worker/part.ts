@@ -7,6 +7,7 @@ import { type PlannedStep, plannedStepsOf } from '../../../run/prepare/steps/pla
 import { previewOf } from '../../../run/prepare/steps/preview.ts';
 import { withLock } from '../../../run/schedule/hosts/lock.ts';
 import { hostsByName } from '../../../run/schedule/hosts/shells.ts';
+import { targetsOf } from '../../../run/schedule/leases/targets.ts';
 import { PlayBatch } from '../../../run/schedule/play-batch.ts';
 import { runSteps } from '../../../run/schedule/play-run.ts';
 import { runPlays } from '../../../run/schedule/run-plays.ts';
@@ -90,8 +91,13 @@ export async function runPart(
       await previewOf(plannedStep, among(plannedStep.planned, names), 'files');
     if (options.check && work.kind !== 'survey')
       await predictAgain(plays.slice(0, work.play), drifted, names, running);
-    if (work.kind !== 'span') found = await runSlice(work, running, { code: ticket.code ?? {}, owner });
-    else
+    if (work.kind !== 'span') {
+      const sliced = plays
+        .slice(work.play, work.play + 1)
+        .map((each) => ({ ...each, hosts: among(each, names) }));
+      running.pool.admission.expect({ targets: () => targetsOf(sliced, running) });
+      found = await runSlice(work, running, { code: ticket.code ?? {}, owner });
+    } else
       await withLock(running, async () => {
         found = await runSpan(plays, { ...work, reached: [...work.reached, ...reached] }, running);
       });

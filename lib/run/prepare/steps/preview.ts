@@ -7,6 +7,7 @@ import { isOnceBarrier } from '../../../model/flow/once.ts';
 import { isHandlerTask } from '../../../model/handler.ts';
 import { turnLine } from '../../../model/handler-turns.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
+import { isReadOnly } from '../../../model/resources/reversible.ts';
 import type { CodedWarn } from '../../../model/results/warning.ts';
 import type { StepContext } from '../../../model/step.ts';
 import type { Task } from '../../../model/task.ts';
@@ -55,6 +56,8 @@ export interface Preview {
   readonly titles: Set<string>;
   /** The `on` of each host's first selected task; an empty list if it has no task. See `isSameForAll`. */
   readonly firstTargets: Map<string, readonly (string | undefined)[]>;
+  /** The `on` of each selected task or handler that may change its host. */
+  readonly changed: Set<string | undefined>;
   hasOnce?: boolean;
   /** The `turnLine` of each handler with `oneAtATime` on each host. Only set in a play with `serial`. */
   readonly turns: Set<string>;
@@ -100,7 +103,13 @@ export async function previewOf(
   visitor: Visitor = {},
 ): Promise<Preview> {
   const rule: Rule = RULES[purpose];
-  const found: Preview = { plannedStep, titles: new Set(), firstTargets: new Map(), turns: new Set() };
+  const found: Preview = {
+    plannedStep,
+    titles: new Set(),
+    firstTargets: new Map(),
+    changed: new Set(),
+    turns: new Set(),
+  };
   if (hasSideEffects(plannedStep) || (plannedStep.hasContext && rule.skipsContext))
     return { ...found, needsRun: true, hasMore: true, unknown: 'it may have side effects' };
   const { planned } = plannedStep;
@@ -180,6 +189,9 @@ async function visitHost(
       for (const turn of tasks?.flatMap((task) => (isHandlerTask(task) && task.turnOn(host.name)) || []) ??
         [])
         found.turns.add(turnLine(turn));
+    for (const task of tasks ?? [])
+      if (isHandlerTask(task) || (plannedStep.selected(task) && !isReadOnly(task)))
+        found.changed.add(task.options.on);
     if (selected) found.firstTargets.set(host.name, selected[0] ? [selected[0].options.on] : []);
     if (rule.lists) for (const task of selected ?? []) if (!isOnceBarrier(task)) found.titles.add(task.title);
     visitor.onHost?.({ host, tasks, missing, isAsync, again: () => attempt().value }, found);

@@ -1,10 +1,10 @@
 import type { LoginWait } from '../../../connection/definition.ts';
 import { RENEW_SECONDS, RenewableConnection } from '../../../connection/renewable.ts';
-import { localConnection } from '../../../connection/types/local.ts';
 import type { Epoch } from '../../../host/answer-cache.ts';
 import type { BecomeUser } from '../../../host/become/become-user.ts';
 import { newShared, type Shared } from '../../../host/changes.ts';
 import type { Author } from '../../../host/lease/apply-record.ts';
+import type { Patience } from '../../../host/lease/busy.ts';
 import type { OnScript } from '../../../host/payloads.ts';
 import { HostSession } from '../../../host/session.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
@@ -16,11 +16,13 @@ import { orAborted } from '../../../util/abort.ts';
 import { asPlayError, type PlayError, unreachableError } from '../../../util/errors.ts';
 import { recordPrintedOutput } from '../../../util/secrets/printed-output.ts';
 import type { Redactor } from '../../../util/secrets/redact.ts';
-import { revealValue, type Secret } from '../../../util/secrets/secret.ts';
+import type { Secret } from '../../../util/secrets/secret.ts';
 import type { Connect, RunOptions } from '../../options.ts';
 import { isPosixOnly } from '../../prepare/posix-controller.ts';
+import { Admission } from '../leases/admission.ts';
 import { withoutContent } from './file-content.ts';
 import { firstLogin } from './first-login.ts';
+import { isLocal, projectOn } from './local.ts';
 import { OrphanedHandlers } from './orphaned-handlers.ts';
 import { PrunedBlocks } from './pruned-blocks.ts';
 
@@ -43,6 +45,9 @@ export interface PoolOptions {
   readonly emit: Listener;
   readonly redactor: Redactor;
   readonly author: Author;
+  /** How many hosts are claimed at the same time. */
+  readonly forks?: number;
+  readonly playbookFolder?: string | undefined;
   readonly sudoPassword?: (host: InventoryHost) => Secret | undefined;
   readonly run: Pick<
     RunOptions,
@@ -66,6 +71,7 @@ export class Pool {
   readonly failedTurns = new FailedTurns((host) => this.roundTrips(host) > 0);
   readonly orphans = new OrphanedHandlers();
   readonly blocks = new PrunedBlocks();
+  readonly admission: Admission;
   /** By host: whether the play can continue without the login, so that the run need not wait for it yet. */
   readonly skipsWait = new Map<string, () => Promise<boolean>>();
   readonly #deferred = new Set<string>();
@@ -95,6 +101,21 @@ export class Pool {
 
   constructor(options: PoolOptions) {
     this.#options = options;
+    const { redactor, emit, connect, run, forks = 1 } = options;
+    this.admission = new Admission({
+      redactor,
+      forks,
+      signal: run.signal,
+      follows: run.follow,
+      hosts: this.#used,
+      authorOn: (host) => this.#authorOn(host),
+      patienceOn: (host) => this.#patienceOn(host),
+      // A login that is still pending loses the race.
+      loggedIn: (host) => Promise.race([this.#connections.get(loginKey(host)), undefined]),
+      connect,
+      onWait: (host, text) => emit({ type: 'warning', code: 'host-lease', host, text }),
+      outdate: (host) => this.outdate(host),
+    });
   }
 
   /**
@@ -161,13 +182,13 @@ export class Pool {
 
   /** A session on a new connection, which shares nothing with the others. @throws PlayError `unreachable` */
   async anew(host: InventoryHost, become: BecomeUser | undefined, seconds: number): Promise<HostSession> {
-    const { connect, redactor, author, run } = this.#options;
+    const { connect, redactor, run } = this.#options;
     const late = new AbortController();
     const what = `the login timed out after ${seconds} s`;
     const timer = setTimeout(() => late.abort(unreachableError(what)), seconds * 1000);
     const signal = AbortSignal.any([late.signal, run.signal ?? late.signal]);
     const connection = await connect(host, signal).finally(() => clearTimeout(timer));
-    const options = { become, author, signal: run.signal, probeSeconds: seconds };
+    const options = { become, author: this.#authorOn(host), signal: run.signal, probeSeconds: seconds };
     const session = new HostSession(host.name, connection, redactor, options);
     this.#extra.push(session);
     await session.open();
@@ -218,6 +239,7 @@ export class Pool {
   }
 
   async close(): Promise<void> {
+    await this.admission.close();
     // A session removes its files from the host before its connection is closed.
     await Promise.allSettled([...this.#opened.values()].flat().map((session) => session.end()));
     await Promise.allSettled(this.#extra.map((session) => session.close()));
@@ -238,7 +260,7 @@ export class Pool {
     become: BecomeUser | undefined,
     onOpening?: OnOpening,
   ): Promise<HostSession> {
-    const { emit, redactor, author, sudoPassword, run, onSession, beforeChange } = this.#options;
+    const { emit, redactor, sudoPassword, run, onSession, beforeChange } = this.#options;
     const first = !this.#used.has(host.name);
     const shared = this.#used.getOrInsertComputed(host.name, newShared);
     const started = performance.now();
@@ -251,12 +273,13 @@ export class Pool {
       epoch: this.#epoch,
       shared,
       signal: run.signal,
-      author,
+      author: this.#authorOn(host),
+      admit: (applicant) => this.admission.admit({ host, become }, applicant),
       onScript: run.scripts ? this.#scriptListener(host.name) : undefined,
       renew: (lost, seconds) => connection.renew(lost, seconds),
       resetConnection: () => this.reset(host.name),
       reconnectSeconds: run.reconnectSeconds ?? RENEW_SECONDS,
-      patience: run.follow ? 'follow' : (run.wait ?? isLocal(host)) ? 'wait' : 'refuse',
+      patience: this.#patienceOn(host),
       notices: this.orphans.withMarkers(
         host.name,
         this.failedTurns,
@@ -275,6 +298,16 @@ export class Pool {
     if (isFirstSession) emit({ type: 'connected', host: host.name, durationMs });
     await onSession?.(session, host.name);
     return session;
+  }
+
+  #authorOn(host: InventoryHost): Author {
+    return { ...this.#options.author, project: projectOn(host, this.#options.playbookFolder) };
+  }
+
+  /** Runs on this machine take turns instead of refusing each other. */
+  #patienceOn(host: InventoryHost): Patience {
+    const { follow, wait } = this.#options.run;
+    return follow ? 'follow' : (wait ?? isLocal(host)) ? 'wait' : 'refuse';
   }
 
   #scriptListener(host: string): OnScript {
@@ -337,9 +370,4 @@ export class Pool {
 
 function loginKey({ name, loginId = '' }: InventoryHost): string {
   return `${name}\n${loginId}\n`;
-}
-
-/** Specs run roles on this machine, side by side. They take turns instead of refusing each other. */
-function isLocal({ vars }: InventoryHost): boolean {
-  return localConnection.names.includes(String(revealValue(vars['ansible_connection'])));
 }

@@ -1,0 +1,273 @@
+// Before its first change, a run claims all hosts that it may change, or none. It waits only while it has none, so runs can't
+// block each other. It gives up only for a run that it still sees after releasing its own claims, so the last one to look wins.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Applicant, type Shared, Waited } from '../../../host/changes.ts';
+import type { EntryTerms, Underway } from '../../../host/lease/apply-record.ts';
+import { isDead, mutualWait, type Patience, stillUnderway } from '../../../host/lease/busy.ts';
+import { hasNewStamp } from '../../../host/lease/stamps.ts';
+import { HostSession } from '../../../host/session.ts';
+import { interrupted, type PayloadResult } from '../../../host/shell/shell.ts';
+import type { InventoryHost } from '../../../inventory/inventory.ts';
+import { orAborted } from '../../../util/abort.ts';
+import type { Redactor } from '../../../util/secrets/redact.ts';
+import { Claims, type ClaimsOptions, type Target } from './claims.ts';
+
+/** How often a run that has hosts and waits for another one looks whether its holder waits too, in seconds. */
+const ROUND_SECONDS = 2;
+/** The longest pause between two attempts, as a multiple of the duration of an attempt. */
+const MAX_BACKOFF = 8;
+
+export interface AdmissionOptions extends Omit<ClaimsOptions, 'dead' | 'isWaiting'> {
+  readonly redactor: Redactor;
+  /** What the sessions of each contacted host share. */
+  readonly hosts: ReadonlyMap<string, Shared>;
+  patienceOn(host: InventoryHost): Patience;
+  onWait(host: string, text: string): void;
+  /** Discards the probe results of a host. */
+  outdate(host: string): void;
+}
+
+/** What a run is going to change. */
+export interface Scope {
+  /** @param first the host of its first change */
+  targets(first?: InventoryHost): readonly Target[];
+  /** Stops the run so that it starts again, if that is possible. @param host another run has changed it since the first probe */
+  restart?: ((host: string) => void) | undefined;
+}
+
+/** The attempts to claim some hosts. */
+interface Taking {
+  /** Resolves to whether probe results were discarded. */
+  done?: Promise<boolean>;
+  isOver: boolean;
+  readonly waitsUntil: number | undefined;
+  /** What has refused the last attempt, by host. */
+  blocked: ReadonlyMap<string, readonly Underway[]>;
+  /** The changes that wait. Each follows the other runs on its host. */
+  readonly followers: Set<() => Promise<void>>;
+  isRelayed?: boolean;
+}
+
+/** Decides when a run may change a host. */
+export class Admission {
+  readonly #options: AdmissionOptions;
+  readonly #claims: Claims;
+  readonly #dead: Underway[] = [];
+  #scope: Scope | undefined;
+  #targets: readonly Target[] | undefined;
+  /** The claims before the first change. If they fail, so does every change. */
+  #first: Taking | undefined;
+  /** By host, the claims after it: for a host that was unknown or unreachable before, or whose lease was lost. */
+  readonly #late = new Map<string, Taking>();
+  /** The changes that were sent before any claim, because the run has only one host. */
+  readonly #unclaimed = new Set<Promise<unknown>>();
+  /** The hosts with a lease. */
+  readonly #leased = new Map<string, Target>();
+  readonly #closed = new AbortController();
+  readonly #signal: AbortSignal;
+
+  constructor(options: AdmissionOptions) {
+    this.#signal = AbortSignal.any([this.#closed.signal, options.signal ?? this.#closed.signal]);
+    this.#options = { ...options, signal: this.#signal };
+    this.#claims = new Claims({ ...this.#options, dead: this.#dead });
+  }
+
+  /** Call it before the first probe. Without it, the run takes each host by itself. */
+  expect(scope: Scope): void {
+    this.#scope = scope;
+    for (const shared of this.#options.hosts.values()) shared.stamps = undefined;
+  }
+
+  /** Claims all hosts now. A refusal is reported by the first change. */
+  async claimNow(): Promise<void> {
+    this.#first = this.#begin(this.#scope?.targets() ?? [], false);
+    await this.#first.done?.catch(() => this.#signal.throwIfAborted());
+  }
+
+  /** @throws Waited if the host must be probed again, PlayError `failed` if another run has it */
+  async admit(target: Target, applicant: Applicant): Promise<PayloadResult> {
+    const { host } = target;
+    const { name } = host;
+    const isFirst = () => this.#scope !== undefined && !this.#first && this.#leased.size === 0;
+    const claimAll = () => {
+      const others = this.#targets?.filter((each) => each.host.name !== name) ?? [];
+      this.#first = this.#begin([target, ...others], false, applicant);
+    };
+    if (isFirst()) this.#targets ??= this.#scope?.targets(host);
+    if (isFirst() && this.#targets?.some((each) => each.host.name !== name)) claimAll();
+    if (this.#first) await this.#await(this.#first, name, applicant);
+    const seen = isFirst() ? this.#options.hosts.get(name)?.stamps : undefined;
+    const sending = this.#send(target, applicant, seen);
+    if (isFirst()) this.#unclaimed.add(sending);
+    const sent = await sending;
+    if (!Array.isArray(sent)) return sent;
+    await applicant.join(sent);
+    for (const each of this.#unclaimed) await each.catch(() => {});
+    if (isFirst()) claimAll();
+    else if (!this.#unclaimed.has(sending) || !this.#first) {
+      const known = this.#late.get(name);
+      const taking = known?.isOver === false ? known : this.#begin([target], true, applicant);
+      this.#late.set(name, taking);
+      await this.#await(taking, name, applicant);
+    }
+    if (this.#first) await this.#await(this.#first, name, applicant);
+    // A host may accept no further command.
+    if (this.#claims.pidOn(name) === undefined) return applicant.outlast(sent);
+    throw new Waited();
+  }
+
+  /** Call it before the connection to a host is closed. @param isNeeded whether the run may come back to the host */
+  async leave(host: InventoryHost, isNeeded: boolean): Promise<void> {
+    const leased = this.#leased.get(host.name);
+    if (!isNeeded) await this.#claims.release(host);
+    else if (leased || this.#claims.pidOn(host.name) !== undefined)
+      await this.#claims.detach(leased ?? { host });
+  }
+
+  async close(): Promise<void> {
+    this.#closed.abort();
+    await Promise.allSettled([this.#first, ...this.#late.values()].map((taking) => taking?.done));
+    await this.#claims.close();
+  }
+
+  async #send(target: Target, { send }: Applicant, seen: EntryTerms['seen']): ReturnType<Applicant['send']> {
+    const { name } = target.host;
+    const sent = await send({ claim: this.#claims.pidOn(name), seen }).catch((thrown: unknown) => {
+      // The change may have begun.
+      this.#leased.set(name, target);
+      throw thrown;
+    });
+    if (Array.isArray(sent)) return sent;
+    this.#leased.set(name, target);
+    // The lease replaces the claim, because a login has few channels.
+    if (this.#claims.pidOn(name) !== undefined) void this.#claims.release(target.host);
+    return sent;
+  }
+
+  #begin(targets: readonly Target[], isLate: boolean, applicant?: Applicant): Taking {
+    const { waitsUntil, isRelayed = false } = applicant ?? {};
+    const taking: Taking = { isOver: false, waitsUntil, isRelayed, blocked: new Map(), followers: new Set() };
+    const marks = new Claims({ ...this.#options, isWaiting: true });
+    taking.done = this.#take(targets, taking, isLate ? marks : undefined).finally(async () => {
+      await marks.close();
+      taking.isOver = true;
+    });
+    taking.done.catch(() => {});
+    return taking;
+  }
+
+  async #await(taking: Taking, host: string, { join, signal }: Applicant): Promise<void> {
+    if (taking.isOver) return void (await taking.done);
+    const followed = Promise.withResolvers<never>();
+    let following = Promise.resolve();
+    const follow = () => {
+      const found = taking.blocked.get(host) ?? [];
+      following = following.then(() => join(found));
+      return following.catch(followed.reject);
+    };
+    taking.followers.add(follow);
+    void follow();
+    try {
+      const done = Promise.race([taking.done, followed.promise]);
+      const isOutdated = await orAborted(done, signal).catch((thrown: unknown) => {
+        throw signal?.aborted ? interrupted(signal) : thrown;
+      });
+      await following;
+      if (isOutdated) throw new Waited();
+    } finally {
+      taking.followers.delete(follow);
+    }
+  }
+
+  /** @param marks only after the first change: they tell other runs that this one waits while it has hosts */
+  async #take(all: readonly Target[], taking: Taking, marks: Claims | undefined): Promise<boolean> {
+    const { hosts, authorOn, patienceOn, outdate } = this.#options;
+    const shown = new Set<string>();
+    let targets = all;
+    for (let attempt = 1; ; attempt += 1) {
+      const started = performance.now();
+      const answers = await this.#claims.take(targets);
+      if (this.#signal.aborted) throw interrupted(this.#signal);
+      targets = targets.filter((target) => !answers.has(target) || answers.get(target));
+      const refusals = [...answers].flatMap(([target, answer]) =>
+        answer && 'others' in answer ? { target, found: answer.others } : [],
+      );
+      const refusal = refusals.find(({ target }) => patienceOn(target.host) === 'refuse') ?? refusals[0];
+      if (refusal === undefined) {
+        const [changed] = [...answers].flatMap(([{ host }, answer]) => {
+          const seen = hosts.get(host.name)?.stamps;
+          return seen && answer && 'pid' in answer && hasNewStamp(seen, answer.stamps, authorOn(host).run)
+            ? host.name
+            : [];
+        });
+        const mayRestart =
+          !marks && !taking.isRelayed && ![...hosts.values()].some((each) => each.hasFollowed);
+        if (changed !== undefined && mayRestart) this.#scope?.restart?.(changed);
+        if (this.#signal.aborted) throw interrupted(this.#signal);
+        if (changed === undefined && attempt === 1) return false;
+        for (const { host } of all) outdate(host.name);
+        return true;
+      }
+      const { target, found } = refusal;
+      const duration = performance.now() - started;
+      this.#dead.push(...found.filter(isDead));
+      if (!marks) await this.#claims.releaseAll();
+      else if (found.some((other) => other.isWaiting && this.#isYoungerThan(other, target)))
+        throw mutualWait(target.host.name, found);
+      else if (attempt === 2) await marks.take(this.#held);
+      taking.blocked = new Map(refusals.map((each) => [each.target.host.name, each.found]));
+      await Promise.all([...taking.followers].map((follow) => follow()));
+      taking.blocked = new Map();
+      if ((await this.#outlast(target, found, taking, marks && ROUND_SECONDS, shown)) === false)
+        throw stillUnderway(target.host.name, found, this.#hasChanged(target, marks !== undefined));
+      // Runs that try at the same moment refuse each other.
+      await sleep(Math.random() * duration * Math.min(2 ** attempt, MAX_BACKOFF), undefined, {
+        signal: this.#signal,
+      }).catch(() => {});
+    }
+  }
+
+  /** @returns false if the run must give up */
+  #outlast(
+    target: Target,
+    found: readonly Underway[],
+    { waitsUntil }: Taking,
+    roundSeconds: number | undefined,
+    shown: Set<string>,
+  ): Promise<boolean | undefined> {
+    const { host } = target;
+    const { redactor, authorOn, patienceOn, onWait, signal } = this.#options;
+    const runs = found.map(({ run }) => run);
+    return this.#claims.visit(target, false, async (connection, become) => {
+      const session = new HostSession(host.name, connection, redactor, {
+        become,
+        signal,
+        author: authorOn(host),
+        patience: patienceOn(host),
+        onWait(text) {
+          if (runs.some((run) => !shown.has(run))) onWait(host.name, text);
+          for (const run of runs) shown.add(run);
+        },
+      });
+      const outlasting = session.outlast(found, { waitsUntil, roundSeconds });
+      return outlasting
+        .catch((thrown: unknown) => signal?.aborted || Promise.reject(thrown))
+        .finally(() => session.end());
+    });
+  }
+
+  get #held(): readonly Target[] {
+    const claimed = this.#targets?.filter(({ host }) => this.#claims.pidOn(host.name) !== undefined) ?? [];
+    return [...this.#leased.values(), ...claimed.filter(({ host }) => !this.#leased.has(host.name))];
+  }
+
+  #hasChanged({ host }: Target, isLate: boolean): Parameters<typeof stillUnderway>[2] {
+    if (!isLate) return 'nothing';
+    return this.#leased.has(host.name) ? 'this host' : 'other hosts';
+  }
+
+  #isYoungerThan({ since, run }: Underway, { host }: Target): boolean {
+    const own = this.#options.authorOn(host);
+    return own.since + own.run > since + run;
+  }
+}
