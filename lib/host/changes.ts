@@ -119,10 +119,18 @@ export class Waited extends Error {
 export class HostChanges {
   readonly #payloads: HostPayloads;
   readonly #options: ChangesOptions;
+  /** The changes that wait for their admission. */
+  readonly #unsent = new Set<Promise<void>>();
 
   constructor(payloads: HostPayloads, options: ChangesOptions) {
     this.#payloads = payloads;
     this.#options = options;
+  }
+
+  /** Like {@link HostPayloads.exclusively}, but also after the changes that still wait for their admission. */
+  afterEarlier<T>(work: () => Promise<T>): Promise<T> {
+    const queued = () => this.#payloads.exclusively(work);
+    return this.#unsent.size === 0 ? queued() : Promise.all(this.#unsent).then(queued);
   }
 
   /** See {@link HostPayloads.failed}. */
@@ -145,14 +153,19 @@ export class HostChanges {
     if (made && shared.followed.delete(made)) throw new Waited(made.reply);
     shared.followed.clear();
     const { signal, waitsUntil, isRelayed = false } = options;
-    const send = (terms: EntryTerms) =>
-      this.#send(parts, limitSeconds, { ...options, record: { ...options.record, terms } });
+    const unsent = Promise.withResolvers<void>();
+    const onSent = () => this.#unsent.delete(unsent.promise) && unsent.resolve();
+    const send = (terms: EntryTerms) => {
+      onSent();
+      return this.#send(parts, limitSeconds, { ...options, record: { ...options.record, terms } });
+    };
     const join = (found: readonly Underway[]) => this.#join(found, options);
     const outlast = async (found: readonly Underway[]): Promise<never> => {
       if (await this.outlast(found, options)) throw new Waited();
       throw stillUnderway(host, found, shared.hasChanged ? 'this host' : 'other hosts');
     };
-    if (admit) return admit({ signal, waitsUntil, isRelayed, send, join, outlast });
+    this.#unsent.add(unsent.promise);
+    if (admit) return admit({ signal, waitsUntil, isRelayed, send, join, outlast }).finally(onSent);
     const sent = await send({});
     if (!Array.isArray(sent)) return sent;
     await join(sent);

@@ -117,7 +117,7 @@ export class HostSession {
     if (known.isCached) return known.answers;
     const request = { probes, seconds, fresh, isSpeculative };
     this.#waiting.add(request);
-    const answers = this.#payloads.exclusively(async () => {
+    const answers = this.#changes.afterEarlier(async () => {
       // Another payload may have brought the answers in the meantime.
       let left = new ProbeSet(probes, cached);
       try {

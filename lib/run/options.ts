@@ -97,7 +97,7 @@ export interface RunOptions extends Selection, OmitOptions {
   readonly reconnectSeconds?: number;
   /** How many seconds to retry the first login to each host, for example to a new machine. Default: no retries. */
   readonly waitForLogin?: number;
-  /** If another run is changing a host, wait for its end. By default this run refuses to change the host, unless it is local. */
+  /** If another run is changing a host, wait for its end. By default this run changes no host, unless that host is local. */
   readonly wait?: boolean;
   /** Like `wait`, and show the output of the other run's change meanwhile. */
   readonly follow?: boolean;

@@ -106,14 +106,18 @@ describe('a run in batches', () => {
       site.of('task').map(({ host }) => host),
       names,
     );
-    assert.deepEqual(site.connected, names);
+    // The first change also logs in to the later hosts, to claim them.
+    assert.deepEqual(site.connected, [...names, 'h2', 'h3']);
   });
 
   it('stops after a failed host, and lists the hosts that are not changed', async () => {
     const site = new Site(failingOn('h2'));
     const result = await site.run([{ name: 'roll', serial: 1, tasks: things(1) }]);
     assert.equal(result.exitCode, 2);
-    assert.deepEqual(site.connected, ['h1', 'h2']);
+    assert.deepEqual(
+      [site.of('connected').map(({ host }) => host), site.host('h3').batches],
+      [['h1', 'h2'], []],
+    );
     assert.deepEqual(
       site.of('warning').map(({ text }) => text),
       ['play "roll" stops: h2 failed; hosts not changed: h3'],

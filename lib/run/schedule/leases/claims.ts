@@ -13,7 +13,7 @@ import {
   releaseScript,
 } from '../../../host/lease/claim.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
-import { onAbort } from '../../../util/abort.ts';
+import { onAbort, orAborted } from '../../../util/abort.ts';
 import { randomHex } from '../../../util/random-hex.ts';
 import { connectingAhead } from '../hosts/connect-ahead.ts';
 
@@ -236,5 +236,5 @@ export class Claims {
 
 async function end(held: Held): Promise<void> {
   held.release();
-  await Promise.race([held.ended, sleep(RETRY_MS, undefined, { ref: false })]);
+  await orAborted(held.ended, AbortSignal.timeout(RETRY_MS)).catch(() => {});
 }
