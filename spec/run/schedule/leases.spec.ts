@@ -60,9 +60,9 @@ describe('runs that share hosts @ci', () => {
         inventory: parseInventory(`all: { hosts: { ${hosts.join(': , ')}: } }`, 'hosts.yml'),
         connect: async ({ name }) => connectTo(name),
         onEvent(event) {
- events.push(event);
- if (event.type === 'applying') begun.add(event.task);
- },
+          events.push(event);
+          if (event.type === 'applying') begun.add(event.task);
+        },
         signal: ended.signal,
         ...options,
       },
