@@ -1,5 +1,4 @@
 import type { InventoryHost } from '../../../inventory/inventory.ts';
-import type { Pool } from './pool.ts';
 
 /** Milliseconds without a new connection, after which the hosts that are being connected count as silent. */
 const SILENT_MS = 2000;
@@ -7,6 +6,13 @@ const SILENT_MS = 2000;
 const GROWTH = 4;
 /** The most connections that are being opened at the same time. Each needs a file descriptor, or a process. */
 const MAX_CONNECTING = 500;
+
+/** What opens the connections. */
+interface Connecting {
+  readonly attempts: { readonly pending: number; readonly succeeded: number };
+  isContacted(host: InventoryHost): boolean;
+  connectEarly(host: InventoryHost): void;
+}
 
 /**
  * Waits for work that connects to these hosts, some at a time. A host that does not answer blocks its turn until its time limit,
@@ -16,7 +22,7 @@ const MAX_CONNECTING = 500;
  */
 export async function connectingAhead<T>(
   hosts: readonly InventoryHost[],
-  pool: Pick<Pool, 'attempts' | 'isContacted' | 'connectEarly'>,
+  pool: Connecting,
   forks: number,
   work: Promise<T>,
 ): Promise<T> {
