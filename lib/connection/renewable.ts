@@ -28,12 +28,15 @@ export interface RenewableOptions {
  */
 export class RenewableConnection implements Connection {
   readonly #options: RenewableOptions;
-  readonly #all: Connection[];
+  /** The connections that are not closed yet. */
+  readonly #all: Set<Connection>;
   readonly #closed = new AbortController();
   #current: Connection;
   #isLost = false;
   /** Whether the next command needs a new login. */
   #isExpired = false;
+  /** Whether the connection is closed as soon as no command runs. */
+  #isSuspended = false;
   #loggingIn: Promise<void> | undefined;
   /** The number of running commands on each connection. */
   readonly #running = new Map<Connection, number>();
@@ -46,10 +49,11 @@ export class RenewableConnection implements Connection {
   constructor(first: Connection, options: RenewableOptions) {
     this.#options = options;
     this.#current = first;
-    this.#all = [first];
+    this.#all = new Set([first]);
   }
 
   async run(command: string, options?: CommandOptions): Promise<Exit> {
+    this.#isSuspended = false;
     if (this.#isExpired) {
       this.#loggingIn ??= this.#logInAgain();
       await this.#loggingIn;
@@ -69,6 +73,16 @@ export class RenewableConnection implements Connection {
   /** Makes the next command log in again. Running commands continue. */
   expire(): void {
     this.#isExpired = true;
+  }
+
+  /** Closes the connection after its running commands, such as a lock, unless another one starts. A later command logs in again. */
+  suspend(): void {
+    this.#isSuspended = true;
+    this.#count(this.#current, 0);
+  }
+
+  get isSuspended(): boolean {
+    return this.#isSuspended;
   }
 
   /**
@@ -92,7 +106,7 @@ export class RenewableConnection implements Connection {
 
   async close(): Promise<void> {
     this.#closed.abort(new PlayError({ kind: 'aborted', what: 'the connection is closed' }));
-    await Promise.allSettled(this.#all.map((connection) => connection.close()));
+    await Promise.allSettled(this.#all.values().map((connection) => connection.close()));
   }
 
   get #signal(): AbortSignal {
@@ -103,14 +117,18 @@ export class RenewableConnection implements Connection {
   #count(connection: Connection, change: number): void {
     const count = (this.#running.get(connection) ?? 0) + change;
     this.#running.set(connection, count);
-    if (count === 0 && this.#replaced.delete(connection)) connection.close().catch(() => {});
+    const suspends = this.#isSuspended && connection === this.#current;
+    if (count > 0 || !(this.#replaced.delete(connection) || suspends)) return;
+    this.#isExpired ||= suspends;
+    // It is closed only once.
+    if (this.#all.delete(connection)) connection.close().catch(() => {});
   }
 
   async #replace(signal: AbortSignal): Promise<void> {
     const previous = this.#current;
     this.#current = await this.#options.open(signal);
     if (this.#closed.signal.aborted) await this.#current.close();
-    this.#all.push(this.#current);
+    this.#all.add(this.#current);
     // A custom connection type may return the same object again.
     if (this.#isExpired && previous !== this.#current) this.#replaced.add(previous);
     this.#count(previous, 0);

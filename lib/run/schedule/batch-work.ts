@@ -5,6 +5,7 @@ import type { PlannedPlay } from '../prepare/plan.ts';
 import { Omissions } from '../prepare/steps/omissions.ts';
 import { TagBook } from '../prepare/steps/tag-book.ts';
 import type { BatchWork } from './batch-loop.ts';
+import { disconnectBatch } from './hosts/finished-batch.ts';
 import { onceRecords } from './once-records.ts';
 import { PlayBatch } from './play-batch.ts';
 import { checkPlayGates } from './play-gates.ts';
@@ -19,10 +20,16 @@ export function batchWork(
 ): BatchWork<InventoryHost> {
   const running = { ...shared, handoffs: shared.handoffs.forPlay() };
   const { emit, pool, options } = running;
+  let previous: readonly InventoryHost[] = [];
   return {
     emit,
     gates: (moment, next, waits) => checkPlayGates(planned, running, moment, next, waits),
-    batch: (hosts, how) => runBatch(new PlayBatch(planned, hosts, running, how)),
+    async batch(hosts, how) {
+      // Only now, because `undo` and the gates need the previous batch.
+      await disconnectBatch(previous, planned, running);
+      previous = hosts;
+      return runBatch(new PlayBatch(planned, hosts, running, how));
+    },
     async undo(hosts) {
       if (planned.play.undo === undefined || options.check) return;
       const play = undoName(planned.name);

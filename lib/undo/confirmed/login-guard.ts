@@ -30,6 +30,10 @@ export function replaceLogin(host: HostLogin, login: Login | 'closed'): void {
   replacedLogins().set(loginKey(host), login);
 }
 
+export function hasReplacedLogin(host: string): boolean {
+  return [...replacedLogins().keys()].some((key) => key.endsWith(`@${host}`));
+}
+
 /** Tests a new login for this long, unless the run has closed it. @returns why it fails */
 export async function loginFailure(host: HostLogin, seconds: number, signal?: AbortSignal) {
   const replaced = replacedLogins().get(loginKey(host));

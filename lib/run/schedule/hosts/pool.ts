@@ -111,7 +111,10 @@ export class Pool {
       authorOn: (host) => this.#authorOn(host),
       patienceOn: (host) => this.#patienceOn(host),
       // A login that is still pending loses the race.
-      loggedIn: (host) => Promise.race([this.#connections.get(loginKey(host)), undefined]),
+      loggedIn: async (host) => {
+        const connection = await Promise.race([this.#connections.get(loginKey(host)), undefined]);
+        return connection?.isSuspended ? undefined : connection;
+      },
       connect,
       onWait: (host, text) => emit({ type: 'warning', code: 'host-lease', host, text }),
       outdate: (host) => this.outdate(host),
@@ -168,6 +171,13 @@ export class Pool {
   reset(host: string): void {
     for (const connection of this.#logins.get(host) ?? []) connection.expire();
     for (const session of this.#opened.get(host) ?? []) session.expire();
+  }
+
+  /** Closes the connections to a host until a session needs it again. The run keeps its lease. */
+  async disconnect(host: InventoryHost): Promise<void> {
+    if (!(await this.admission.detach(host))) return;
+    await Promise.allSettled((this.#opened.get(host.name) ?? []).map((session) => session.end()));
+    for (const connection of this.#logins.get(host.name) ?? []) connection.suspend();
   }
 
   /** Reports no lost connection to a host until the returned function is called. */

@@ -116,12 +116,11 @@ export class Admission {
     throw new Waited();
   }
 
-  /** Call it before the connection to a host is closed. @param isNeeded whether the run may come back to the host */
-  async leave(host: InventoryHost, isNeeded: boolean): Promise<void> {
+  /** Makes a host stay this run's without a connection. @returns false if the connection must stay open */
+  async detach(host: InventoryHost): Promise<boolean> {
     const leased = this.#leased.get(host.name);
-    if (!isNeeded) await this.#claims.release(host);
-    else if (leased || this.#claims.pidOn(host.name) !== undefined)
-      await this.#claims.detach(leased ?? { host });
+    if (!leased && this.#claims.pidOn(host.name) === undefined) return true;
+    return this.#claims.detach(leased ?? { host });
   }
 
   async close(): Promise<void> {

@@ -109,9 +109,10 @@ export class Claims {
     return answers;
   }
 
-  /** Makes the claim of a host that the run has outlive its connection. */
-  async detach(target: Target): Promise<void> {
-    await this.#inTurn(target, () => this.#claim(this.#claims.get(target.host.name) ?? target, true));
+  /** Gives a host that the run has a claim that outlives its connection. @returns whether the host has confirmed it */
+  async detach(target: Target): Promise<boolean> {
+    const claim = () => this.#claim(this.#claims.get(target.host.name) ?? target, true);
+    return 'pid' in ((await this.#inTurn(target, claim)) ?? {});
   }
 
   /** Ends the claim of a host, if it has one. */
