@@ -42,18 +42,24 @@ export function runEvent(prepared: PreparedRun): RunEvent {
   };
 }
 
-/** Ends the connections of a run. Before that, it reports orphaned handlers and blocks, and warns if the run has locked the user out. */
-export async function closeRunning(running: Running, isComplete = false): Promise<void> {
+/**
+ * Ends the connections of a run. Before that, it reports orphaned handlers and blocks, and warns if the run has locked the user out.
+ * @param isComplete whether all steps have succeeded; `part` if other processes run some of them, and judge the leftovers
+ */
+export async function closeRunning(running: Running, isComplete: boolean | 'part' = false): Promise<void> {
   const { drift, limit, roles = [], tags = [], skipTags = [] } = running.options;
-  const hasSeenAll = isComplete && roles.length + tags.length + skipTags.length === 0;
+  const { orphans, blocks } = running.pool;
   try {
-    running.pool.orphans.report(running.emit, {
-      playbook: markingPlaybook(runName(running), running),
-      hasSeenAll,
-      isLimited: limit !== undefined,
-      isDrift: drift === true,
-    });
-    running.pool.blocks.warn(running, isComplete);
+    blocks.reportKept(running);
+    if (isComplete !== 'part') {
+      orphans.report(running.emit, {
+        playbook: markingPlaybook(runName(running), running),
+        hasSeenAll: isComplete && roles.length + tags.length + skipTags.length === 0,
+        isLimited: limit !== undefined,
+        isDrift: drift === true,
+      });
+      blocks.reportLeftovers(running, isComplete);
+    }
     const unseen = unseenFollowUps();
     if (unseen) running.emit({ type: 'warning', code: 'unseen-follow-up', text: unseen });
     reportLateWarnings((text, code) => running.emit({ type: 'warning', code, text }));

@@ -285,13 +285,28 @@ export interface SpanWork {
   readonly isOver: boolean;
 }
 
+/** Hosts with the same notes about pending handlers and `pruned` blocks. A note is its kind and a hash of its subject. */
+export interface HostNotes {
+  readonly notes: readonly string[];
+  readonly hosts: readonly string[];
+}
+
+/** The verdict on what may be left over on some hosts, after all plays. */
+export interface LeftoverWork {
+  readonly kind: 'leftovers';
+  readonly hosts: readonly string[];
+  readonly notes: readonly HostNotes[];
+  /** Whether all steps of the run have succeeded. */
+  readonly isComplete: boolean;
+}
+
 /** The input of an activity. */
 export interface Part {
   readonly version: number;
   readonly ticket: string;
   /** Unique in the run. */
   readonly number: number;
-  readonly work: SliceWork | SpanWork;
+  readonly work: SliceWork | SpanWork | LeftoverWork;
   /** In check mode: the hosts that earlier plays would change. */
   readonly drifted: readonly string[];
   /** How many parts share the room of the history. */
@@ -319,6 +334,10 @@ export interface PartResult {
   readonly outcomes?: string;
   /** The first errors. Their messages are only in the encrypted events. */
   readonly errors?: readonly Pick<RunError, 'kind' | 'code' | 'host'>[];
+  /** Missing if the part has judged the leftovers, as in releases before 0.6.0. */
+  readonly notes?: readonly HostNotes[];
+  /** Whether its steps have succeeded. A block that keeps access fails its host only afterwards. */
+  readonly isComplete?: boolean;
   /** What a survey has found. */
   readonly tie?: string | undefined;
   /** The last events. */

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunEvent } from '../../../lib/model/results/events.ts';
 import type { RunRequest } from '../../../lib/model/results/run-request.ts';
 import { type RequestResult, runRequest } from '../../../roles/program/project.ts';
 import { runOnTemporal } from '../../../roles/program/temporal.ts';
 import { caseCount } from '../../support/sample.ts';
-import { type Case, caseOf, INVENTORY, PLAYBOOK, ZONES } from './support/cases.ts';
+import { type Case, caseOf, INVENTORY, leftoverCaseOf, PLAYBOOK, SEPARATE, ZONES } from './support/cases.ts';
 import { localHosts, useFleet, workInProject } from './support/fleet.ts';
 import { until } from './support/server.ts';
 
@@ -17,6 +17,9 @@ const SHORT_HISTORIES = ['--dynamic-config-value', 'limit.historyCount.suggestCo
 /** The warnings about limited parallelism, which a local run does not have, and the warning that depends on the hosts' speed. */
 const LIMIT = /unsliced|hosts at a time|other hosts still change/;
 
+/** The worker that judges a pending handler does not know the title of its task. */
+const comparable = (text: string) => text.replace(/because ".*" no longer/, 'because its task no longer');
+
 describe('a run through workers @full', function () {
   this.timeout(600_000);
   const fleet = useFleet(...SHORT_HISTORIES);
@@ -26,6 +29,7 @@ describe('a run through workers @full', function () {
       'random.ts': PLAYBOOK,
       'inventory.yml': INVENTORY,
       'zones.yml': ZONES,
+      'separate.yml': SEPARATE,
       'peer.j2': "{{ hostvars.h2.ansible_system | default('unknown') }}",
       'hosts.j2': '{{ ansible_play_hosts | join }}',
     });
@@ -39,7 +43,6 @@ describe('a run through workers @full', function () {
   ) {
     const { out } = fleet();
     fleet().clear();
-    fleet().write({ 'case.json': JSON.stringify(given) }, fleet().folder);
     const events: RunEvent[] = [];
     const request = {
       playbook: 'random.ts',
@@ -47,6 +50,15 @@ describe('a run through workers @full', function () {
       vars: { out },
       journal: false as const,
     };
+    if (given.before) {
+      const state = join(fleet().folder, 'state');
+      rmSync(state, { recursive: true, force: true });
+      for (const host of ['h1', 'h3', 'h5']) mkdirSync(join(state, host), { recursive: true });
+      fleet().write({ 'case.json': JSON.stringify({ plays: given.before }) }, fleet().folder);
+      await runRequest({ ...request, inventory: ['inventory.yml', 'separate.yml'] });
+      fleet().write({ repaired: '' }, state);
+    }
+    fleet().write({ 'case.json': JSON.stringify(given) }, fleet().folder);
     const result = await perform({ ...request, ...given.request }, (event) => events.push(event));
     const warnings = events.flatMap((event) => (event.type === 'warning' ? event.text : []));
     const log = fleet().lines('log');
@@ -69,7 +81,7 @@ describe('a run through workers @full', function () {
           task,
           status,
           changes,
-          error?.what,
+          error && comparable(error.what),
           code,
           stdout,
         ]),
@@ -78,9 +90,10 @@ describe('a run through workers @full', function () {
           ['run', 'play', 'play-end'].includes(event.type) && !('play' in event && event.play === 'idle'),
       ),
       // Locally, hosts are named in the order in which they have failed.
-      warnings: warnings
-        .filter((text) => !LIMIT.test(text))
-        .map((text) => text.split(/\W+/).sort().join(' ')),
+      warnings: events
+        .flatMap((event) => (event.type === 'warning' && !LIMIT.test(event.text) ? event : []))
+        .map(({ code, host, text }) => `${code} ${host} ${comparable(text).split(/\W+/).sort().join(' ')}`)
+        .sort(),
       log: log.toSorted(),
       order: steps.filter((step, at) => step !== steps[at - 1]),
       files: files
@@ -112,6 +125,30 @@ describe('a run through workers @full', function () {
     it(`has the result of a local run, for the random playbook ${seed}`, async () => {
       await compare(caseOf(seed));
     });
+
+  for (let seed = FIRST; seed < FIRST + CASES; seed += 1)
+    it(`has the verdict of a local run on leftovers, for the random playbook ${seed}`, async () => {
+      await compare(leftoverCaseOf(seed));
+    });
+
+  it('finds a deleted block and a deleted handler as drift, but not those of a later play', async () => {
+    const [team, jobs] = [item('pruned', 'team', 'ann'), item('pruned', 'jobs', 'job')];
+    const { same } = await compare({
+      ...fixed([{ hosts: 'h1,h3' }, { hosts: 'h1,h3', tasks: [jobs] }], {
+        drift: true,
+        inventory: ['inventory.yml', 'separate.yml'],
+      }),
+      before: [
+        { hosts: 'h1,h3', tasks: [team, jobs] },
+        { hosts: 'h3', tasks: [item('conf', 'reload')] },
+      ],
+      slice: 1,
+    });
+    assert.deepEqual(
+      [same.exitCode, same.warnings.map((text) => text.split(' ', 2).join(' '))],
+      [2, ['orphaned-block h1', 'orphaned-block h3', 'pending-handler h3']],
+    );
+  });
 
   it('lets all hosts finish a step before the next, also across new histories', async () => {
     const play = { hosts: 'up', steps: [[item('log')], [item('fail', 'h3')]], tasks: [item('log')] };

@@ -22,6 +22,7 @@ import { PEER_FACTS_AFFINITY } from './affinity.ts';
 import type { Identity } from './attempt.ts';
 import { type Contacts, failedBefore } from './batches.ts';
 import { unwatched } from './environment-reads.ts';
+import { EarlyNotices, notesOf, readLeftovers } from './leftovers.ts';
 import type { Loaded } from './project.ts';
 import { type Zone, zoneConnections } from './routes.ts';
 import { among, type Found, runSlice } from './slice.ts';
@@ -76,8 +77,15 @@ export async function runPart(
   };
   const options = { ...prepared.options, connect };
   const sliced = work.kind === 'span' ? {} : { forks };
+  const isWhole = work.kind === 'span' && plays.slice(work.play, work.end).length === plays.length;
+  const early = new EarlyNotices(options);
+  const onSession: RunHooks['onSession'] = async (session, host) => {
+    await hooks.onSession?.(session, host);
+    await early.read(session, host);
+  };
   const running = openRunning({ ...prepared, connections, options }, counted, signal, {
     ...hooks,
+    ...(early.isNeeded && !isWhole && { onSession }),
     // An earlier attempt has already waited for these hosts.
     mayWaitFor: (host) => !absent.has(host),
     ...sliced,
@@ -85,7 +93,8 @@ export async function runPart(
   const names =
     work.kind === 'span' ? [...new Set(plays.slice(work.play, work.end).flatMap(namesIn))] : work.hosts;
   let found: Found = {};
-  try {
+  let ending: Pick<PartResult, 'notes' | 'isComplete'> = {};
+  const runPlayWork = async (work: SliceWork | SpanWork) => {
     // Diffs must mask the files to which other parts write secrets.
     for (const plannedStep of options.diff ? plays.flatMap((play) => plannedStepsOf(play, running)) : [])
       await previewOf(plannedStep, among(plannedStep.planned, names), 'files');
@@ -101,11 +110,17 @@ export async function runPart(
       await withLock(running, async () => {
         found = await runSpan(plays, { ...work, reached: [...work.reached, ...reached] }, running);
       });
+  };
+  try {
+    await (work.kind === 'leftovers' ? readLeftovers(work, running) : runPlayWork(work));
   } catch (thrown) {
     if (!running.options.signal?.aborted) throw thrown;
   } finally {
-    const isWhole = work.kind === 'span' && plays.slice(work.play, work.end).length === plays.length;
-    await closeRunning(running, isWhole && tally.exitCode === 0 && !running.options.signal?.aborted);
+    const isAborted = running.options.signal?.aborted;
+    const isComplete =
+      work.kind === 'leftovers' ? work.isComplete : tally.exitCode === 0 || work.kind === 'survey';
+    if (work.kind !== 'leftovers' && !isWhole) ending = { notes: notesOf(work, running, early), isComplete };
+    await closeRunning(running, ending.notes ? 'part' : isComplete && !isAborted);
   }
   const stop = stopOf(running.options.signal);
   if (stop) throw stop;
@@ -115,6 +130,7 @@ export async function runPart(
   return {
     ...{ failed: [], unfinished: [], ...found, tie: found.tie ?? peerAffinity },
     unreached: names.filter((host) => pool.roundTrips(host) === 0 && !reached.has(host)),
+    ...ending,
     drifted: options.check ? tally.drifted : [],
     exitCode: work.kind === 'survey' ? 0 : tally.exitCode,
     tags: { known: tags.known, hasSeenTasks: tags.hasSeenTasks },

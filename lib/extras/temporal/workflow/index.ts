@@ -33,6 +33,7 @@ import { expandHosts } from '../ranges.ts';
 import { storedSummary } from '../summary.ts';
 import { control, copyPages, stopped } from './calls.ts';
 import { runPlays } from './plays.ts';
+import { judgeLeftovers } from './slices.ts';
 import { type Progress, type StoredProgress, Waves } from './waves.ts';
 
 export { tsPlayMailbox, tsPlayRelay } from './relay.ts';
@@ -64,9 +65,11 @@ export async function tsPlay(submission: Submission, progress?: StoredProgress):
     submission,
     progress ? restored(progress, pages) : await planned(submission, pages),
   );
-  await runPlays(waves).catch((thrown: unknown) => {
-    throw withUnfinishedHosts(thrown, waves);
-  });
+  await runPlays(waves)
+    .then(() => judgeLeftovers(waves))
+    .catch((thrown: unknown) => {
+      throw withUnfinishedHosts(thrown, waves);
+    });
   const { drifted, failed, mistake } = waves;
   const hasDrift = submission.request.drift === true && drifted.size > 0;
   const exitCode = conclude({ exitCode: waves.exitCode, hasDrift, tags: waves.tags, mistake }, waves.emit);

@@ -11,23 +11,46 @@ export interface Host {
   readonly queue: string;
 }
 
+/** The slices of a play's work. */
+export function slices(waves: Waves, hosts: readonly Host[], work: Omit<SliceWork, 'hosts'>): readonly Job[] {
+  return cut(waves, hosts).map((slice, at) => ({
+    ...slice,
+    work: { ...work, hosts: slice.hosts, isRest: work.isRest === true || at > 0 },
+  }));
+}
+
+/** Has workers judge the pending handlers and `pruned` blocks that no part has accounted for. */
+export async function judgeLeftovers(waves: Waves): Promise<void> {
+  const { outline, isComplete } = waves;
+  const notesOf = new Map(
+    waves.notes.open.flatMap(({ notes, hosts }) => hosts.map((host) => [host, notes] as const)),
+  );
+  if (notesOf.size === 0) return;
+  const zones = new Map(outline.hosts.map((name, at) => [name, outline.queues[outline.zones[at] ?? 0]]));
+  // A host that only delegated tasks reach has no slice.
+  const hosts = [...notesOf.keys()]
+    .sort()
+    .map((name) => ({ name, queue: zones.get(name) ?? outline.queue ?? '' }));
+  const jobs = cut(waves, hosts).map((slice): Job => {
+    const groups = Map.groupBy(slice.hosts, (host) => notesOf.get(host) ?? []);
+    const notes = [...groups].map(([notes, hosts]) => ({ notes, hosts }));
+    return { ...slice, work: { kind: 'leftovers', hosts: slice.hosts, notes, isComplete } };
+  });
+  await waves.run('leftovers', jobs);
+}
+
 /** Cuts the hosts of each queue by size. */
-export function slices(
-  { submission, outline }: Waves,
-  hosts: readonly Host[],
-  work: Omit<SliceWork, 'hosts'>,
-): readonly Job[] {
+function cut({ submission, outline }: Waves, hosts: readonly Host[]): readonly Omit<Job, 'work'>[] {
   const { forks, maxSlice = Number.POSITIVE_INFINITY } = outline;
   const size = submission.slice ?? Math.min(maxSlice, forks * Math.ceil(hosts.length / forks / MOST_SLICES));
-  const jobs: Job[] = [];
+  const jobs: Omit<Job, 'work'>[] = [];
   const open = new Map<string, string[]>();
   for (const { name, queue } of hosts) {
     let names = open.get(queue);
     if (names === undefined || names.length >= size) {
       names = [];
       open.set(queue, names);
-      const isRest = work.isRest === true || jobs.length > 0;
-      jobs.push({ queue, hosts: names, work: { ...work, hosts: names, isRest } });
+      jobs.push({ queue, hosts: names });
     }
     names.push(name);
   }

@@ -7,10 +7,9 @@ import { PAGE_SIZE } from '../pages.ts';
 import {
   type Outline,
   type PagedOutline,
+  type Part,
   type PartResult,
   RESULT_AFFINITY,
-  type SliceWork,
-  type SpanWork,
   type Submission,
   ticketName,
   VERSION,
@@ -18,6 +17,7 @@ import {
 import { compactHosts } from '../ranges.ts';
 import { MAX_ERRORS } from '../summary.ts';
 import { runPart } from './calls.ts';
+import { Notes } from './notes.ts';
 
 /** The most parts of one queue that are scheduled or running. */
 const WINDOW = 50;
@@ -32,7 +32,7 @@ const MAX_WARNING = 100_000;
 export interface Job {
   readonly queue: string;
   readonly hosts: readonly string[];
-  readonly work: SliceWork | SpanWork;
+  readonly work: Part['work'];
   /** Whether the later jobs of its wave wait for it. */
   readonly isFirst?: boolean;
 }
@@ -44,7 +44,7 @@ export type WaveResult = Pick<PartResult, 'failed' | 'ignored' | 'unfinished' | 
 };
 
 /** All that a run with a new history needs. It goes through its plays again, with the known results of their waves. */
-export interface Progress extends Pick<PartResult, 'outcomes' | 'errors'> {
+export interface Progress extends Pick<PartResult, 'outcomes' | 'errors' | 'notes' | 'isComplete'> {
   readonly outline: Outline;
   /** Why the first worker must run all plays, if that became known after the outline. */
   readonly tie?: string | undefined;
@@ -86,6 +86,9 @@ export class Waves {
   readonly reached: Set<string>;
   readonly drifted: Set<string>;
   readonly outcomes = new HostOutcomes();
+  readonly notes = new Notes();
+  /** Whether all steps so far have succeeded. */
+  isComplete: boolean;
   errors: NonNullable<PartResult['errors']>;
   /** The jobs of the latest wave. */
   jobs: readonly Job[] = [];
@@ -107,6 +110,8 @@ export class Waves {
     this.reached = new Set(outline.hosts.filter((_, at) => Number(marks[at]) & 1));
     this.drifted = new Set(outline.hosts.filter((_, at) => Number(marks[at]) & 2));
     if (from.parts) this.outcomes.merge(outline.hosts, from.outcomes);
+    this.notes.add(from.notes);
+    this.isComplete = from.isComplete ?? true;
     this.errors = from.errors ?? [];
     this.exitCode = from.exitCode ?? EXIT.ok;
     this.mistake = from.mistake;
@@ -228,6 +233,8 @@ export class Waves {
     for (const host of hosts) if (!unreached.has(host)) this.reached.add(host);
     for (const host of part.drifted) this.drifted.add(host);
     this.tags.merge(part.tags);
+    this.notes.add(part.notes);
+    this.isComplete &&= part.isComplete ?? true;
     this.exitCode = Math.max(this.exitCode, part.exitCode);
     this.mistake ??= part.mistake;
     const { failed, ignored = [], unfinished, isOver, tie: affinity, once } = part;
@@ -255,6 +262,8 @@ export class Waves {
       marks: outline.hosts.map((host) => Number(reached.has(host)) + 2 * Number(drifted.has(host))).join(''),
       outcomes: this.outcomes.encode(outline.hosts),
       errors: this.errors,
+      notes: this.#compact(this.notes.all),
+      isComplete: this.isComplete,
       events: this.#compact(this.#events),
     };
   }

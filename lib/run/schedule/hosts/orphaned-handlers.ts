@@ -1,6 +1,7 @@
 // A pending handler runs only if the playbook still has a handler with its name and role.
 
 import type { Notices } from '../../../host/payloads.ts';
+import { isRescue } from '../../../model/flow/block.ts';
 import { isHandlerTask, notifierIds } from '../../../model/handler.ts';
 import { handlersCommand, type Marker, namesOf, readMarkers } from '../../../model/handler-marker.ts';
 import { type MarkingPlaybook, originNote, playbookNote } from '../../../model/handler-notes.ts';
@@ -11,13 +12,14 @@ import type { Task } from '../../../model/task.ts';
 import { lines, sh } from '../../../util/sh.ts';
 import { sha256Of } from '../../../util/sha256.ts';
 import { type Named, originOf } from './block-origin.ts';
+import type { HasNote, Note } from './leftover-notes.ts';
 
 const reportMarkers = sh`(${inMarkerFolders(sh`for marker in "$folder"/*@2.*; do
     [ ! -f "$marker" ] || mark notice marker "$marker $(tr '\n' , <"$marker")"
   done`)}) 2>/dev/null`;
 
 interface Pending extends Marker {
-  /** The title of the task of this run that notified the handler in an earlier run. */
+  /** The title of the task of this run that notified the handler in an earlier run; empty if another part has it. */
   notifier?: string | undefined;
   /** Whether the run has selected that task. */
   isSelected?: boolean;
@@ -53,6 +55,8 @@ export class OrphanedHandlers {
   readonly #roles = new Map<string, Set<string>>();
   /** The hosts that did not reach their later steps. */
   readonly #failed = new Set<string>();
+  /** By host, the marker prefixes of the handlers that this run may leave pending without a failure. */
+  readonly #tolerated = new Map<string, Set<string>>();
 
   /** Adds the search for markers to the notices of a session, so that it costs no round trip. */
   withMarkers(host: string, turns: FailedTurns, others: Notices): Notices {
@@ -73,6 +77,11 @@ export class OrphanedHandlers {
   addStep(step: StepOfHost, tasks: readonly Task[], selected: readonly Task[], isOk: boolean): void {
     this.#roles.getOrInsertComputed(step.host, () => new Set<string>()).add(step.role);
     if (!isOk) this.#failed.add(step.host);
+    if (tasks.some((task) => isRescue(task) || task.options.ignoreFailure))
+      for (const { options, markerPrefix } of tasks.filter(isHandlerTask))
+        this.#tolerated
+          .getOrInsertComputed(options.on ?? step.host, () => new Set<string>())
+          .add(markerPrefix);
     if (this.#pending.size === 0) return;
     for (const [host, own] of Map.groupBy(tasks, ({ options }) => options.on ?? step.host))
       this.#compare({ ...step, host }, own, selected);
@@ -90,6 +99,38 @@ export class OrphanedHandlers {
       marker.hasHandler ||= tasks
         .filter(isHandlerTask)
         .some((task) => marker.path.includes(`/${task.markerPrefix.split('@')[0]}@`) && task.owns(marker));
+    }
+  }
+
+  /** What a part of a run knows, by host. */
+  *notes(): Generator<readonly [string, ...Note]> {
+    for (const [host, roles] of this.#roles) {
+      yield [host, 'seen', 'roles'];
+      for (const role of roles) yield [host, 'seen', `role ${role}`];
+    }
+    for (const host of this.#failed) yield [host, 'seen', 'failed'];
+    for (const [host, prefixes] of this.#tolerated)
+      for (const prefix of prefixes) yield [host, 'seen', `handler ${prefix}`];
+    for (const [host, markers] of this.#pending)
+      for (const { path, hasHandler, notifier, isSelected } of markers.values()) {
+        yield [host, hasHandler ? 'closedEverywhere' : 'open', path];
+        if (!hasHandler && notifier !== undefined) yield [host, 'seen', `notifier ${path}`];
+        if (!hasHandler && isSelected) yield [host, 'seen', `selected ${path}`];
+      }
+  }
+
+  /** Replaces the steps of a host with the notes of the parts that have run them. */
+  restore(host: string, has: HasNote): void {
+    const markers = [...(this.#pending.get(host)?.values() ?? [])];
+    const roles = markers.map((marker) => namesOf(marker).role).filter((role) => has('seen', `role ${role}`));
+    if (has('seen', 'roles')) this.#roles.set(host, new Set(roles));
+    if (has('seen', 'failed')) this.#failed.add(host);
+    for (const marker of markers) {
+      const { path, step } = marker;
+      if (!has('open', path) || has('seen', `handler ${path.slice(path.lastIndexOf('/') + 1, -step.length)}`))
+        this.#pending.get(host)?.delete(path);
+      if (has('seen', `notifier ${path}`)) marker.notifier = '';
+      marker.isSelected = has('seen', `selected ${path}`);
     }
   }
 
@@ -121,7 +162,8 @@ export class OrphanedHandlers {
 function eventsOf(marker: Pending, host: string, isCertain: boolean, isDrift: boolean): readonly RunEvent[] {
   const { notifier, path } = marker;
   const { role, name } = namesOf(marker);
-  const cause = notifier === undefined ? 'no task notifies it' : `"${notifier}" no longer notifies it`;
+  const subject = notifier ? `"${notifier}"` : 'its task';
+  const cause = notifier === undefined ? 'no task notifies it' : `${subject} no longer notifies it`;
   const what = `the handler "${name}" (role ${role}) is pending from an earlier run, but did not run because ${cause}`;
   const next = `run it with ${handlersCommand(host, 'run', marker)}, or use --drop instead of --run`;
   const warning: RunEvent = { type: 'warning', code: 'pending-handler', host, text: `${what}; ${next}` };

@@ -16,6 +16,7 @@ import { lines, quote, sh } from '../../../util/sh.ts';
 import { eventError } from '../../emit.ts';
 import type { PlannedPlay } from '../../prepare/plan.ts';
 import { isOwnOrigin, type Named, originOf } from './block-origin.ts';
+import type { HasNote, Note } from './leftover-notes.ts';
 
 /** Reports each block that has records, with each of its origins. It starts no program. */
 const reportBlocks = sh`${setRecords}
@@ -45,6 +46,8 @@ class HostBlocks {
   /** The tasks that `--role` excludes. */
   excluded: readonly Task[] | undefined;
   isPlayed = false;
+  /** The notes of the parts that have run the steps, if this process has not. */
+  hasNote?: HasNote;
 }
 
 interface Run extends Named {
@@ -85,29 +88,83 @@ export class PrunedBlocks {
     }
   }
 
-  /** Call it at the end of the run. @param isComplete whether all its steps have succeeded */
-  warn(run: Run, isComplete: boolean): void {
+  /** What a part of a run knows, by host. */
+  *notes(run: Run): Generator<readonly [string, ...Note]> {
     for (const [host, own] of this.#hosts) {
-      for (const kept of own.kept) reportKept(run, host, kept, 'task');
-      const excluded = own.excluded?.flatMap((task) => prunedBlockOf(task)?.name ?? []) ?? [];
-      for (const block of new Set([...own.ended.keys(), ...excluded])) {
+      if (own.names.size > 0) yield [host, 'seen', 'blocks'];
+      if (own.isPlayed) yield [host, 'seen', 'played'];
+      const named = new Set([...own.names, ...excludedBlocks(own)]);
+      const due = dueBlocks(own);
+      for (const block of named) yield [host, 'closed', `orphan ${block}`];
+      for (const block of own.ended.keys()) yield [host, 'seen', `ended ${block}`];
+      for (const { name, origin } of own.found) {
+        if (origin?.follows && own.continuations.has(origin.follows))
+          yield [host, 'seen', `follows ${origin.follows}`];
+        if (!named.has(name) && (!origin?.playbook || isOwnOrigin(origin, run)))
+          yield [host, 'open', `orphan ${name}`];
+      }
+      for (const block of new Set([...due, ...own.found.map(({ name }) => name)])) {
+        const left = new Map(own.ended.get(block) ? [] : unlisted(block, host, own, run));
+        if (due.has(block)) yield [host, left.size > 0 ? 'open' : 'closed', `unpruned ${block}`];
+        if (due.has(block) && left.size === 0) continue;
+        for (const [file] of recordsOf(block, host, own, run))
+          if (!left.has(file)) yield [host, 'seen', `listed ${file}`];
+      }
+    }
+  }
+
+  /** Replaces the steps of a host with the notes of the parts that have run them. */
+  restore(host: string, has: HasNote): void {
+    const own = this.of(host);
+    own.hasNote = has;
+    own.isPlayed = has('seen', 'played');
+    for (const { name, origin } of own.found) {
+      if (has('seen', `ended ${name}`)) own.ended.set(name, !has('open', `unpruned ${name}`));
+      if (origin?.follows && has('seen', `follows ${origin.follows}`)) own.continuations.add(origin.follows);
+    }
+  }
+
+  /** Reports what the blocks have kept. */
+  reportKept(run: Run): void {
+    for (const [host, own] of this.#hosts) for (const kept of own.kept) reportKept(run, host, kept, 'task');
+  }
+
+  /** Call it at the end of the run. @param isComplete whether all its steps have succeeded */
+  reportLeftovers(run: Run, isComplete: boolean): void {
+    for (const [host, own] of this.#hosts) {
+      for (const block of dueBlocks(own)) {
         const left = own.ended.get(block) ? [] : unlisted(block, host, own, run);
         // A block that `--role` excludes is no concern of this run, unless it leaves access.
         if (left.some(([, record]) => own.ended.has(block) || isAccess(record)))
           reportUnpruned(block, host, left, run);
       }
-      if (isComplete && own.isPlayed) reportOrphans(host, own, excluded, run);
+      if (isComplete && own.isPlayed) reportOrphans(host, own, run);
     }
   }
 }
 
-/** The resources of a block that no task names. A follow-up task of `withResult` stays as long as its first task. */
-function unlisted(block: string, host: string, own: HostBlocks, { options }: Run): readonly Recorded[] {
-  const records = [...parseRecords(filesIn([...own.records].join('\n')))].filter(
+function excludedBlocks({ excluded = [] }: HostBlocks): readonly string[] {
+  return excluded.flatMap((task) => prunedBlockOf(task)?.name ?? []);
+}
+
+/** The blocks that a complete run would have pruned. */
+function dueBlocks(own: HostBlocks): ReadonlySet<string> {
+  return new Set([...own.ended.keys(), ...excludedBlocks(own)]);
+}
+
+function recordsOf(block: string, host: string, own: HostBlocks, { options }: Run): readonly Recorded[] {
+  return [...parseRecords(filesIn([...own.records].join('\n')))].filter(
     ([file, record]) =>
       file.startsWith(`${block}/`) &&
       record.label &&
       (record.host === host || !options.inventory.hosts.has(record.host)),
+  );
+}
+
+/** The resources of a block that no task names. A follow-up task of `withResult` stays as long as its first task. */
+function unlisted(block: string, host: string, own: HostBlocks, run: Run): readonly Recorded[] {
+  const records = recordsOf(block, host, own, run).filter(
+    ([file]) => !own.hasNote?.('seen', `listed ${file}`),
   );
   if (records.length === 0) return [];
   const tasks = [...own.tasks, ...(own.excluded ?? [])];
@@ -132,8 +189,9 @@ function reportUnpruned(block: string, host: string, left: readonly Recorded[], 
 }
 
 /** Tags hide no block, because a step makes all its tasks. `--role` hides the steps of the other roles. */
-function reportOrphans(host: string, own: HostBlocks, excluded: readonly string[], run: Run): void {
-  const reported = new Set([...own.names, ...excluded]);
+function reportOrphans(host: string, own: HostBlocks, run: Run): void {
+  const reported = new Set([...own.names, ...excludedBlocks(own)]);
+  const hasBlocks = own.names.size > 0 || own.hasNote?.('seen', 'blocks');
   const roles = run.plays.flatMap((play) => play.roles.map(({ use }) => use.name));
   for (const { name: block, isRoot, origin } of own.found) {
     if (run.options.roles?.length && !roles.includes(origin?.role ?? '')) continue;
@@ -143,7 +201,8 @@ function reportOrphans(host: string, own: HostBlocks, excluded: readonly string[
       (origin.host === host || !run.options.inventory.hosts.has(origin.host)) &&
       !own.continuations.has(origin.follows ?? '');
     // Records that name no playbook get one in the next run of their playbook.
-    const mayBeOwn = !origin?.playbook && own.names.size > 0 && originOf(run).playbook !== '';
+    const mayBeOwn = !origin?.playbook && hasBlocks && originOf(run).playbook !== '';
+    if (own.hasNote && !own.hasNote('open', `orphan ${block}`)) continue;
     if (reported.has(block) || !(isOwn || mayBeOwn)) continue;
     reported.add(block);
     const access = unlisted(block, host, own, run).filter(([, record]) => isAccess(record));

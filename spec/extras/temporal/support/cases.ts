@@ -17,9 +17,14 @@ export const INVENTORY = `all:
 /** Moves three hosts to another zone. */
 export const ZONES = 'west: { hosts: { h2: , h5: , h7: }, vars: { ts_play_queue: west } }';
 
+/** Gives each host its own markers and pruning records. */
+export const SEPARATE = `up: { hosts: { 'h[1:${HOSTS - 1}]': { ansible_connection: separate } } }`;
+
 /** Each task that runs appends a line to `log`. */
 export const PLAYBOOK = `import { readFileSync } from 'node:fs';
-import { action, block, defineConnection, defineFact, defineHandoff, defineParametricPlaybook, definePlay, defineRole, directory, file, flushHandlers, line, parallel, PlayError, sh, template, withResult, type Play, type Task } from 'ts-play';
+import { userInfo } from 'node:os';
+import { Readable } from 'node:stream';
+import { action, block, connectLocal, defineConnection, defineFact, defineHandoff, defineParametricPlaybook, definePlay, defineRole, directory, file, flushHandlers, line, parallel, PlayError, pruned, sh, template, withResult, type Play, type Task } from 'ts-play';
 
 interface Item { kind: string; on: string[] }
 const count = defineHandoff<number>({ name: 'count', from: 'the role', scope: 'run' });
@@ -36,6 +41,20 @@ export default defineParametricPlaybook({
   params: { type: 'object', additionalProperties: false, required: ['out'], properties: { out: { type: 'string', description: 'folder' } } },
   make({ params: { out } }) {
     const { plays, lock, isParallel } = JSON.parse(readFileSync(out + '/../case.json', 'utf8'));
+    const separate = defineConnection({
+      names: ['separate'],
+      prepare: ({ host: { name } }) => ({ user: userInfo().username, open: async () => {
+        const local = connectLocal();
+        const rewrite = (chunk: Uint8Array) => Buffer.from(Buffer.from(chunk).toString('latin1')
+          .replaceAll('[ -O /var/lib ]', 'true')
+          .replaceAll('/var/lib/ts-play-pruned', out + '/../state/' + name + '/ts-play-pruned')
+          .replaceAll('/var/lib/ts-play/owed', out + '/../state/' + name + '/owed'), 'latin1');
+        return {
+          run: (command, options) => local.run(command, { ...options, stdin: (options?.stdin ?? []).map((part) => (part instanceof Readable ? part.map(rewrite) : part)) }),
+          close: () => local.close(),
+        };
+      } }),
+    });
     const tasksOf = (step: string, items: Item[], host: string, turn = {}, facts?: () => unknown): Task[] =>
       items.flatMap(({ kind, on }, at): readonly Task[] => {
         const title = step + '.' + at + ' ' + kind;
@@ -49,6 +68,10 @@ export default defineParametricPlaybook({
           case 'folder': return [directory({ path: home })];
           case 'line': return [line({ path: home + '/lines', line: 'of ' + on[0], create: true })];
           case 'notify': return [file({ path: home + '-' + step + at, content: title }, { notify: { name: 'handler of ' + home + title, script: log } }), flushHandlers()];
+          case 'pruned': return pruned({ name: on[0] ?? '', tasks: on.slice(1).map((name) => file({ path: home + '-' + name, content: name })) });
+          case 'moved': return on.map((name) => file({ path: home + '-' + name, content: name }));
+          case 'conf': return [file({ path: home + '-conf', content: 'conf' }, { notify: on.map((name) => ({ name, script: sh\`[ -e \${out}/../state/repaired ]\` })) })];
+          case 'stuck': return block({ tasks: [file({ path: home + '-stuck', content: '' }, { notify: { name: 'stuck', script: sh\`false\` } }), flushHandlers()], rescue: [action({ title: 'rescue', run: log })] });
           case 'hosts': return [template({ source: 'hosts.j2', path: home + '-hosts' })];
           case 'tagged': return [action({ title, run: log }, { tags: ['some'] })];
           case 'once': return [action({ title, run: log }, { once: true })];
@@ -86,13 +109,15 @@ export default defineParametricPlaybook({
       ...(hasUndo ? { undo: (host: { name: string }) => tasksOf('p' + at + 'undo', [{ kind: 'log', on: [] }, { kind: 'once', on: [] }], host.name) } : {}),
       ...(hasGate ? { gates: [{ name: 'not h5', check: async ({ next }) => (next.some(({ name }) => name === 'h5') ? ['h5 is next'] : []) }] } : {}),
     }));
-    return { plays: isParallel ? [...parallel({ name: 'idle', hosts: 'h1', tasks: () => [] }, ...made.slice(0, 1)), ...made.slice(1)] : made, connections: [absent], ...(lock && { lock }) };
+    return { plays: isParallel ? [...parallel({ name: 'idle', hosts: 'h1', tasks: () => [] }, ...made.slice(0, 1)), ...made.slice(1)] : made, connections: [absent, separate], ...(lock && { lock }) };
   },
 });
 `;
 
 export interface Case {
   readonly plays: readonly Readonly<Record<string, unknown>>[];
+  /** A local run of these plays comes first, in which the handlers of `conf` fail. */
+  readonly before?: Case['plays'];
   readonly lock?: unknown;
   readonly isParallel: boolean;
   readonly request: Partial<RunRequest>;
@@ -165,5 +190,46 @@ export function caseOf(seed: number): Case {
       ...(maybe(0.08, { skipTags: ['untagged'] }) || maybe(0.04, { roles: ['role'] })),
     },
     slice: pick(2, 2, 3, 4),
+  };
+}
+
+/** A playbook whose blocks and pending handler have stayed, moved or left since the last run. */
+export function leftoverCaseOf(seed: number): Case {
+  const random = randomOf(seed);
+  const pick = <T>(...all: readonly [T, ...T[]]): T => all[Math.floor(random() * all.length)] ?? all[0];
+  const item = (kind: string, ...on: readonly string[]) => ({ kind, on });
+  const play = (hosts: string, ...tasks: readonly unknown[]) => ({ hosts, tasks: tasks.flat() });
+  const [team, jobs, conf] = [
+    item('pruned', 'team', 'ann', 'bob'),
+    item('pruned', 'jobs', 'job'),
+    item('conf', 'reload'),
+  ];
+  const request = pick<Case['request']>({}, {}, { limit: '!h1' }, { tags: ['some'] }, { skipTags: ['some'] });
+  return {
+    before: [play('odd', team), play('odd', jobs, conf)],
+    plays: [
+      play(
+        'odd',
+        item('tagged'),
+        pick<unknown>([], team, item('pruned', 'team', 'ann'), item('moved', 'ann')),
+      ),
+      {
+        ...play('odd', pick<unknown>([], [], conf, item('conf'), item('conf', 'renamed'))),
+        ...pick({}, { serial: 2 }, { hasGate: true, hosts: 'h1,h3' }),
+      },
+      play(
+        pick('odd', 'h1,h3'),
+        pick<unknown>([], jobs),
+        pick<unknown>([], [], [], item('fail', 'h3'), item('stuck')),
+      ),
+      play('h3,h5', item('tagged')),
+    ],
+    isParallel: false,
+    request: {
+      inventory: ['inventory.yml', 'separate.yml'],
+      ...request,
+      ...(seed % 2 === 1 && { drift: true }),
+    },
+    slice: pick(1, 2, 3),
   };
 }
