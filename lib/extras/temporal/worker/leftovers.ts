@@ -1,7 +1,7 @@
 // Each part notes what it has found and seen. The last parts read the hosts with open notes again, and judge as a local run does.
 import type { HostSession } from '../../../host/session.ts';
-import type { RunOptions } from '../../../run/options.ts';
 import { eventError } from '../../../run/emit.ts';
+import type { RunOptions } from '../../../run/options.ts';
 import { type HasNote, NOTE, type Note } from '../../../run/schedule/hosts/leftover-notes.ts';
 import { hostsByName, Shells } from '../../../run/schedule/hosts/shells.ts';
 import { noteExcludedBlocks } from '../../../run/schedule/other-tasks.ts';
@@ -38,7 +38,11 @@ export class EarlyNotices {
 }
 
 /** The notes of a part. An open note comes with the plays whose users can read its subject. */
-export function notesOf(work: SliceWork | SpanWork, running: Running, early: EarlyNotices): readonly HostNotes[] {
+export function notesOf(
+  work: SliceWork | SpanWork,
+  running: Running,
+  early: EarlyNotices,
+): readonly HostNotes[] {
   const { pool, plays } = running;
   const own = [...plays.entries()].slice(work.play, work.kind === 'span' ? work.end : work.play + 1);
   const byHost = Map.groupBy([...pool.orphans.notes(), ...pool.blocks.notes(running)], ([host]) => host);
@@ -70,9 +74,7 @@ export async function readLeftovers(
       .flatMap((planned) =>
         [false, true].map((isLogin) => new Shells(planned, running).commonSession(host, isLogin)),
       );
-    const answers = await Promise.allSettled(
-      sessions.map((session) => session.then(readNotices)),
-    );
+    const answers = await Promise.allSettled(sessions.map((session) => session.then(readNotices)));
     const failure = answers.find((answer) => answer.status === 'rejected');
     // Otherwise the run has failed anyway.
     if (failure && isComplete && !running.options.signal?.aborted) {
