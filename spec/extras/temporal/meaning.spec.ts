@@ -51,7 +51,7 @@ describe('a run through workers @full', function () {
       journal: false as const,
     };
     if (given.before) {
-      const state = join(fleet().folder, 'state');
+      const state = join(fleet().folder, 'hosts');
       rmSync(state, { recursive: true, force: true });
       for (const host of ['h1', 'h3', 'h5']) mkdirSync(join(state, host), { recursive: true });
       fleet().write({ 'case.json': JSON.stringify({ plays: given.before }) }, fleet().folder);

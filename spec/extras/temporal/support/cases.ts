@@ -47,8 +47,8 @@ export default defineParametricPlaybook({
         const local = connectLocal();
         const rewrite = (chunk: Uint8Array) => Buffer.from(Buffer.from(chunk).toString('latin1')
           .replaceAll('[ -O /var/lib ]', 'true')
-          .replaceAll('/var/lib/ts-play-pruned', out + '/../state/' + name + '/ts-play-pruned')
-          .replaceAll('/var/lib/ts-play/owed', out + '/../state/' + name + '/owed'), 'latin1');
+          .replaceAll('/var/lib/ts-play-pruned', out + '/../hosts/' + name + '/ts-play-pruned')
+          .replaceAll('/var/lib/ts-play/owed', out + '/../hosts/' + name + '/owed'), 'latin1');
         return {
           run: (command, options) => local.run(command, { ...options, stdin: (options?.stdin ?? []).map((part) => (part instanceof Readable ? part.map(rewrite) : part)) }),
           close: () => local.close(),
@@ -70,7 +70,7 @@ export default defineParametricPlaybook({
           case 'notify': return [file({ path: home + '-' + step + at, content: title }, { notify: { name: 'handler of ' + home + title, script: log } }), flushHandlers()];
           case 'pruned': return pruned({ name: on[0] ?? '', tasks: on.slice(1).map((name) => file({ path: home + '-' + name, content: name })) });
           case 'moved': return on.map((name) => file({ path: home + '-' + name, content: name }));
-          case 'conf': return [file({ path: home + '-conf', content: 'conf' }, { notify: on.map((name) => ({ name, script: sh\`[ -e \${out}/../state/repaired ]\` })) })];
+          case 'conf': return [file({ path: home + '-conf', content: 'conf' }, { notify: on.map((name) => ({ name, script: sh\`[ -e \${out}/../hosts/repaired ]\` })) })];
           case 'stuck': return block({ tasks: [file({ path: home + '-stuck', content: '' }, { notify: { name: 'stuck', script: sh\`false\` } }), flushHandlers()], rescue: [action({ title: 'rescue', run: log })] });
           case 'hosts': return [template({ source: 'hosts.j2', path: home + '-hosts' })];
           case 'tagged': return [action({ title, run: log }, { tags: ['some'] })];
