@@ -26,7 +26,7 @@ interface Expiring extends Named {
   readonly messages: number;
   /** Whether it passes its messages on after a TTL. */
   readonly isDelay: boolean;
-  /** Whether the watchdog keeps such queues from expiring. */
+  /** Whether the watchdog keeps it from expiring while it is in use. */
   readonly isRenewed: boolean;
 }
 

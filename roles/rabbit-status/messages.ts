@@ -71,7 +71,7 @@ function parkedProblems(details: Details | undefined): readonly Problem[] {
   return [
     {
       text: `messages are parked in ${PARKED}, because they reached their delivery limit or are dead letters without a binding: ${few(counts.sort())}`,
-      next: `repair their consumer or binding, and run ts-play resend.ts; to discard dead letters on purpose, bind their exchange to a queue with x-max-length: 0`,
+      next: `repair their consumer or binding, and run ts-play resend.ts; to discard dead letters on purpose, bind their exchange to a queue with x-max-length: 0 and x-overflow: drop-head, and ${RUN}`,
     },
   ];
 }
@@ -79,7 +79,7 @@ function parkedProblems(details: Details | undefined): readonly Problem[] {
 function canExpireInUse(queue: Details['expiring'][number]): boolean {
   const { consumers, isDelay, isRenewed, messages } = queue;
   if (consumers === null || !expiresWhileInUse(queue) || isMqttSession(queue)) return false;
-  return isDelay ? !isRenewed : messages > 0;
+  return !isRenewed && (isDelay || messages > 0);
 }
 
 /** A delay queue has no consumer, and comes and goes between runs of site.ts. */

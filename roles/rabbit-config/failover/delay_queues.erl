@@ -1,5 +1,5 @@
-%% Keeps a delay queue from expiring while it has messages. Its publishers declare it before each message, which renews a
-%% classic queue, but not a quorum queue. The broker still deletes the queue once it has been empty for its expiry.
+%% Keeps a delay queue from expiring while it has messages, also dead letters that wait for their target.
+%% The broker still deletes the queue once it has been empty for its expiry.
 -module(delay_queues).
 -export([step/1, expiry/1]).
 
@@ -15,9 +15,11 @@ step(Renewed) ->
     catch register(ts_play_delay_queues, self()),
     All = rabbit_amqqueue:list(),
     Quorum = proplists:get_all_values(rabbit_quorum_queue, lists:zip(lists:map(fun amqqueue:get_type/1, All), All)),
-    Led = [{Queue, Expiry} || Queue <- Quorum, lists:keymember(<<"x-expires">>, 1, amqqueue:get_arguments(Queue))
-                                  orelse rabbit_policy:get(<<"expires">>, Queue) =/= undefined,
-                              replicas:leader(Queue) =:= node(), Expiry <- [expiry(Queue)], Expiry =/= none],
+    Expiring = [{Queue, expiry(Queue)}
+                || Queue <- Quorum, lists:keymember(<<"x-expires">>, 1, amqqueue:get_arguments(Queue))
+                       orelse rabbit_policy:get(<<"expires">>, Queue) =/= undefined, replicas:leader(Queue) =:= node()],
+    queue_expiry:follow(Expiring),
+    Led = [Each || {_, Expiry} = Each <- Expiring, Expiry =/= none],
     Now = erlang:monotonic_time(millisecond),
     Times = [{Queue, Expiry, renewed(Queue, Expiry, maps:get(amqqueue:get_name(Queue), Renewed, never), Now)}
              || {Queue, Expiry} <- Led],
@@ -41,26 +43,4 @@ renewed(Queue, Expiry, At, Now) ->
 has_messages(Queue) ->
     case replicas:messages(Queue, 200) of unknown -> false; Count -> Count > 0 end.
 
-%% Neither command changes anything else. From 4.3, only news of a lost client counts as a use, and this process is no client.
-renew(Queue, Now) ->
-    spawn(fun() -> catch guard(amqqueue:get_pid(Queue), expiry(Queue)) end),
-    case [list_to_integer(Part) || Part <- lists:sublist(string:lexemes(rabbit_misc:version(), "."), 2)] < [4, 3] of
-        true -> spawn(fun() -> catch rabbit_quorum_queue:policy_changed(element(2, rabbit_amqqueue:lookup(amqqueue:get_name(Queue)))) end);
-        false -> ra:pipeline_command(amqqueue:get_pid(Queue), {down, self(), noconnection})
-    end,
-    Now.
-
-%% A leader that was frozen for longer than the expiry deletes its queue as soon as it resumes, although another broker has
-%% renewed the queue since. Only its own process can notice the freeze in time: it ends, and restarts as a follower.
-%% Otherwise its events are never that far apart, because each round asks it for its length after a quarter of the expiry.
-guard(Leader, Expiry) ->
-    OnEvent = fun
-        (Last, {in, _, State}, _) ->
-            Now = erlang:monotonic_time(millisecond),
-            case whereis(ts_play_delay_queues) of
-                undefined -> done;
-                _ -> State =:= leader andalso Now - Last > Expiry div 2 + 1500 andalso exit(self(), kill), Now
-            end;
-        (Last, _, _) -> Last
-    end,
-    sys:install(Leader, {ts_play_delay_queues, OnEvent, erlang:monotonic_time(millisecond)}, 1000).
+renew(Queue, Now) -> queue_expiry:renew(Queue), Now.

@@ -74,18 +74,20 @@ const KINDS = {
   /** As Symfony and Laravel use it. */
   delay: [(name) => ({ ...toDead(name), 'x-message-ttl': 4000, 'x-expires': 8000 }), delayed({})],
   delayPerMessage: [(name) => ({ ...toDead(name), 'x-expires': 8000 }), delayed({ expiration: 4000 })],
+  /** A reply queue that its client keeps declaring. */
+  delayRedeclared: [() => ({ 'x-expires': 8000 }), delayed({}, '')],
   /** Its policy has the arguments of `delay`. */
   delayByPolicy: [() => ({}), delayed({})],
 } satisfies Record<string, readonly [(name: string) => object, Act]>;
 
-function delayed(options: Options.Publish): Act {
+function delayed(options: Options.Publish, prefix = 'dead.'): Act {
   return async (channel, name, declare) => {
     for (let n = 0; n < 20; n++) {
       await declare();
       await send(channel, name, 'x', '', options);
       await sleep(1000);
     }
-    return count(channel, `dead.${name}`, 20);
+    return count(channel, prefix + name, 20);
   };
 }
 

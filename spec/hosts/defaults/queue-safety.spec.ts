@@ -210,8 +210,8 @@ for (const image of (process.env['TS_PLAY_QUEUE_IMAGES'] ?? 'trixie,bookworm,for
       assertUnchanged(await succeeds('site.ts'));
     });
 
-    it('lose no delayed message if the delay is a property of the message, or a key of a policy', async () => {
-      const kinds = ['delayPerMessage', 'delayByPolicy'] as const;
+    it('lose no message of an expiring queue whose delay is in the message or in a policy, or that has none', async () => {
+      const kinds = ['delayPerMessage', 'delayByPolicy', 'delayRedeclared'] as const;
       const delays = kinds.map((kind): Trial => ({ vhost: '/', name: kind, kind, type: 'quorum' }));
       await api('PUT', 'policies/%2F/delay', {
         pattern: '^delayByPolicy$',
@@ -224,7 +224,7 @@ for (const image of (process.env['TS_PLAY_QUEUE_IMAGES'] ?? 'trixie,bookworm,for
         },
       });
       await client('declare', delays);
-      assert.deepEqual(await client('use', delays), [20, 20]);
+      assert.deepEqual(await client('use', delays), [20, 20, 20]);
     });
 
     it('report a single dead letter without a target, and deliver it after the workers have crashed', async () => {

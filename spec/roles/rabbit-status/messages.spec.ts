@@ -45,14 +45,21 @@ describe('the problems of status.ts with messages', () => {
     assert.match(`${found?.text} ${found?.next}`, /does not confirm .*: jobs; .*at-least-once/);
   });
 
-  it('name a queue that can expire with messages, but no delay queue that the watchdog renews', () => {
+  it('name a queue that can expire with messages, but none that the watchdog renews', () => {
     const isNamed = (over: object) =>
       problems({
-        expiring: [{ ...JOBS, consumers: 0, messages: 1, isDelay: false, isRenewed: true, ...over }],
+        expiring: [{ ...JOBS, consumers: 0, messages: 1, isDelay: false, isRenewed: false, ...over }],
       }) !== '';
     assert.deepEqual([{}, { isDelay: true, isRenewed: false, messages: 0 }].map(isNamed), [true, true]);
     const session = { name: 'mqtt-subscription-deviceqos1' };
-    for (const over of [{ isDelay: true }, { messages: 0 }, { consumers: 1 }, { consumers: null }, session])
+    for (const over of [
+      { isRenewed: true },
+      { isDelay: true, isRenewed: true },
+      { messages: 0 },
+      { consumers: 1 },
+      { consumers: null },
+      session,
+    ])
       assert.ok(!isNamed(over), JSON.stringify(over));
   });
 
