@@ -1,8 +1,11 @@
-import { type Gate, PlayError, type Trouble } from '../../lib/index.ts';
+import { type Gate, type HostView, PlayError, type Trouble } from '../../lib/index.ts';
 import { can, reaches, takesKey, takesOperatorKey } from '../domain/rabbitmq/capabilities.ts';
 import { clusterOf } from '../domain/rabbitmq/cluster-step.ts';
 import { hasConfirms } from '../domain/rabbitmq/dead-letters/strategy.ts';
+import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
+import { kindsOf } from '../domain/rabbitmq/rules/apply-to.ts';
 import { keepsAll } from '../domain/rabbitmq/rules/intent.ts';
+import { entitiesSettings } from '../domain/settings/rabbitmq/entities.ts';
 import { policySettings, type Vars } from '../domain/settings/rabbitmq/policy.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import { asMigrated, isQuorum } from './definition.ts';
@@ -19,6 +22,7 @@ export function refuse(vars: Vars, nodes: number, version: string): void {
     definitionKeys(vars, version) ??
     operatorKeys(vars, version) ??
     strategy(vars, version) ??
+    overflow(vars, version) ??
     tooFewNodes(vars, nodes, version) ??
     applyTo(vars, version);
   if (refusal !== undefined) throw new PlayError({ kind: 'failed', ...refusal });
@@ -76,6 +80,38 @@ function strategy(vars: Vars, version: string): Refusal | undefined {
   };
 }
 
+function overflow(vars: Vars, version: string): Refusal | undefined {
+  const name = (['ha_policy_definition', 'ha_policy_operator'] as const).find(
+    (each) => vars[each]['overflow'] === 'reject-publish-dlx',
+  );
+  if (name === undefined || !isQuorum(vars, version)) return undefined;
+  return {
+    what: `${name} has overflow: reject-publish-dlx`,
+    why: 'a quorum queue lacks this mode, and drops its oldest messages instead',
+    next: 'write overflow: reject-publish',
+  };
+}
+
+/**
+ * Refuses a policy of the inventory that the quorum queues of RabbitMQ 4 would ignore because of one key for classic queues.
+ * @throws PlayError `failed`
+ */
+export function refuseIgnoredPolicies({ setting }: HostView, { version, migrated }: Live): void {
+  if (!version || can(version, 'mirrors')) return;
+  for (const { vhost, name, apply_to, definition } of setting(entitiesSettings, 'rabbit_entities_policies')) {
+    const keys = Object.keys(definition);
+    const key = keys.find((each) => reaches(version, each, 'classic') && !reaches(version, each, 'quorum'));
+    if (key === undefined || key.startsWith('ha-') || migrated?.includes(vhost)) continue;
+    if (kindsOf(apply_to).includes('quorum_queues') && keys.some((each) => reaches(version, each, 'quorum')))
+      throw new PlayError({
+        kind: 'failed',
+        what: `the policy ${name} on ${vhost} would have no effect on quorum queues`,
+        why: `RabbitMQ ${version} ignores a policy with ${key} for them`,
+        next: `remove ${key} from the policy in rabbit_entities_policies, or set apply_to: classic_queues`,
+      });
+  }
+}
+
 function tooFewNodes(vars: Vars, nodes: number, version: string): Refusal | undefined {
   const survive = vars.ha_policy_survive ?? 0;
   const members = 2 * survive + 1;
@@ -117,6 +153,7 @@ export const possiblePolicy: Gate = {
     if (keepsAll(hosts)) return [];
     const { host, live } = (await clusterOf(context, hosts)) ?? {};
     if (host && live?.version) refuse(asMigrated(host.vars, live), playHosts.length, live.version);
+    if (host && live) refuseIgnoredPolicies(host, live);
     return [];
   },
 };

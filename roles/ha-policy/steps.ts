@@ -15,7 +15,7 @@ import { asMigrated, type Compiled, compile, copyOf, withExistingLimit } from '.
 import { resizedPolicies } from './inheriting.ts';
 import { operatorPolicy, policy } from './policy.ts';
 import { unreplicatedQueues } from './queues.ts';
-import { refuse } from './refuse.ts';
+import { refuse, refuseIgnoredPolicies } from './refuse.ts';
 import { startsToSynchronise, synchronisation, synchronisationWarning } from './synchronisation.ts';
 import { inAllVhosts } from './vhosts.ts';
 
@@ -28,6 +28,7 @@ export const setPolicy: ClusterBody<Vars> = async (cluster, context) => {
   const { playHosts, query, warn } = context;
   const own = withExistingLimit(asMigrated(host.vars, live), live);
   if (live?.version) refuse(own, playHosts.length, live.version);
+  if (live) refuseIgnoredPolicies(host, live);
   const wanted = compile(own, playHosts.length, live?.version ?? UNKNOWN_VERSION);
   const other = differentVersion(own, playHosts, nodes, wanted);
   if (other !== undefined)

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { entitiesSettings, type Vars } from '../../../roles/domain/settings/rabbitmq/entities.ts';
+import { refuse, refuseIgnoredPolicies } from '../../../roles/ha-policy/refuse.ts';
 import { validate as validatePolicy } from '../../../roles/ha-policy/validate.ts';
 import { validate } from '../../../roles/rabbit-entities/validate.ts';
 import { given } from '../ha-policy/given.ts';
@@ -42,6 +43,30 @@ describe('a policy with a length limit', () => {
     }
   });
 
+  it('is refused with an overflow mode that quorum queues lack', () => {
+    const definition = { 'max-length': 3, overflow: 'reject-publish-dlx' };
+    assert.match(refusal([{ definition }]), /a quorum queue drops its oldest messages: write reject-publish/);
+    for (const classic of [{ apply_to: 'classic_queues' }, { mirror: true }])
+      assert.equal(refusal([{ definition, ...classic }]), '');
+    const main = given({ ha_policy_definition: definition });
+    assert.throws(() => refuse(main, 3, '4.0.5'), /ha_policy_definition has overflow: reject-publish-dlx/);
+    refuse(main, 3, '3.10.8');
+  });
+
+  it('is refused on RabbitMQ 4 beside a key for classic queues', () => {
+    const check =
+      (version: string, more = {}) =>
+      () => {
+        const definition = { 'max-length': 3, overflow: 'drop-head', 'queue-mode': 'lazy' };
+        const rabbit_entities_policies = [{ ...TTL, definition, ...more }];
+        for (const host of hostsWith<Vars>(entitiesSettings, [{ rabbit_entities_policies }]))
+          refuseIgnoredPolicies(host, Object({ version }));
+      };
+    assert.throws(check('4.0.5'), /the policy p on \/ would have no effect on quorum queues/);
+    assert.doesNotThrow(check('3.10.8'));
+    assert.doesNotThrow(check('4.0.5', { apply_to: 'classic_queues' }));
+  });
+
   it('is accepted with an overflow mode, and for streams', () => {
     for (const more of [{ overflow: 'drop-head' }, { 'max-age': '1D' }])
       assert.equal(refusal([{ definition: { 'max-length-bytes': 3, ...more } }]), '');
@@ -63,6 +88,17 @@ describe('a policy that another one replaces for all its queues', () => {
 
   it('is refused below a wider policy of the inventory', () =>
     assert.match(refusal([{}, { name: 'wide', pattern: '.*', priority: 2 }]), /policy p .* because wide/));
+
+  it('is refused below a wider policy with other keys, unless streams are left to it', () => {
+    const wide = {
+      name: 'wide',
+      pattern: '.*',
+      priority: 2,
+      definition: { 'max-length': 9, overflow: 'drop-head' },
+    };
+    assert.match(refusal([{}, wide]), /policy p .* because wide/);
+    assert.equal(refusal([{ definition: { 'max-age': '1D' } }, wide]), '');
+  });
 
   it('is accepted where the other one leaves it something', () => {
     for (const change of [

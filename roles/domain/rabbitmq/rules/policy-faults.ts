@@ -17,6 +17,9 @@ const OF_STREAMS = /^(max-age$|stream-|initial-cluster-size$)/;
 /** Keys that no exchange has. */
 const OF_QUEUES = /^(message-ttl$|expires$|overflow$|max-|dead-letter-|delivery-limit$|queue-|ha-)/;
 
+/** Keys that both classic and quorum queues have, and no stream. */
+const NOT_OF_STREAMS = /^(message-ttl|expires|overflow|max-length|dead-letter-(exchange|routing-key))$/;
+
 /** Stands for the names that clients can choose. */
 const ANY_NAME = '^(?!amq\\.).*';
 
@@ -38,6 +41,8 @@ export function faultOf(policy: Listed, all: readonly Listed[], host?: HostView)
   const isForStreams = apply_to === 'streams' || streamKey !== undefined;
   if (dropsUnasked(definition) && !isForStreams)
     return `has a length limit and no overflow: ${OVERFLOW_CHOICE}, or set apply_to: streams`;
+  if (dropsInsteadOfRejecting(policy, host))
+    return 'has overflow: reject-publish-dlx, with which a quorum queue drops its oldest messages: write reject-publish, or set apply_to: classic_queues (before RabbitMQ 3.12, mirror: true)';
   const winner = all.find((other) => hides(other, policy)) ?? (host && replicationOver(policy, host));
   return (
     winner &&
@@ -45,15 +50,30 @@ export function faultOf(policy: Listed, all: readonly Listed[], host?: HostView)
   );
 }
 
-/** A broker ignores a policy for the types of queues that lack one of its keys, so only the same keys are sure to compete. */
+function dropsInsteadOfRejecting(policy: Listed, host: HostView | undefined): boolean {
+  return (
+    policy.definition['overflow'] === 'reject-publish-dlx' &&
+    !policy.mirror &&
+    isForQuorum(policy, NEWEST_KNOWN) &&
+    host !== undefined &&
+    host.setting(policySettings, 'ha_policy_mode') !== 'keep'
+  );
+}
+
+/** A broker ignores a policy for the types of queues that lack one of its keys, so a key may keep it from competing. */
 function hides(high: Listed, low: Listed): boolean {
+  const keys = Object.keys(low.definition);
+  const isOnlyForQueues =
+    keys.some((key) => NOT_OF_STREAMS.test(key)) && !keys.some((key) => OF_EXCHANGES.test(key));
+  const competes = (key: string) =>
+    keys.includes(key) || (isOnlyForQueues && (NOT_OF_STREAMS.test(key) || key === 'max-length-bytes'));
   return (
     high.vhost === low.vhost &&
     high.priority > low.priority &&
     !high.mirror &&
     covers(high.pattern, low.pattern) &&
     kindsOf(low.apply_to).every((kind) => kindsOf(high.apply_to).includes(kind)) &&
-    Object.keys(high.definition).every((key) => key in low.definition)
+    Object.keys(high.definition).every(competes)
   );
 }
 
