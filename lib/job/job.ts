@@ -22,7 +22,7 @@ export interface Job extends Project {
   readonly execute?: typeof execute;
   /** For a job that depends on the hosts: returns what replaces its own fields. `read` performs a job without any output. */
   readonly select?: (
-    read: (job: Job) => ReturnType<typeof execute>,
+    read: (job: Job, onEvent: NonNullable<RunOptions['onEvent']>) => ReturnType<typeof execute>,
   ) => Promise<Pick<Job, 'playbook' | 'execute'>>;
   /** Files that describe the run, in addition to those of the request. */
   readonly documents?: readonly RunDocument[];

@@ -56,8 +56,8 @@ export async function perform(
 ): Promise<RequestResult> {
   const { select, ...selecting } = job;
   if (select) {
-    const read = (own: Job) => perform(own, { ...context, reporters: [], onEvent() {} });
-    return perform({ ...selecting, ...(await select(read)) }, context, args);
+    const selected = await select((own, onEvent) => perform(own, { ...context, reporters: [], onEvent }));
+    return perform({ ...selecting, ...selected }, context, args);
   }
   // The job has the playbook and the inventory, and the run has the vault passwords.
   const {

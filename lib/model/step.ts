@@ -25,6 +25,15 @@ export interface StepContext<V, Hosts = readonly HostView[]> extends HandoffCont
    * and if no host is contacted.
    */
   readonly differing?: ((host: string, tasks: readonly Task[]) => Promise<readonly Task[]>) | undefined;
+  /** @internal Missing in check mode, in the prefetch and if no host is contacted. Both throw if another run has a host, unless the run may wait. */
+  readonly admission?:
+    | {
+        /** Returns when no other run has the hosts, with whether earlier readings are outdated. */
+        awaitOthers(hosts: readonly { readonly name: string }[]): Promise<boolean>;
+        /** Claims all hosts of the run, and returns one that another run has changed since it was read. */
+        claim(): Promise<string | undefined>;
+      }
+    | undefined;
   /** @internal By host, the tasks of an earlier call of this step that read exactly what this call has read so far. */
   readonly earlierTasks?:
     | (() => ReadonlyMap<string, { readonly given: readonly Task[] }> | undefined)

@@ -11,7 +11,7 @@ import type { RecordPlace } from '../model/resources/undo.ts';
 import type { RecordedRun, RunStart } from '../model/results/recorded-run.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { attemptsOf, type Journal, numberOf, placesOf } from '../undo/restore/attempts.ts';
-import type { UndoOptions } from '../undo/restore/options.ts';
+import type { SeenRuns, UndoOptions } from '../undo/restore/options.ts';
 import { type Target, undoPlays } from '../undo/restore/playbook.ts';
 import type { Procedures } from '../undo/restore/procedures.ts';
 import { type Access, Survey } from '../undo/restore/survey.ts';
@@ -47,8 +47,9 @@ interface Undoing extends Opening, Omit<UndoOptions, 'id' | 'store'>, Pick<Reque
 export async function openUndoing(
   run: number | string | undefined,
   changes: Partial<RunRequest>,
-  { approve, onSelected, force, login, serial, within, temporal, ...opening }: Undoing,
+  undoing: Undoing,
 ): Promise<Job> {
+  const { approve, onSelected, force, login, serial, within, temporal, ...opening } = undoing;
   const name = run?.toString();
   const id = name !== undefined && /^[0-9a-f]{12,}$/.test(name) ? name : undefined;
   const journal = id ? undefined : name === undefined ? await lastOf(changes) : await named(name, changes);
@@ -57,13 +58,14 @@ export async function openUndoing(
   const logins = journal ?? (opening.inventory ? undefined : await withInventory(changes));
   const request = logins ? accessOf(logins, changes) : { playbook: 'undo', ...changes };
   const options = { approve, onSelected, force, login, serial, within };
-  const playsOf = (some: readonly RecordPlace[], store?: string, procedures?: Procedures) =>
+  const playsOf = (some: readonly RecordPlace[], store?: string, procedures?: Procedures, seen?: SeenRuns) =>
     undoPlays(
       journal ? targetsOf(accessTo(some)) : [{ hosts: 'all' }],
       {
         ...options,
         id: id ?? places[0]?.id,
         store,
+        seen,
         serial: serial ?? (procedures ? 1 : defaultSerial(places, places)),
       },
       attempts,
@@ -76,17 +78,19 @@ export async function openUndoing(
     : undefined;
   const jobOf = (playbook: Playbook, hosts: readonly { readonly host: string }[]) =>
     withAccess(job, playbook, hosts, logins, { ...opening, temporal });
-  const own = await jobOf(playsOf(inInventory(places, job), store, procedures), places);
-  if (name !== undefined && (journal || !logins)) return own;
+  const ownJob = (seen?: SeenRuns) => jobOf(playsOf(inInventory(places, job), store, procedures, seen), places);
+  const own = await ownJob();
+  const mayGrow = journal !== undefined && !journal.events.some(({ event }) => event.type === 'recap');
+  if (name !== undefined && (journal ? !mayGrow : !logins)) return own;
 
   const select: Job['select'] = async (read) => {
     const survey = new Survey(await candidatesBeside(journal));
     const known = accessTo(journal ? places : logins ? placesOf(logins) : []);
     const surveyOf = async (hosts: readonly Access[], targets: readonly Target[]) => {
       const { request, ...rest } = await jobOf(survey.playbook(targets, store), hosts);
-      return read({
-        ...rest,
-        request: withoutUndefined({ ...request, report: undefined, junit: undefined }),
+      const silent = withoutUndefined({ ...request, report: undefined, junit: undefined });
+      return read({ ...rest, request: silent }, (event) => {
+        if (event.type === 'warning' && event.code === 'host-lease') warnOnce(`${event.host}: ${event.text}`);
       });
     };
     const users = new Set([...known.map(({ become }) => become), undefined, false]);
@@ -105,10 +109,16 @@ export async function openUndoing(
       );
       return surveyOf(known, targetsOf(accessTo(inInventory(places, job))));
     });
+    if (survey.refusal) throw survey.refusal;
+    if (mayGrow && (await readRun(journal.file, '')).events.length > journal.events.length) {
+      const reopened = await openUndoing(run, changes, undoing);
+      return reopened.select?.(read) ?? reopened;
+    }
+    if (name !== undefined && journal) return own;
     survey.hosts = Object.keys(result.hosts);
     const { runs, access } = (id ? selectNamed(survey, id) : selectLast(survey, journal, attempts)) ?? {};
-    if (!runs || !access) return own;
-    const selected = { ...options, id, ids: runs.map((each) => each.id), store };
+    if (!runs || !access) return ownJob(survey.seen);
+    const selected = { ...options, id, ids: runs.map((each) => each.id), store, seen: survey.seen };
     return jobOf(
       undoPlays(targetsOf(access), { ...selected, serial: serial ?? defaultSerial(runs, access) }),
       access,

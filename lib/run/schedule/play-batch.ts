@@ -20,6 +20,7 @@ import { MadeChanges } from './made-changes.ts';
 import { stepKey } from './once-records.ts';
 import { FORKS, PlayHosts } from './play-hosts.ts';
 import { differingTasks, readFact } from './read-facts.ts';
+import { stepAdmission } from './leases/step-admission.ts';
 import type { Running } from './running.ts';
 import { completeQuery, withLostHosts } from './strict-context.ts';
 
@@ -104,9 +105,11 @@ export class PlayBatch {
       const mode = this.mode(placeOf(plannedStep), shells, unread, plannedStep);
       const warn = strictly(this.warn, plannedStep);
       const lost = plannedStep.hasContext ? this.#lostHosts(plannedStep) : [];
+      const query = completeQuery(mode.query, unread, warn);
       const own: StepMode = {
         ...mode,
-        query: completeQuery(mode.query, unread, warn),
+        query,
+        admission: options.check ? undefined : stepAdmission(this.running.pool.admission, query),
         differing: (host, some) => differingTasks(mode, host, some.filter(plannedStep.selected)),
       };
       const context = stepContext(...withLostHosts(this.view(plannedStep), own, lost, warn));

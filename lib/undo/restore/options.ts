@@ -1,6 +1,9 @@
 import type { Login } from '../../model/flow/confirmation.ts';
 import type { Change } from '../../model/task.ts';
 
+/** By host, the names of the runs that it had records of. */
+export type SeenRuns = ReadonlyMap<string, ReadonlySet<string>>;
+
 export type UndoneRun = UndoProposal['run'];
 
 /** What undo would do on one host. */
@@ -43,5 +46,9 @@ export interface UndoOptions {
   readonly approve?: ((proposals: readonly UndoProposal[]) => boolean | Promise<boolean>) | undefined;
 }
 
-/** With `ids`, a survey has selected these runs. */
-export type RollbackOptions = UndoOptions & { readonly ids?: readonly string[] | undefined };
+export interface RollbackOptions extends UndoOptions {
+  /** The runs that a survey has selected. */
+  readonly ids?: readonly string[] | undefined;
+  /** The runs that it has chosen from. */
+  readonly seen?: SeenRuns | undefined;
+}

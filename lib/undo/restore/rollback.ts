@@ -12,9 +12,11 @@ import { type Attempt, changedPlaces, idsOf } from './attempts.ts';
 import { currentFact } from './current.ts';
 import { isRemovedWithoutCopy } from './history.ts';
 import type { RollbackOptions, UndoneRun, UndoProposal } from './options.ts';
+import { changedMeanwhile, requireSameRuns, runsIn } from './other-runs.ts';
 import { type Plan, planOf } from './plan.ts';
 import { isProcedure, type Procedures, procedureError } from './procedures.ts';
 import { restartsWithMixedFiles, timerSeconds } from './protection.ts';
+import { storeFact } from './read.ts';
 import {
   type Account,
   announce,
@@ -54,6 +56,8 @@ export class Rollback {
   readonly urgency = new Map<string, number>();
   /** Newest first. */
   #runs: readonly StoredRun[] = [];
+  /** Rejects once another run has got in the way. That stops the later plays, too. */
+  #undisturbed = Promise.resolve();
 
   constructor(options: RollbackOptions, attempts: readonly Attempt[], procedures?: Procedures) {
     this.#procedures = procedures;
@@ -62,33 +66,57 @@ export class Rollback {
   }
 
   async load(target: number, context: Context): Promise<readonly Account[]> {
-    const { id, ids: selected = [], store } = this.#options;
+    const { id, ids: selected = [], store, seen } = this.#options;
     const ids = [id ?? [], selected, ...this.#attempts.map(({ places }) => idsOf(places))].flat();
     for (const { name } of context.hosts) this.#selected.add(name);
+    await this.#require(async () => {
+      const hasWaited = await context.admission?.awaitOthers(context.hosts);
+      if (hasWaited && (seen || this.#accounts.size > 0)) throw changedMeanwhile();
+    });
     const accounts = await loadAccounts(context, customStore(store), ids);
+    await this.#require(async () => requireSameRuns(seen, accounts));
     this.#accounts.set(target, accounts);
     return accounts;
   }
 
-  /** Selects the runs, and asks for approval. @throws PlayError `failed` if the run can't be rolled back at all */
+  /** Selects the runs, asks for approval, and claims the hosts. @throws PlayError `failed` if the run can't be rolled back at all */
   async prepare(target: number, context: Context): Promise<void> {
     const accounts = await this.load(target, context);
     if (accounts.length === 0) return;
     if (this.#runs.length === 0) this.#selectRuns(context);
     await this.#requireProcedures(accounts, context);
-    const { approve, serial } = this.#options;
+    const { serial } = this.#options;
     const rank = async (account: Account) => {
       const ofHandlers = await urgencyOf(account.host, historyIn(account, this.#runs), context);
       const hasFailed = this.#attempts[0]?.failedHosts.includes(account.host);
       this.urgency.set(account.host, ofHandlers + (hasFailed ? 1 : 0));
     };
     if (serial !== undefined) await Promise.all(accounts.map(rank));
+    if (await this.#isApproved(accounts, context)) await this.#require(() => this.#claim(accounts, context));
+    else this.#declined.add(target);
+  }
+
+  #require(step: () => Promise<void>): Promise<void> {
+    this.#undisturbed = this.#undisturbed.then(step);
+    return this.#undisturbed;
+  }
+
+  async #claim(accounts: readonly Account[], { admission, query, hosts }: Context): Promise<void> {
+    if (!admission) return;
+    const changed = await admission.claim();
+    if (changed !== undefined) throw changedMeanwhile(changed);
+    // A reboot removes the stamps from which the claim tells a change.
+    const stores = await query(hosts, storeFact(customStore(this.#options.store)));
+    requireSameRuns(runsIn(accounts), [...stores].map(([host, store]) => ({ host, store })));
+  }
+
+  async #isApproved(accounts: readonly Account[], context: Context): Promise<boolean> {
+    const { approve } = this.#options;
     const [run] = this.#runs;
-    if (!approve || !run || context.check) return;
+    if (!approve || !run || context.check) return true;
     const plans = [...(await this.#plans(accounts, context))];
-    if (plans.every(([, plan]) => actionsOf(plan).length === 0)) return;
-    if (!(await approve(plans.map(([{ host }, plan]) => proposalOf(host, run, plan)))))
-      this.#declined.add(target);
+    if (plans.every(([, plan]) => actionsOf(plan).length === 0)) return true;
+    return approve(plans.map(([{ host }, plan]) => proposalOf(host, run, plan)));
   }
 
   /** The tasks of each host of a batch. It plans again, because the hosts may have changed since the approval. */

@@ -2,9 +2,11 @@
 import type { Playbook } from '../../model/play.ts';
 import { asPlayError, type PlayError } from '../../util/errors.ts';
 import { customStore } from '../store/location.ts';
+import type { SeenRuns } from './options.ts';
+import { changedMeanwhile, runsIn } from './other-runs.ts';
 import { playOf, type Target } from './playbook.ts';
 import type { HostRun } from './read.ts';
-import { type Account, type IsCandidate, lastRuns, loadAccounts } from './recorded-runs.ts';
+import { type Account, type Context, type IsCandidate, lastRuns, loadAccounts } from './recorded-runs.ts';
 
 /** A host, and the user to become there. Without `become`, the options of the run decide. */
 export interface Access {
@@ -19,6 +21,8 @@ export class Survey {
   hosts: readonly string[] = [];
   readonly #isCandidate: IsCandidate;
   #error: PlayError | undefined;
+  /** Set if another run has a host, or has changed one during the survey. */
+  refusal: PlayError | undefined;
 
   constructor(isCandidate: IsCandidate) {
     this.#isCandidate = isCandidate;
@@ -28,6 +32,7 @@ export class Survey {
   playbook(targets: readonly Target[], store?: string): Playbook {
     const plays = targets.map((target, i) => ({
       ...playOf(`find records ${i + 1}`, 'undo-records', target, async (context) => {
+        if (!(await this.#isUndisturbed(context))) return new Map();
         try {
           const accounts = await loadAccounts(context, customStore(store), [], this.#isCandidate);
           for (const account of accounts) this.#found.push({ ...account, become: target.become });
@@ -40,6 +45,20 @@ export class Survey {
       always: true,
     }));
     return { name: 'undo', plays };
+  }
+
+  async #isUndisturbed({ admission, hosts }: Context): Promise<boolean> {
+    if (this.refusal) return false;
+    try {
+      if ((await admission?.awaitOthers(hosts)) && this.#found.length > 0) this.refusal = changedMeanwhile();
+    } catch (thrown) {
+      this.refusal = asPlayError(thrown, 'failed');
+    }
+    return !this.refusal;
+  }
+
+  get seen(): SeenRuns {
+    return runsIn(this.#found);
   }
 
   /** The candidates up to the newest that has changed a host, newest first. @throws PlayError for unreadable records */

@@ -46,6 +46,8 @@ interface Taking {
   /** The changes that wait. Each follows the other runs on its host. */
   readonly followers: Set<() => Promise<void>>;
   isRelayed?: boolean;
+  /** A host that another run has changed since its first probe. */
+  changed?: string | undefined;
 }
 
 /** Decides when a run may change a host. */
@@ -75,13 +77,34 @@ export class Admission {
   /** Call it before the first probe. Without it, the run takes each host by itself. */
   expect(scope: Scope): void {
     this.#scope = scope;
-    for (const shared of this.#options.hosts.values()) shared.stamps = undefined;
+    this.#forgetStamps();
   }
 
   /** Claims all hosts now. A refusal is reported by the first change. */
   async claimNow(): Promise<void> {
-    this.#first = this.#begin(this.#scope?.targets() ?? [], false);
-    await this.#first.done?.catch(() => this.#signal.throwIfAborted());
+    await this.claim().catch(() => this.#signal.throwIfAborted());
+  }
+
+  /** Claims all hosts, once. @returns a host that another run has changed since its first probe @throws PlayError `failed` if another run has one */
+  async claim(): Promise<string | undefined> {
+    this.#first ??= this.#begin(this.#scope?.targets() ?? [], false);
+    await this.#first.done;
+    return this.#first.changed;
+  }
+
+  /**
+   * Before the first change, waits until all hosts are free, and leaves them free.
+   * @param look probes whether another run has a host
+   * @returns whether probe results were discarded @throws PlayError `failed` if another run has a host
+   */
+  async awaitOthers(look: () => Promise<boolean>): Promise<boolean> {
+    if (this.#first || this.#leased.size > 0) return false;
+    const hadLease = ({ stamps }: Shared) => stamps?.some((stamp) => stamp.endsWith('+'));
+    if (!(await look()) && !this.#options.hosts.values().some(hadLease)) return false;
+    const isOutdated = await this.#begin(this.#scope?.targets() ?? [], false).done;
+    await this.#claims.releaseAll();
+    if (isOutdated) this.#forgetStamps();
+    return isOutdated === true;
   }
 
   /** @throws Waited if the host must be probed again, PlayError `failed` if another run has it */
@@ -127,6 +150,10 @@ export class Admission {
     this.#closed.abort();
     await Promise.allSettled([this.#first, ...this.#late.values()].map((taking) => taking?.done));
     await this.#claims.close();
+  }
+
+  #forgetStamps(): void {
+    for (const shared of this.#options.hosts.values()) shared.stamps = undefined;
   }
 
   async #send(target: Target, { send }: Applicant, seen: EntryTerms['seen']): ReturnType<Applicant['send']> {
@@ -199,6 +226,7 @@ export class Admission {
             ? host.name
             : [];
         });
+        taking.changed = changed;
         const mayRestart =
           !marks && !taking.isRelayed && ![...hosts.values()].some((each) => each.hasFollowed);
         if (changed !== undefined && mayRestart) this.#scope?.restart?.(changed);
