@@ -8,6 +8,8 @@ import type { IsCandidate } from '../undo/restore/recorded-runs.ts';
 import { describeRun, newestFirst } from '../undo/restore/run-order.ts';
 import type { Access, Survey } from '../undo/restore/survey.ts';
 import { inputError } from '../util/errors.ts';
+import { inventoryOption } from '../util/inventory-option.ts';
+import { quote } from '../util/sh.ts';
 import { someOf } from '../util/text/some-of.ts';
 import { runsBeside } from './last-run.ts';
 
@@ -55,10 +57,21 @@ export function selectLast(
   if (!last) return undefined;
   const orOwn = journal ? `; to roll back your own last run: ts-play undo ${numberOf(journal.file)}` : '';
   const roots = [...survey.unreadRoots].flatMap(([host, changed]) => (changed > last.began ? host : []));
+  const orLast = orOwn || `; to roll back the last run of this user: ts-play undo ${last.id}${inventoryOption()}`;
   if (roots.length > 0)
     throw inputError(`root has newer undo records on ${someOf(roots, 5)}, which this user cannot read`, {
-      next: `add -b${orOwn || `; to roll back the last run of this user: ts-play undo ${last.id}`}`,
+      next: `add -b${orLast}`,
     });
+  const newer = survey.unreadRuns.filter(({ began }) => began > last.began);
+  const other = newer.find(({ id }) => id !== undefined) ?? newer[0];
+  if (other) {
+    const { user, host, id, began } = other;
+    const command = `ts-play undo${id ? ` ${id}` : ''}${inventoryOption()}`;
+    throw inputError(`a newer run has changed ${host} as the user ${user}, whose records undo cannot read`, {
+      why: `it began at ${new Date(began).toISOString()}, after ${describeRun(last)}`,
+      next: `to roll it back, log in as ${user}, or become that user: ${command} -b --become-user ${quote(user)}${orLast}`,
+    });
+  }
   if (journal && !isAfter(last, journal, attempts, survey)) {
     const changed = new Set(attempts.flatMap(({ places }) => places.map(({ host }) => host)));
     const unread = survey.unread.filter((host) => !changed.has(host));

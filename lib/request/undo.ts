@@ -109,6 +109,8 @@ export async function openUndoing(
       );
       return surveyOf(known, targetsOf(accessTo(inInventory(places, job))));
     });
+    const { otherUsers } = survey;
+    if (otherUsers.length > 0) await surveyOf(otherUsers, targetsOf(otherUsers));
     if (survey.refusal) throw survey.refusal;
     if (mayGrow && (await readRun(journal.file, '')).events.length > journal.events.length) {
       const reopened = await openUndoing(run, changes, undoing);

@@ -10,6 +10,8 @@ import {
   type Task,
 } from '../../lib/index.ts';
 import { runRequest, undoRun } from '../../lib/request/index.ts';
+import { STORE } from '../../lib/undo/store/location.ts';
+import { quote } from '../../lib/util/sh.ts';
 import { fakeSystemd } from './service.ts';
 import { asNobody, eachWorld, IS_ROOT, rewriting, saidIn } from './world.ts';
 
@@ -124,4 +126,76 @@ describe('undo of a run with and without become @ci', () => {
     const { state, said } = await undoAfter([ownFile()]);
     assert.deepEqual(state, [0, 'old\nold'], said);
   });
+});
+
+describe('undo after a newer run of another user @ci', () => {
+  const world = eachWorld();
+  before(function () {
+    if (!IS_ROOT) this.skip();
+  });
+  beforeEach(() => {
+    world().sh(`echo old | tee laptop >ci; chmod 777 .; chmod 666 *; chown 65534 . ..
+      echo nobody:x:65534:65534::${world().top}: >../passwd; mkdir -m 755 ../daemon; chown 1 ../daemon; chmod 755 ..`);
+  });
+
+  type Login = 'root' | 'root without sudo' | 'nobody' | 'daemon';
+  function loginAs(login: Login) {
+    const { top } = world();
+    const connect = async (): Promise<Connection> => {
+      const root = rewriting(world(), [
+        [STORE, login === 'daemon' ? `${top}/daemon/store` : `${top}/root-store`],
+        ['/etc/passwd', `${top}/passwd`],
+      ]);
+      const nobody = asNobody(world(), rewriting(world(), [[STORE, '/proc/none']]));
+      const run: Connection['run'] = (command, options) => {
+        if (login === 'nobody') return nobody.run(command, options);
+        if (login === 'daemon')
+          return root.run(`cd /; exec setpriv --reuid 1 --regid 1 --clear-groups sh -c ${quote(command)}`, options);
+        if (!SUDO.test(command)) return root.run(command, options);
+        return login === 'root' ? nobody.run(command.replace(SUDO, ''), options) : root.run('false', options);
+      };
+      return { run, close: async () => void (await Promise.all([root.close(), nobody.close()])) };
+    };
+    return { connect, inventory: { all: { hosts: { here: { ansible_connection: 'local' } } } } };
+  }
+  const on = (controller: string) => ({ journal: `${world().top}/${controller}`, undo: true });
+  const state = () => world().sh('cat laptop ci | xargs');
+
+  async function deploy(controller: string, login: Login) {
+    world().sh(`chown ${login.split(' ')[0]}: ${controller}`);
+    const tasks = [file({ path: world().at(controller), content: 'new\n' })];
+    const { exitCode } = await runRequest(
+      { playbook: controller, inventory: 'hosts', ...on(controller) },
+      { ...loginAs(login), playbook: { plays: [{ name: 'p', hosts: 'all', tasks }] } },
+    );
+    assert.equal(exitCode, 0);
+  }
+
+  it('selects that run as root', async () => {
+    await deploy('laptop', 'root');
+    await deploy('ci', 'nobody');
+    const { exitCode } = await undoRun(undefined, on('laptop'), loginAs('root'));
+    assert.deepEqual([exitCode, state()], [0, 'new old']);
+  });
+
+  for (const login of ['root without sudo', 'daemon'] as const) {
+    it(`refuses as ${login}, and names both commands @full`, async () => {
+      await deploy('laptop', login);
+      await deploy('ci', 'nobody');
+      await assert.rejects(undoRun(undefined, on('laptop'), loginAs(login)), {
+        what: /newer run has changed here as the user nobody/,
+        next: /--become-user nobody; .*ts-play undo 1$/,
+      });
+      assert.equal(state(), 'new new');
+      await undoRun(1, on('laptop'), loginAs(login));
+      assert.equal(state(), 'old new');
+    });
+
+    it(`ignores an older run as ${login} @full`, async () => {
+      await deploy('ci', 'nobody');
+      await deploy('laptop', login);
+      await undoRun(undefined, on('laptop'), loginAs(login));
+      assert.equal(state(), 'old new');
+    });
+  }
 });

@@ -53,6 +53,16 @@ export function linesOf({ code, stdout, stderr }: Reply): readonly string[] {
   return stdout.split('\n');
 }
 
+/** Converts the lines `time NAME SECONDS ….FRACTION` to milliseconds of this machine's clock. The name `now` is the host's clock. */
+export function timesIn(lines: readonly string[]): readonly (readonly [string, number])[] {
+  const times = lines.flatMap((line) => {
+    const [, name, seconds, fraction = ''] = /^time (\S+) (\d+)[^.]*(\.\d+)?/.exec(line) ?? [];
+    return name ? [[name, Number(seconds + fraction) * 1000] as const] : [];
+  });
+  const offset = Date.now() - (new Map(times).get('now') ?? 0);
+  return times.map(([name, time]) => [name, time + offset]);
+}
+
 export function storeFact(custom: string | undefined): Fact<Store> {
   return defineFact({
     name: 'recorded runs',
@@ -66,21 +76,14 @@ if [ -n "$store" ] && [ -f "$1" ]; then cat "$@"; (cd "$store" && stat -c 'time 
 date '+time now %s 0.%N'`,
     parse(reply) {
       const [directory = '', identity = '', ...rest] = linesOf(reply);
-      const times = new Map(
-        rest.flatMap((line) => {
-          const [, name, seconds, fraction = ''] = /^time (\w+)\S* (\d+)[^.]*(\.\d+)?/.exec(line) ?? [];
-          return name ? [[name, Number(seconds + fraction) * 1000] as const] : [];
-        }),
-      );
-      const offset = Date.now() - (times.get('now') ?? 0);
-      const timeOf = (name: string) => (times.get(name) ?? 0) + offset;
+      const times = new Map(timesIn(rest));
       const runs = rest.filter((line) => /^\{.*\}$/.test(line)).map((line): StoredRun => JSON.parse(line));
       return {
         directory,
         identity,
-        runs: runs.map((run) => ({ ...run, began: timeOf(run.id) })),
+        runs: runs.map((run) => ({ ...run, began: times.get(`${run.id}/run`) ?? 0 })),
         hasRoots: times.has('root'),
-        rootsChanged: times.has('root') && custom === undefined ? timeOf('root') : undefined,
+        rootsChanged: custom === undefined ? times.get('root') : undefined,
       };
     },
   });

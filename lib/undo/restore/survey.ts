@@ -4,6 +4,7 @@ import { asPlayError, type PlayError } from '../../util/errors.ts';
 import { customStore } from '../store/location.ts';
 import type { SeenRuns } from './options.ts';
 import { changedMeanwhile, runsIn } from './other-runs.ts';
+import { type UserRun, type Users, usersFact } from './other-users.ts';
 import { playOf, type Target } from './playbook.ts';
 import type { HostRun } from './read.ts';
 import { type Account, type Context, type IsCandidate, lastRuns, loadAccounts } from './recorded-runs.ts';
@@ -17,6 +18,7 @@ export interface Access {
 /** The records that several users can read on the hosts. */
 export class Survey {
   readonly #found: (Account & Access)[] = [];
+  readonly #users: (Users & Pick<Access, 'host'>)[] = [];
   /** The hosts of its run, including those that have not answered. */
   hosts: readonly string[] = [];
   readonly #isCandidate: IsCandidate;
@@ -36,6 +38,9 @@ export class Survey {
         try {
           const accounts = await loadAccounts(context, customStore(store), [], this.#isCandidate);
           for (const account of accounts) this.#found.push({ ...account, become: target.become });
+          // A custom directory has one owner, and other users of `localhost` have other projects.
+          const shared = customStore(store) ? [] : context.hosts.filter(({ name }) => name !== 'localhost');
+          for (const [host, users] of await context.query(shared, usersFact())) this.#users.push({ ...users, host });
         } catch (thrown) {
           this.#error ??= asPlayError(thrown, 'failed');
         }
@@ -82,6 +87,21 @@ export class Survey {
     return new Map(
       this.#found.flatMap(({ host, store }) => (read.has(host) ? [] : [[host, store.rootsChanged ?? 0]])),
     );
+  }
+
+  /** The runs of the users whose records were not read, newest first. */
+  get unreadRuns(): readonly (UserRun & Pick<Access, 'host'>)[] {
+    const read = new Set(this.#users.map(({ host, reader }) => `${host} ${reader}`));
+    return this.#users
+      .flatMap(({ host, runs }) => runs.map((run) => ({ ...run, host })))
+      .filter(({ host, user }) => !read.has(`${host} ${user}`))
+      .sort((a, b) => b.began - a.began);
+  }
+
+  /** The users with such runs whom root can become. */
+  get otherUsers(): readonly Access[] {
+    const asRoot = new Set(this.#users.flatMap(({ host, reader }) => (reader === 'root' ? host : [])));
+    return this.unreadRuns.flatMap(({ host, user }) => (asRoot.has(host) ? { host, become: user } : []));
   }
 
   /** Where these runs have records. Of the users who share a store, the first one counts. */
