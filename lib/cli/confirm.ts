@@ -1,3 +1,4 @@
+import { withoutLiveView } from '../report/live/suspension.ts';
 import { describeUnmasked } from '../report/text/changes.ts';
 import { oneLine } from '../report/text/text.ts';
 import type { Proposal } from '../run/options.ts';
@@ -23,7 +24,7 @@ export function confirmer(check = false): (proposal: Proposal) => Promise<boolea
     if (isOver || confirmed.has(key)) return true;
     const end = describeUnmasked(changes, task);
     const what = oneLine(withoutSecrets(`${host} | ${role} | ${task}${end && ` — ${end}`}`));
-    const answer = (await ask(`${what}\n${CHOICES}`)).trim().toLowerCase();
+    const answer = (await withoutLiveView(() => ask(`${what}\n${CHOICES}`))).trim().toLowerCase();
     if (answer === 'a') confirmed.add(key);
     if (answer === 'c') isOver = true;
     return ['y', 'yes', 'a', 'c'].includes(answer);

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { PassThrough } from 'node:stream';
 import type { RunEvent } from '../../lib/model/results/events.ts';
 import { adHocReporter } from '../../lib/report/ad-hoc.ts';
+import { withoutLiveView } from '../../lib/report/live/suspension.ts';
 import type { ReporterOptions } from '../../lib/report/options.ts';
 import { WaitingLine } from '../../lib/report/stream/waiting-line.ts';
 import { FakeTerminal } from '../support/fake-terminal.ts';
@@ -191,6 +192,22 @@ describe('the output of ad hoc commands @ci', () => {
     line.take(recap);
     line.clear();
     assert.equal(terminal.text, '\r\u001b[Kwaiting for web1, db1 (12 s)\r\u001b[K');
+  });
+
+  it('leaves the terminal to a question', async () => {
+    const terminal = new FakeTerminal();
+    const line = new WaitingLine(terminal, () => 0);
+    line.take(start);
+    line.draw();
+    await withoutLiveView(async () => {
+      terminal.write('Roll back? ');
+      line.draw();
+    });
+    const asked = terminal.text;
+    line.draw();
+    line.end();
+    assert.ok(asked.endsWith('\r\u001b[KRoll back? '), asked);
+    assert.match(terminal.text.slice(asked.length), /waiting for/);
   });
 
   it('names at most three of them, in one line of the terminal', () => {

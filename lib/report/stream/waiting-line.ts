@@ -1,6 +1,7 @@
 import type { RunEvent, Transfer } from '../../model/results/events.ts';
 import { someOf } from '../../util/text/some-of.ts';
 import { transferBar } from '../../util/text/transfer-bar.ts';
+import { liveView } from '../live/suspension.ts';
 import type { Stream } from '../options.ts';
 import { elapsed } from '../text/text.ts';
 
@@ -20,6 +21,15 @@ export class WaitingLine {
   #started = 0;
   #timer: NodeJS.Timeout | undefined;
   #isDrawn = false;
+  #isSuspended = false;
+  readonly #suspend = () => {
+    this.clear();
+    this.#flush();
+    this.#isSuspended = true;
+    return () => {
+      this.#isSuspended = false;
+    };
+  };
 
   /** @param flush writes the output that other code holds back */
   constructor(stream: Stream, clock: () => number = Date.now, flush = () => {}) {
@@ -35,6 +45,7 @@ export class WaitingLine {
       if (this.#stream.isTTY === true && process.env['TERM'] !== 'dumb') {
         this.#timer = setInterval(() => this.draw(), EVERY_MS);
         this.#timer.unref();
+        liveView.suspend = this.#suspend;
       }
     }
     if (event.type === 'task' || event.type === 'unreachable' || event.type === 'host-failed')
@@ -53,7 +64,7 @@ export class WaitingLine {
   }
 
   draw(): void {
-    if (this.#hosts.size === 0) return;
+    if (this.#hosts.size === 0 || this.#isSuspended) return;
     this.#flush();
     const transfers = [...this.#transfers.values()];
     const sum = (of: keyof Transfer) => transfers.reduce((all, each) => all + each[of], 0);
@@ -67,6 +78,7 @@ export class WaitingLine {
   /** Removes the line for good. */
   end(): void {
     clearInterval(this.#timer);
+    if (liveView.suspend === this.#suspend) liveView.suspend = undefined;
     this.clear();
   }
 }

@@ -1,4 +1,5 @@
 import { Command, InvalidArgumentError } from 'commander';
+import { withoutLiveView } from '../../../report/live/suspension.ts';
 import { printable } from '../../../report/text/printable.ts';
 import { openUndoing } from '../../../request/undo.ts';
 import { describeChange } from '../../../run/converge/outcome.ts';
@@ -71,11 +72,11 @@ export function undoCommand({ args, exit }: CommandContext): Command {
         selection.dispatchEvent(new Event('selected'));
       };
       let isUnasked = false;
-      const approve = async (proposals: readonly UndoProposal[]) => {
+      const approve = (proposals: readonly UndoProposal[]) => withoutLiveView(async () => {
         writeErr(`${proposals.flatMap(linesOf).map(withoutSecrets).map(printable).join('\n')}\n`);
         isUnasked = !process.stdin.isTTY || !process.stderr.isTTY;
         return !isUnasked && /^y(es)?$/i.test((await ask('Roll back? (y)es, (N)o: ')).trim());
-      };
+      });
       const code = await runCommand('undo', flags, {
         args,
         usage: 'ts-play undo',
