@@ -57,7 +57,8 @@ export function selectLast(
   if (!last) return undefined;
   const orOwn = journal ? `; to roll back your own last run: ts-play undo ${numberOf(journal.file)}` : '';
   const roots = [...survey.unreadRoots].flatMap(([host, changed]) => (changed > last.began ? host : []));
-  const orLast = orOwn || `; to roll back the last run of this user: ts-play undo ${last.id}${inventoryOption()}`;
+  const orLast =
+    orOwn || `; to roll back the last run of this user: ts-play undo ${last.id}${inventoryOption()}`;
   if (roots.length > 0)
     throw inputError(`root has newer undo records on ${someOf(roots, 5)}, which this user cannot read`, {
       next: `add -b${orLast}`,

@@ -78,7 +78,8 @@ export async function openUndoing(
     : undefined;
   const jobOf = (playbook: Playbook, hosts: readonly { readonly host: string }[]) =>
     withAccess(job, playbook, hosts, logins, { ...opening, temporal });
-  const ownJob = (seen?: SeenRuns) => jobOf(playsOf(inInventory(places, job), store, procedures, seen), places);
+  const ownJob = (seen?: SeenRuns) =>
+    jobOf(playsOf(inInventory(places, job), store, procedures, seen), places);
   const own = await ownJob();
   const mayGrow = journal !== undefined && !journal.events.some(({ event }) => event.type === 'recap');
   if (name !== undefined && (journal ? !mayGrow : !logins)) return own;
@@ -88,7 +89,7 @@ export async function openUndoing(
     const known = accessTo(journal ? places : logins ? placesOf(logins) : []);
     const surveyOf = async (hosts: readonly Access[], targets: readonly Target[]) => {
       const { request, ...rest } = await jobOf(survey.playbook(targets, store), hosts);
-      const silent = withoutUndefined({ ...request, report: undefined, junit: undefined });
+      const silent: RunRequest = withoutUndefined({ ...request, report: undefined, junit: undefined });
       return read({ ...rest, request: silent }, (event) => {
         if (event.type === 'warning' && event.code === 'host-lease') warnOnce(`${event.host}: ${event.text}`);
       });

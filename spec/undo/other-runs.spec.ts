@@ -57,7 +57,11 @@ describe('undo beside another run @ci', () => {
       events.push(event);
       if (event.type === 'warning' && event.code === 'host-lease') proceed();
     };
-    const { exitCode } = await undoRun(run, { ...on('laptop'), ...request }, { ...context(), onEvent, approve });
+    const { exitCode } = await undoRun(
+      run,
+      { ...on('laptop'), ...request },
+      { ...context(), onEvent, approve },
+    );
     return { exitCode, said: saidIn(events) };
   }
 
@@ -67,7 +71,8 @@ describe('undo beside another run @ci', () => {
     const paused = Promise.withResolvers<void>();
     const second = deploy(controller, 'second', paused.resolve);
     await Promise.race([paused.promise, second]);
-    await work().finally(() => (proceed(), second));
+    await work().finally(proceed);
+    await second;
   }
 
   for (const [controller, run, limit, left, tier = ' @full'] of [
@@ -82,7 +87,12 @@ describe('undo beside another run @ci', () => {
     });
 
   it('refuses without --wait, before it asks @full', async () => {
-    await during('ci', () => assert.rejects(undo(undefined, {}, async () => assert.fail('asked')), { code: 'locked' }));
+    await during('ci', () =>
+      assert.rejects(
+        undo(undefined, {}, async () => assert.fail('asked')),
+        { code: 'locked' },
+      ),
+    );
     assert.equal(state(), 'second second second second');
   });
 

@@ -150,7 +150,10 @@ describe('undo after a newer run of another user @ci', () => {
       const run: Connection['run'] = (command, options) => {
         if (login === 'nobody') return nobody.run(command, options);
         if (login === 'daemon')
-          return root.run(`cd /; exec setpriv --reuid 1 --regid 1 --clear-groups sh -c ${quote(command)}`, options);
+          return root.run(
+            `cd /; exec setpriv --reuid 1 --regid 1 --clear-groups sh -c ${quote(command)}`,
+            options,
+          );
         if (!SUDO.test(command)) return root.run(command, options);
         return login === 'root' ? nobody.run(command.replace(SUDO, ''), options) : root.run('false', options);
       };

@@ -16,11 +16,11 @@ import { type StepMode, type StepView, stepContext } from '../prepare/steps/step
 import { workOf } from '../prepare/work.ts';
 import { PlayFacts } from './hosts/play-facts.ts';
 import { Shells } from './hosts/shells.ts';
+import { stepAdmission } from './leases/step-admission.ts';
 import { MadeChanges } from './made-changes.ts';
 import { stepKey } from './once-records.ts';
 import { FORKS, PlayHosts } from './play-hosts.ts';
 import { differingTasks, readFact } from './read-facts.ts';
-import { stepAdmission } from './leases/step-admission.ts';
 import type { Running } from './running.ts';
 import { completeQuery, withLostHosts } from './strict-context.ts';
 

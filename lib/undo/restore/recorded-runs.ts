@@ -16,7 +16,10 @@ import { describeRun, newestFirst } from './run-order.ts';
 /** The most runs that an error lists. */
 const MAX_LISTED = 20;
 
-export type Context = Pick<StepContext<unknown>, 'query' | 'warn' | 'report' | 'check' | 'group' | 'admission'> & {
+export type Context = Pick<
+  StepContext<unknown>,
+  'query' | 'warn' | 'report' | 'check' | 'group' | 'admission'
+> & {
   readonly hosts: readonly { readonly name: string }[];
 };
 

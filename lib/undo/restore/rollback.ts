@@ -107,7 +107,10 @@ export class Rollback {
     if (changed !== undefined) throw changedMeanwhile(changed);
     // A reboot removes the stamps from which the claim tells a change.
     const stores = await query(hosts, storeFact(customStore(this.#options.store)));
-    requireSameRuns(runsIn(accounts), [...stores].map(([host, store]) => ({ host, store })));
+    requireSameRuns(
+      runsIn(accounts),
+      [...stores].map(([host, store]) => ({ host, store })),
+    );
   }
 
   async #isApproved(accounts: readonly Account[], context: Context): Promise<boolean> {

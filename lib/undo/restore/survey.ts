@@ -40,7 +40,8 @@ export class Survey {
           for (const account of accounts) this.#found.push({ ...account, become: target.become });
           // A custom directory has one owner, and other users of `localhost` have other projects.
           const shared = customStore(store) ? [] : context.hosts.filter(({ name }) => name !== 'localhost');
-          for (const [host, users] of await context.query(shared, usersFact())) this.#users.push({ ...users, host });
+          for (const [host, users] of await context.query(shared, usersFact()))
+            this.#users.push({ ...users, host });
         } catch (thrown) {
           this.#error ??= asPlayError(thrown, 'failed');
         }

@@ -72,11 +72,12 @@ export function undoCommand({ args, exit }: CommandContext): Command {
         selection.dispatchEvent(new Event('selected'));
       };
       let isUnasked = false;
-      const approve = (proposals: readonly UndoProposal[]) => withoutLiveView(async () => {
-        writeErr(`${proposals.flatMap(linesOf).map(withoutSecrets).map(printable).join('\n')}\n`);
-        isUnasked = !process.stdin.isTTY || !process.stderr.isTTY;
-        return !isUnasked && /^y(es)?$/i.test((await ask('Roll back? (y)es, (N)o: ')).trim());
-      });
+      const approve = (proposals: readonly UndoProposal[]) =>
+        withoutLiveView(async () => {
+          writeErr(`${proposals.flatMap(linesOf).map(withoutSecrets).map(printable).join('\n')}\n`);
+          isUnasked = !process.stdin.isTTY || !process.stderr.isTTY;
+          return !isUnasked && /^y(es)?$/i.test((await ask('Roll back? (y)es, (N)o: ')).trim());
+        });
       const code = await runCommand('undo', flags, {
         args,
         usage: 'ts-play undo',
