@@ -89,7 +89,7 @@ describe('undo beside another run @ci', () => {
   it('refuses without --wait, before it asks @full', async () => {
     await during('ci', () =>
       assert.rejects(
-        undo(undefined, {}, async () => assert.fail('asked')),
+        undo(undefined, { wait: false }, async () => assert.fail('asked')),
         { code: 'locked' },
       ),
     );
