@@ -16,8 +16,7 @@ export interface WatchdogOptions {
   readonly silent: number;
   /** The seconds after which it deletes the exclusive queues of a lost broker. */
   readonly exclusive: number;
-  /** False if ts-play sets no policy. */
-  readonly model: VhostModel | false;
+  readonly model: VhostModel;
 }
 
 /** The virtual host from which a new one gets its policies, with their names. */

@@ -37,13 +37,18 @@ set_type(#{<<"vhost">> := From, <<"policy">> := Main, <<"isTyped">> := IsTyped} 
                 end.
 
 %% The exchanges record who has made a virtual host. What ts-play and `rabbitmqctl import_definitions` make is left to site.ts.
-is_unprotected(#{<<"vhost">> := From, <<"policy">> := Main, <<"copy">> := Copy}, Vhost) ->
-    [] =/= [Vhost || {ok, Exchange} <- [rabbit_exchange:lookup(rabbit_misc:r(Vhost, exchange, <<"amq.direct">>))],
+is_unprotected(#{<<"vhost">> := From, <<"policy">> := Main, <<"copy">> := Copy} = Model, Vhost) ->
+    is_managed(Model) andalso [] =/= [Vhost || {ok, Exchange} <- [rabbit_exchange:lookup(rabbit_misc:r(Vhost, exchange, <<"amq.direct">>))],
                      #{user := User} <- [element(tuple_size(Exchange), Exchange)],
                      User =/= <<"rmq-internal">>, User =/= prelude:actor(), Vhost =/= From,
                      rabbit_policy:lookup(From, Main) =/= not_found, rabbit_policy:lookup(Vhost, Copy) =:= not_found,
                      %% A parking queue would count towards it.
                      rabbit_vhost_limit:queue_limit(Vhost) =:= undefined].
+
+%% An adopted cluster may have a replication policy of the same name, but none of these.
+is_managed(#{<<"vhost">> := From, <<"companion">> := Companion, <<"noLimit">> := NoLimit}) ->
+    [rabbit_policy:lookup(From, Companion), rabbit_policy:lookup(From, <<"ts-play-parking">>), rabbit_policy:lookup_op(From, NoLimit)]
+        =/= [not_found, not_found, not_found].
 
 %% An import in the management UI may bring its own copies. Counts in tenths of a second.
 await_imports(Tries) ->

@@ -6,19 +6,17 @@ import type { VhostModel } from '../../domain/settings/watchdog.ts';
 import { varsOf } from '../../domain/vars-of.ts';
 
 /** Where the watchdog finds what the role ha-policy gives to a virtual host. */
-export function vhostModel(host: HostView): VhostModel | false {
+export function vhostModel(host: HostView): VhostModel {
   const vars = varsOf<Vars>(host, policySettings);
   const { ha_policy_name: policy } = vars;
-  return (
-    vars.ha_policy_mode !== 'keep' && {
-      vhost: vars.ha_policy_vhost,
-      policy,
-      companion: companionName(policy),
-      noLimit: noLimitName(policy),
-      pattern: vars.ha_policy_pattern,
-      copy: copyName(policy),
-      priority: copyPriority(priorityOf(vars, true)),
-      isTyped: vars.ha_policy_default_queue_type === 'quorum',
-    }
-  );
+  return {
+    vhost: vars.ha_policy_vhost,
+    policy,
+    companion: companionName(policy),
+    noLimit: noLimitName(policy),
+    pattern: vars.ha_policy_pattern,
+    copy: copyName(policy),
+    priority: copyPriority(priorityOf(vars, true)),
+    isTyped: vars.ha_policy_default_queue_type === 'quorum',
+  };
 }

@@ -60,8 +60,8 @@ jobs(#{<<"partitions">> := Partitions, <<"peers">> := Peers, <<"exclusive">> := 
         {not IsMnesia, {stranded, 1000, running, fun(Counts) -> stranded:step(Patience, Counts) end, #{}}},
         {Series >= [3, 10], {dead_letter_workers, 1000, running, fun dead_letter_workers:step/1, {[], [], 0}}},
         {Series >= [3, 10], {delay_queues, 10, running, fun delay_queues:step/1, #{}}},
-        {Model =/= false, {new_vhosts, 1000, running, fun(Known) -> new_vhosts:step(Model, Known) end, none}},
-        {(Model =/= false) and (Series >= [4]), {default_limit, 1000, running, fun(Before) -> default_limit:step(Model, Before) end, []}},
+        {Series >= [3, 10], {new_vhosts, 1000, running, fun(Known) -> new_vhosts:step(Model, Known) end, none}},
+        {Series >= [4], {default_limit, 1000, running, fun(Before) -> default_limit:step(Model, Before) end, []}},
         {Peers =/= [], {silent_peers, 1000, running, fun(Round) -> silent_peers:step(Peers, Silence, Round) end, 0}}]].
 
 %% An error is expected only if the broker has stopped during the round.

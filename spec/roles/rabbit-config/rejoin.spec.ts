@@ -12,7 +12,17 @@ import { erl } from '../domain/rabbitmq/erlang/erl.ts';
 import { answer, down, running } from '../domain/rabbitmq/nodes.ts';
 import { argumentsOf as argumentsOfTask } from '../scene.ts';
 
-const OPTIONS = { partitions: true, peers: [], silent: 8, exclusive: 2, model: false } as const;
+const MODEL = {
+  vhost: '/',
+  policy: 'ha-all',
+  companion: 'ha-all-dead-letters',
+  noLimit: 'ha-all-no-limit',
+  pattern: '.*',
+  copy: 'ha-all-fallback',
+  priority: -100,
+  isTyped: true,
+};
+const OPTIONS = { partitions: true, peers: [], silent: 8, exclusive: 2, model: MODEL } as const;
 
 interface Cluster {
   readonly names?: readonly string[];

@@ -23,18 +23,17 @@ const LISTEN = '{ok, L} = gen_tcp:listen(0, [{ip, loopback}, {active, false}]), 
 describe('the watchdog @ci', () => {
   it('chooses its jobs from the options, the version and the metadata store', () => {
     const cases = {
-      'true, [p], [3, 8], mnesia, false': '[rejoin,paused,stopped_leaders,silent_peers]',
-      'false, [], [3, 10], mnesia, model':
-        '[paused,stopped_leaders,dead_letter_workers,delay_queues,new_vhosts]',
-      'true, [], [4, 0], mnesia, false': '[rejoin,paused,dead_letter_workers,delay_queues]',
-      'true, [p], [4, 3], khepri, model':
+      'true, [p], [3, 8], mnesia': '[rejoin,paused,stopped_leaders,silent_peers]',
+      'false, [], [3, 10], mnesia': '[paused,stopped_leaders,dead_letter_workers,delay_queues,new_vhosts]',
+      'true, [], [4, 0], mnesia': '[rejoin,paused,dead_letter_workers,delay_queues,new_vhosts,default_limit]',
+      'true, [p], [4, 3], khepri':
         '[isolation,stranded,dead_letter_workers,delay_queues,new_vhosts,default_limit,silent_peers]',
     };
     const names =
-      '[element(1, Job) || Job <- F(#{<<"partitions">> => P, <<"peers">> => A, <<"silent">> => 8, <<"exclusive">> => 2, <<"model">> => M}, V, S)]';
+      '[element(1, Job) || Job <- F(#{<<"partitions">> => P, <<"peers">> => A, <<"silent">> => 8, <<"exclusive">> => 2, <<"model">> => #{}}, V, S)]';
     const rows = Object.keys(cases).map((row) => `{${row}}`);
     assert.equal(
-      evaluate('watchdog:jobs', `[${names} || {P, A, V, S, M} <- [${rows}]]`),
+      evaluate('watchdog:jobs', `[${names} || {P, A, V, S} <- [${rows}]]`),
       `[${Object.values(cases)}]`,
     );
   });
