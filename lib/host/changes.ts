@@ -198,7 +198,8 @@ export class HostChanges {
     const until = performance.now() + seconds * 1000;
     const { boot } = this.#payloads;
     try {
-      const result = await this.make(parts, seconds, { ...options, restartSeconds: seconds });
+      const reserving = [this.#payloads.lease.reserve(seconds), ...parts];
+      const result = await this.make(reserving, seconds, { ...options, restartSeconds: seconds });
       // A script that a signal has ended was stopped by the shutdown. The probes of other tasks may have any exit code.
       if (parts.some(({ id, apply }) => apply && isFailure(result.frames.reply(id)?.code))) return result;
     } catch (thrown) {

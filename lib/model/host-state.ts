@@ -6,6 +6,8 @@ import { lines, type Script, sh } from '../util/sh.ts';
 export const LOGS = '/dev/shm/ts-play-log-';
 /** Prefix of the empty files that tell which runs have last held the host. It ends with the version of their names. */
 export const STAMPS = '/dev/shm/ts-play-stamp-1.';
+/** Prefix of the files that keep a host for the run that reboots it, with their version. All users must see them after the boot. */
+export const RESERVATIONS = '/var/tmp/ts-play-reservation-1.';
 /** Prefixes of the folders for uploads. The first writable place is used. */
 export const UPLOADS = ['/var/tmp/ts-play-', '/tmp/ts-play-'] as const;
 /** Root's markers of pending handlers. Don't rename it: hosts may have files of earlier runs there. */

@@ -11,7 +11,7 @@ process.env['TS_PLAY_APPLY_NAME'] = APPLIES;
  * This machine as a host, with `from` replaced by `to` in everything that is sent to it.
  * @param applies the name of its applies; hosts with different names don't see each other's applies
  */
-export function rebasedLocal(from: string, to: string, applies = APPLIES): Connection {
+export function rebasedLocal(from: string | RegExp, to: string, applies = APPLIES): Connection {
   const local = connectLocal();
   const rebase = (text: string) => text.replaceAll(from, to).replaceAll(APPLIES, applies);
   const rebased = (part: Uint8Array | Readable) => {

@@ -49,7 +49,7 @@ export interface ApplyRecord extends Author {
   readonly receipt?: string | undefined;
 }
 
-/** What another run has on a host: an apply that is running, or, without a task, its lease or its claim. */
+/** What another run has on a host: an apply that is running, or, without a task, its lease, its claim or its reservation. */
 export interface Underway extends Author, Pick<ApplyRecord, 'isPublic'> {
   readonly task?: string | undefined;
   /** Where the host keeps what it prints, and the mark of its payload there. */

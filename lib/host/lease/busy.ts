@@ -1,7 +1,8 @@
 import { hostname } from 'node:os';
 import { PlayError } from '../../util/errors.ts';
-import { type Script, sh } from '../../util/sh.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
 import { defineAlive, type Underway } from './apply-record.ts';
+import { listReservations, NO_PROCESS, removeReservations } from './reservation.ts';
 
 /**
  * What to do when another run is changing a host: refuse, or wait for its end. `follow` also shows the output of its changes,
@@ -12,7 +13,8 @@ export type Patience = 'refuse' | 'wait' | 'follow';
 /** Describes what a run has on a host: the task, who runs it, since when, and the process. */
 export function describeUnderway({ who, process, playbook, task, since, pid }: Underway): string {
   const what = task === undefined ? playbook : `"${task}" of ${playbook}`;
-  return `${what}, run by ${who} (process ${process}), since ${since}; process ${pid} on the host`;
+  const state = pid === NO_PROCESS ? 'it is rebooting the host' : `process ${pid} on the host`;
+  return `${what}, run by ${who} (process ${process}), since ${since}; ${state}`;
 }
 
 /** A run with many local hosts has a process for each host, which would fill the screen. */
@@ -27,8 +29,9 @@ export function summarizeUnderway(found: readonly Underway[]): string {
 
 /** What the user can do about runs that block this one. */
 export function howToEnd(found: readonly Underway[]): string {
-  const groups = [...new Set(found.map(({ group }) => -group))];
-  return `wait for its end with --wait or --follow, or end it on the host: kill -TERM ${groups.join(' ')}`;
+  const groups = [...new Set(found.flatMap(({ group }) => (group === NO_PROCESS ? [] : -group)))];
+  const kill = groups.length > 0 ? `, or end it on the host: kill -TERM ${groups.join(' ')}` : '';
+  return `wait for its end with --wait or --follow${kill}`;
 }
 
 /** Without the leases of runs that have only an abandoned apply left. */
@@ -88,17 +91,21 @@ export function isDead({ who, process: id }: Underway): boolean {
  */
 export function waitScript(found: readonly Underway[], seconds: number): Script {
   const pids = (some: readonly Underway[]) => some.map(({ pid }) => pid);
-  const leases = found.filter(({ task }) => task === undefined);
+  const leases = found.filter(({ task, pid }) => task === undefined && pid !== NO_PROCESS);
+  const reserved = found.filter(({ pid }) => pid === NO_PROCESS);
   return sh`${defineAlive}
 i=0
+pause() { [ $i -lt ${seconds * 5} ] || exit 1; sleep 0.2; i=$((i + 1)); }
 outlast() {
   for pid; do
-    while alive "$pid"; do [ $i -lt ${seconds * 5} ] || exit 1; sleep 0.2; i=$((i + 1)); done
+    while alive "$pid"; do pause; done
   done
 }
 outlast ${pids(found.filter(({ task }) => task !== undefined))}
 for pid in ${pids(leases.filter(isDead))}; do
   read -r name <"/proc/$pid/comm" && case $name in ts-*-"$pid") kill -KILL "$pid" ;; esac
 done
+${removeReservations(...reserved.filter(isDead).map(({ run }) => run))}
+${lines(...reserved.map(({ run }) => sh`while line=$(${listReservations(run)}); [ -n "$line" ]; do pause; done`))}
 outlast ${pids(leases)}`;
 }

@@ -4,6 +4,7 @@ import { findCaveats } from '../caveats.ts';
 import { sweepScript } from '../uploads.ts';
 import { keepLog, sweepLogs } from './apply-log.ts';
 import { type ApplyRecord, type Author, defineUnderway, type EntryTerms } from './apply-record.ts';
+import { findUnderwayOrReserved, NO_PROCESS, removeUsedReservations } from './reservation.ts';
 import { findNewStamp, readStamps, writeStamp } from './stamps.ts';
 
 /** The id of the reply of a payload that was refused: it lists what other runs have on the host. */
@@ -28,7 +29,7 @@ export interface Rivals extends Pick<EntryTerms, 'claim'> {
 
 /**
  * Sets `$stamps`, and `$others` to the lines of `underway` that keep this run from the host. There are none while the run
- * has its claim or a lease with a stamp: the others can then only be runs that are being refused. It looks twice, because
+ * has its claim, its reservation or a lease with a stamp: the others can then only be runs that are being refused. It looks twice, because
  * one look can miss both a process that ends and the one that takes over from it.
  */
 export function findOthers({ run, project }: Author, { claim, dead = [] }: Rivals = {}): Script {
@@ -37,12 +38,13 @@ export function findOthers({ run, project }: Author, { claim, dead = [] }: Rival
     sh`others= held= newline='
 '
 for look in 1 2; do
-  underway
+  ${findUnderwayOrReserved()}
   ${readStamps({ project })}
   while [ -n "$all" ]; do
     line=\${all%%"$newline"*}; all=\${all#*"$newline"}; by=\${line#* }; pid=\${by%% *}; by=\${by#* * }
     case $by in`,
-    sh`${`${run} `}*) case "$stamps "${`${run}.${claim}.`} in *${` ${run}`}".$pid."*) held=1 ;; esac; continue ;;`,
+    sh`${`${run} `}*) [ "$pid" != ${NO_PROCESS} ] || held=1
+case "$stamps "${`${run}.${claim}.`} in *${` ${run}`}".$pid."*) held=1 ;; esac; continue ;;`,
     ...dead.map((each) => sh`${`${each.run} `}*${`"process":"${each.process}"`}*'"claim":"'*) continue ;;`),
     project !== undefined && sh`*${`"project":"${project}"`}*) ;; *'"project":"'*) continue ;;`,
     sh`esac
@@ -76,9 +78,10 @@ fi
 log=${log}; ! own "$log" || true >"$log/held"
 ${writeStamp(record)}
 mark begin ${CAVEATS}; ${findCaveats}; mark end ${CAVEATS} 0`,
+    removeUsedReservations(run),
     sweepScript(run),
     sweepLogs(),
     sh`unset all locks others at pid line left name of by shell parents group abandoned log chain was stat`,
-    sh`unset held newline look stamps outdated`,
+    sh`unset held newline look stamps outdated file`,
   );
 }

@@ -5,11 +5,13 @@ import type { PlayError } from '../../util/errors.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { runScript } from '../become/become.ts';
 import type { BecomeUser } from '../become/become-user.ts';
+import type { Part } from '../payload.ts';
 import type { FrameReader } from '../shell/frame.ts';
 import { HostShell, type PayloadResult, type ShellOptions } from '../shell/shell.ts';
 import { emptyLogs, endConnection, removeLogs } from './apply-log.ts';
 import { type ApplyRecord, type Author, makeRecord } from './apply-record.ts';
 import { REFUSED } from './guard.ts';
+import { removeReservations, reserve } from './reservation.ts';
 
 /** How long a shell may take to end by itself, in seconds. */
 const END_SECONDS = 2;
@@ -51,6 +53,7 @@ export class Lease {
   readonly #givenUp = new Set<string>();
   /** The logs of shells whose connection was lost, which the host may not know yet. */
   readonly #lost = new Set<string>();
+  #hasReserved = false;
 
   /** @param onIdleLoss called if the connection is lost and no payload notices it; it must connect again and send one */
   constructor(options: LeaseOptions, onIdleLoss: (lost: PlayError) => Promise<unknown>) {
@@ -108,6 +111,12 @@ export class Lease {
     return frames.boot;
   }
 
+  /** The first part of a change that restarts the host within some seconds. */
+  reserve(seconds: number): Part {
+    this.#hasReserved = true;
+    return { id: 'reserve', script: reserve(this.#options.author, seconds), aside: 'now' };
+  }
+
   /** Notes whether a change has got the lease. */
   settle(log: string | undefined, frames: FrameReader): void {
     this.#held = frames.reply(REFUSED) === undefined ? log : undefined;
@@ -145,13 +154,17 @@ export class Lease {
     await this.#end(shell);
   }
 
-  /** Also removes the logs from the host. */
+  /** Also removes the logs and the reservation from the host. */
   async close(): Promise<void> {
-    const { connection, become } = this.#options;
+    const { connection, become, author } = this.#options;
     await this.release();
     await this.endLost();
-    if (this.#logs.size + this.#givenUp.size === 0) return;
-    const script = lines(removeLogs([...this.#logs]), emptyLogs([...this.#givenUp]));
+    if (this.#logs.size + this.#givenUp.size === 0 && !this.#hasReserved) return;
+    const script = lines(
+      this.#hasReserved && removeReservations(author.run),
+      removeLogs([...this.#logs]),
+      emptyLogs([...this.#givenUp]),
+    );
     await runScript(connection, become, script).catch(() => {});
   }
 

@@ -2,6 +2,7 @@ import { LOCKS } from '../../model/host-state.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { sha256Of } from '../../util/sha256.ts';
 import { type Author, applyName, defineUnderway } from './apply-record.ts';
+import { findUnderwayOrReserved } from './reservation.ts';
 
 /** Separates the records, because they must be on one line. */
 export const RECORD_END = '\x1e';
@@ -30,7 +31,7 @@ take() { taken=1; { printf %s "ts-lock-$$" >/proc/self/comm; } 2>/dev/null; }
 while :; do
   taken=
   if [ -z "$opened" ] || flock -n 9; then take; fi
-  underway
+  ${findUnderwayOrReserved()}
   for pid in $locks; do
     line=; IFS= read -r line <"/proc/$pid/cmdline"
     case $line in
