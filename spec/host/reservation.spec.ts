@@ -16,6 +16,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '../../lib/connection/connection.ts';
 import { RenewableConnection } from '../../lib/connection/renewable.ts';
 import { type Author, askUnderway, makeAuthor } from '../../lib/host/lease/apply-record.ts';
+import { holdScript } from '../../lib/host/lease/lock-script.ts';
 import { HostSession } from '../../lib/host/session.ts';
 import type { SessionOptions } from '../../lib/host/session-options.ts';
 import { Redactor } from '../../lib/util/secrets/redact.ts';
@@ -46,7 +47,7 @@ describe('a host that a run reboots @ci', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  const connect = () => rebasedLocal(/\/proc\/uptime|\/proc\/sys\/kernel\/random|\/var\/tmp/g, `${folder}$&`);
+  const connect = () => rebasedLocal(/\/proc\/uptime|\/proc\/sys\/kernel\/random|\/var\/tmp|\/run\/lock/g, `${folder}$&`);
   function start(options: SessionOptions = {}, connection = connect()): HostSession {
     const session = new HostSession('h1', connection, new Redactor(), options);
     sessions.push(session);
@@ -115,6 +116,15 @@ describe('a host that a run reboots @ci', () => {
       assert.deepEqual(written(), ['A1', 'A2', 'B']);
     });
   }
+
+  it("is reported to a run that takes the playbook's lock", async () => {
+    const { reconnect } = await shutDown(makeAuthor('one.ts', 'web'));
+    setBoot('new', 10);
+    const held = await start().hold(holdScript('web', 'h1', makeAuthor('two.ts', 'web')));
+    held.release();
+    await reconnect();
+    assert.match(held.line, /^held .*"playbook":"one\.ts","lock":"web"/);
+  });
 
   const ended = () => ({ ...makeAuthor('one.ts'), process: String(spawnSync('true').pid) });
   for (const [when, author, boot, uptime] of [
