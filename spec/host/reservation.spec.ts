@@ -47,7 +47,8 @@ describe('a host that a run reboots @ci', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  const connect = () => rebasedLocal(/\/proc\/uptime|\/proc\/sys\/kernel\/random|\/var\/tmp|\/run\/lock/g, `${folder}$&`);
+  const connect = () =>
+    rebasedLocal(/\/proc\/uptime|\/proc\/sys\/kernel\/random|\/var\/tmp|\/run\/lock/g, `${folder}$&`);
   function start(options: SessionOptions = {}, connection = connect()): HostSession {
     const session = new HostSession('h1', connection, new Redactor(), options);
     sessions.push(session);

@@ -42,13 +42,17 @@ for look in 1 2; do
   ${readStamps({ project })}
   while [ -n "$all" ]; do
     line=\${all%%"$newline"*}; all=\${all#*"$newline"}; by=\${line#* }; pid=\${by%% *}; by=\${by#* * }
-    case $by in`,
-    sh`${`${run} `}*) [ "$pid" != ${NO_PROCESS} ] || held=1
-case "$stamps "${`${run}.${claim}.`} in *${` ${run}`}".$pid."*) held=1 ;; esac; continue ;;`,
-    ...dead.map((each) => sh`${`${each.run} `}*${`"process":"${each.process}"`}*'"claim":"'*) continue ;;`),
-    project !== undefined && sh`*${`"project":"${project}"`}*) ;; *'"project":"'*) continue ;;`,
-    sh`esac
-    others=$others$line$newline
+    case $by in ${`${run} `}*)
+      [ "$pid" != ${NO_PROCESS} ] || held=1
+      case "$stamps "${`${run}.${claim}.`} in *${` ${run}`}".$pid."*) held=1 ;; esac; continue ;;
+    esac`,
+    ...dead.map(
+      (each) =>
+        sh`case $by in ${`${each.run} `}*${`"process":"${each.process}"`}*'"claim":"'*) continue ;; esac`,
+    ),
+    project !== undefined &&
+      sh`case $by in *${`"project":"${project}"`}*) ;; *'"project":"'*) continue ;; esac`,
+    sh`others=$others$line$newline
   done
   [ -z "$others$held" ] || break
 done
