@@ -69,7 +69,7 @@ export function payloadScript(
     parts.some(({ as }) => as !== undefined) && defineAs(mark, hasHostSettings),
     parts.some(({ hasTerminal }) => hasTerminal) && defineSudoOnTerminal,
     isNew ? lines(defineBoot, sh`boot; group; unset first`) : sh`boot=; group`,
-    stampsOf && lines(readStamps(stampsOf), sh`mark stamps $stamps; unset stamps`),
+    stampsOf && lines(readStamps(stampsOf), sh`mark "stamps$stamps"; unset stamps`),
     record && lines(sh`owner=$1`, markShell),
     record && isFirst && guard(record, log),
     record && nameChange(record),
