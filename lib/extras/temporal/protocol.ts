@@ -8,6 +8,8 @@ import type { Ranges } from './ranges.ts';
 
 /** The version of these formats. */
 export const VERSION = 1;
+/** The version of a part and its result. 2 has added the notes and the work `leftovers`. */
+export const PART_VERSION = 2;
 export const WORKFLOW = 'tsPlay';
 export const DEFAULT_QUEUE = 'ts-play';
 /** The host variable that names a task queue. */

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Cause } from '../../../util/cause.ts';
 import { inputError } from '../../../util/errors.ts';
 import { refuseOther } from '../fingerprint.ts';
-import { FAILURE, type Fingerprint, OTHER_CODE, VERSION } from '../protocol.ts';
+import { FAILURE, type Fingerprint, OTHER_CODE, PART_VERSION } from '../protocol.ts';
 import { sdk } from '../sdk.ts';
 import { unpack } from '../sealed.ts';
 import { type Checkpoint, handedOver } from './attempt.ts';
@@ -68,8 +68,8 @@ export async function refusal(
   try {
     if (fingerprint)
       await refuseOther(snapshot?.exists ? { ...fingerprint, files: {} } : fingerprint, workerName());
-    if (work.kind === 'part' && work.part.version !== VERSION)
-      throw inputError(`the worker ${workerName()} reads only parts of version ${VERSION}`, {
+    if (work.kind === 'part' && !(work.part.version <= PART_VERSION))
+      throw inputError(`the worker ${workerName()} reads only parts up to version ${PART_VERSION}`, {
         cause: new Cause('worker'),
       });
     return undefined;

@@ -6,13 +6,13 @@ import { TagBook } from '../../../run/prepare/steps/tag-book.ts';
 import { PAGE_SIZE } from '../pages.ts';
 import {
   type Outline,
+  PART_VERSION,
   type PagedOutline,
   type Part,
   type PartResult,
   RESULT_AFFINITY,
   type Submission,
   ticketName,
-  VERSION,
 } from '../protocol.ts';
 import { compactHosts } from '../ranges.ts';
 import { MAX_ERRORS } from '../summary.ts';
@@ -213,7 +213,7 @@ export class Waves {
     this.#parts += 1;
     const once = Object.assign({}, ...Object.values(this.#results).map((result) => result.once));
     const part = {
-      version: VERSION,
+      version: PART_VERSION,
       ticket: ticketName(this.outline),
       number: this.#parts,
       work: { ...work, mayFail, ...(work.kind === 'steps' && this.outline.hasOnceBarriers && { once }) },
