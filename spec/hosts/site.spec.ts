@@ -189,8 +189,10 @@ describe('site.ts on real hosts @ci', function () {
 
   it('needs few round trips, processes and little code for a run without changes', async () => {
     // On a loaded machine the look-ahead may reach its time limit. Its probes then run again, in further round trips.
-    const hasFewRoundTrips = ({ roundTrips }: RunCost) => roundTrips <= MOST.roundTrips;
-    const counted = await until(() => countedSite(BROKERS), hasFewRoundTrips, 300);
+    // A slow run also executes more code.
+    const isUndisturbed = ({ roundTrips, codeBytes }: RunCost) =>
+      roundTrips <= MOST.roundTrips && codeBytes <= MOST.codeBytes;
+    const counted = await until(() => countedSite(BROKERS), isUndisturbed, 300);
     console.log(`      ${JSON.stringify(counted)}`);
     const excess = (Object.keys(MOST) as (keyof RunCost)[]).flatMap((name) =>
       counted[name] > MOST[name] ? `${name}: ${counted[name]}, more than ${MOST[name]}` : [],
