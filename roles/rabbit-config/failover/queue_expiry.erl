@@ -21,7 +21,8 @@ follow(Queues) ->
 has_consumers(Queue) ->
     [Row || Row <- ets:lookup(queue_metrics, amqqueue:get_name(Queue)), proplists:get_value(consumers, element(2, Row), 0) > 0] =/= [].
 
-%% A declaration asks the leader for `query_stat`, and counts as a use.
+%% A declaration asks the leader for `query_stat`, and counts as a use. With its length, the name does not match
+%% `query_stat_dlx`, which RabbitMQ 3.10 asks for with each tick.
 %% A leader that was frozen for longer than the expiry deletes its queue as soon as it resumes, although its successor has
 %% renewed the queue since. So it ends after a long pause, and restarts as a follower. A leader has a tick every 5 s,
 %% and delay_queues.erl asks a delay queue for its length after a quarter of the expiry.
@@ -34,7 +35,7 @@ on_event(Job, Queue, Expiry, IsDelay) ->
                 false -> done;
                 true when State =:= leader, Now - Last > Pause -> exit(self(), kill), done;
                 true when element(1, element(2, Event)) =:= local_query, Now - Renewed > Expiry div 20 ->
-                    case binary:match(term_to_binary(Event), <<"query_stat">>) of
+                    case binary:match(term_to_binary(Event), <<10, "query_stat">>) of
                         nomatch -> {Now, Renewed};
                         _ -> renew(Queue), {Now, Now}
                     end;
