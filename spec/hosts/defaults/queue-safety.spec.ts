@@ -316,11 +316,13 @@ for (const image of (process.env['TS_PLAY_QUEUE_IMAGES'] ?? 'trixie,bookworm,for
       const signal = (name: string) => `systemctl kill -s ${name} rabbitmq-server`;
       const host = String(leader).replace('rabbit@', '');
       await on(host, `${signal('STOP')}; sleep 30; ${signal('CONT')}; sleep 20`);
-      const queue = await until(
+      await until(
         () => queueOf('/', 'frozen').catch(() => ({})),
         ({ online }) => online?.length === 3,
         60,
       );
-      assert.equal(queue.messages, 1);
+      // The statistics can still include the count of the former leader.
+      const request = { count: 5, ackmode: 'ack_requeue_false', encoding: 'auto' };
+      assert.equal(JSON.parse(await api('POST', 'queues/%2F/frozen/get', request)).length, 1);
     });
   });
