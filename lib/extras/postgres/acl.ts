@@ -60,8 +60,8 @@ function forEachGrant(
   condition = 'true',
 ): string {
   const grantee = role === 'public' ? '0' : roleOid(role);
-  return `SELECT CASE grantor WHEN owner THEN '' ELSE format('SET ROLE %I; ', pg_get_userbyid(grantor)) END
-    || prefix || ${statement} || CASE grantor WHEN owner THEN ';' ELSE '; RESET ROLE;' END
+  return `SELECT CASE grantor WHEN owner THEN '' ELSE format('SET LOCAL ROLE %I; ', pg_get_userbyid(grantor)) END
+    || prefix || ${statement} || CASE grantor WHEN owner THEN ';' ELSE format('; SET LOCAL ROLE %I;', current_user) END
   FROM (${kind === 'database' ? DATABASE_ACLS : SCHEMA_ACLS}) ${COLUMNS}, aclexplode(nullif(acl, '{}')),
     quote_ident(${literal(role)}) role_name
   WHERE kind IN (${literal(kind)}, ${literal(`columns of ${kind}`)}) AND place = ${literal(place)} AND grantee = ${grantee} AND ${condition}

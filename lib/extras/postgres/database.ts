@@ -26,7 +26,7 @@ import {
   TEXT,
   validateServer,
 } from './server.ts';
-import { identifier, literal, type Sql, validateNames } from './sql.ts';
+import { identifier, literal, outsideTransaction, type Sql, validateNames } from './sql.ts';
 
 /** A database of a PostgreSQL server. A property that the task omits stays as it is. */
 export interface PostgresDatabaseWant {
@@ -194,13 +194,14 @@ const databaseType: FactTaskType<PostgresDatabaseWant, State> = {
   diff: (state, want, pending) => requirePrimary(state.isStandby, changesOf(state, want, pending)),
   apply(want, changes, { database, newMember }) {
     const { name, owner = '', server } = want;
-    if (want.state === 'absent') return psql(server, [`DROP DATABASE ${identifier(name)};`]);
+    if (want.state === 'absent')
+      return psql(server, outsideTransaction(`DROP DATABASE ${identifier(name)};`));
     const joins = newMember !== undefined && changes.some(({ what }) => what === 'owner');
     const grant = joins && `GRANT ${identifier(owner)} TO CURRENT_USER;`;
-    return psql(
-      server,
-      database ? ['BEGIN;', grant, ...alter(name, database, want), 'COMMIT;'] : [grant, ...create(want)],
-    );
+    return psql(server, [
+      grant,
+      ...(database ? alter(name, database, want) : outsideTransaction(...create(want))),
+    ]);
   },
   undo(want, { database, newMember }) {
     const { name, owner, server } = want;

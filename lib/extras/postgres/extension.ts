@@ -2,7 +2,9 @@ import {
   type Change,
   defineTask,
   type FactTaskType,
+  lines,
   type Pending,
+  sh,
   type Task,
   unpruned,
   type WithUndefined,
@@ -10,9 +12,11 @@ import {
 } from '../../index.ts';
 import { databaseFact, requireKnownContents, requirePrimary } from './catalog.ts';
 import {
+  definePg,
   locationOf,
   type PostgresServer,
   PROGRAMS,
+  printSql,
   psql,
   SERVER,
   STATE,
@@ -115,18 +119,22 @@ const extensionType: FactTaskType<PostgresExtensionWant, State> = {
     const object = `EXTENSION ${identifier(name)}`;
     if (state === 'absent') return psql(server, [`DROP ${object};`], database);
     const create = [
-      `SET search_path = public; CREATE ${object}`,
+      `SET LOCAL search_path = public; CREATE ${object}`,
       schema !== undefined && `SCHEMA ${identifier(schema)}`,
       version !== undefined && `VERSION ${literal(version)}`,
       cascade ? 'CASCADE;' : ';',
     ];
-    const alter = [
-      version !== undefined && `ALTER ${object} UPDATE TO ${literal(version)};`,
+    if (!extension) return psql(server, create, database);
+    return lines(
+      definePg(server),
+      // TimescaleDB refuses an update after any other statement of the session.
+      version !== undefined &&
+        version !== extension.version &&
+        sh`${printSql([`ALTER ${object} UPDATE TO ${literal(version)};`])} | pg_alone ${database}`,
       schema !== undefined &&
-        schema !== extension?.schema &&
-        `ALTER ${object} SET SCHEMA ${identifier(schema)};`,
-    ];
-    return psql(server, ['BEGIN;', ...(extension ? alter : create), 'COMMIT;'], database);
+        schema !== extension.schema &&
+        sh`${printSql([`ALTER ${object} SET SCHEMA ${identifier(schema)};`])} | pg ${database}`,
+    );
   },
 };
 

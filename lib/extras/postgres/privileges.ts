@@ -281,17 +281,14 @@ const privilegesType: FactTaskType<Want, State> = {
       ...(revoked.length > 0 ? revoke(targetOf(want), revoked) : []),
       granted.length > 0 && grant(want, granted),
     ];
-    return psql(want.server, ['BEGIN;', ...sql, 'COMMIT;'], connectionOf(want));
+    return psql(want.server, sql, connectionOf(want));
   },
   undo(want, state) {
     const [target, database] = [targetOf(want), connectionOf(want)];
     const value = {
       name: `the PostgreSQL privileges ${idOf(want)}`,
       read: psql(want.server, printGrants(target), database),
-      restore: lines(
-        definePg(want.server),
-        sh`{ ${printSql(['BEGIN;', ...revoke(target)])}; cat; echo 'COMMIT;'; } | pg ${database ?? []}`,
-      ),
+      restore: lines(definePg(want.server), sh`{ ${printSql(revoke(target))}; cat; } | pg ${database ?? []}`),
     };
     const wanted = wantedOf(state, want);
     const isPartial = state.groups.some(
@@ -304,7 +301,7 @@ const privilegesType: FactTaskType<Want, State> = {
     const script = lines(
       sh`found=$(${psql(server, [`SELECT 1 FROM pg_database WHERE datname = ${literal(database)};`])})`,
       sh`[ -n "$found" ] || exit 0`,
-      psql(server, ['BEGIN;', ...revoke(targetOf(want)), 'COMMIT;'], connectionOf(want)),
+      psql(server, revoke(targetOf(want)), connectionOf(want)),
       // A REVOKE without the right to make it only warns.
       sh`left=$(${printSql(printGrants(targetOf(want)))} | pg ${connectionOf(want) ?? []})
 [ -z "$left" ] || { echo "the administrator can't revoke: $left" >&2; exit 1; }`,

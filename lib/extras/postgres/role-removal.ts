@@ -3,7 +3,7 @@ import { DATABASE_ACLS, requireNoGrantor, SCHEMA_ACLS } from './acl.ts';
 import { forgetPassword } from './password.ts';
 import { OWNED } from './role-sql.ts';
 import { definePg, locationOf, type PostgresServer, printSql } from './server.ts';
-import { identifier, literal, roleOid } from './sql.ts';
+import { identifier, literal, outsideTransaction, roleOid } from './sql.ts';
 
 export function ownRoleError(name: string): string {
   return `the task logs in as ${name}, and would lock itself out: set server.user to another administrator`;
@@ -19,6 +19,7 @@ export function lockRole(server: PostgresServer | undefined, name: string): Scri
   const lock = [
     ifFound(name, 'true'),
     `ALTER ROLE ${role} NOLOGIN;`,
+    ...outsideTransaction(),
     // An administrator who is no superuser needs the role's privileges for the rest.
     `SELECT ${literal(`GRANT ${role} TO CURRENT_USER`)} WHERE NOT pg_has_role(${oid}, 'USAGE') \\gexec`,
     `SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE usesysid = ${oid} \\gset`,
@@ -47,9 +48,9 @@ export function removeRole(server: PostgresServer | undefined, name: string): Sc
   const kept = `warning: the PostgreSQL role ${JSON.stringify(name)}${locationOf(server)} can no longer log in, but stays because it owns objects or is named in a policy: reassign them, and drop it with state: 'absent'`;
   const drop = [
     ifOwnsNothing,
-    `BEGIN; DROP OWNED BY ${role};`,
+    `DROP OWNED BY ${role};`,
     forgetPassword(name),
-    `DROP ROLE ${role}; COMMIT;`,
+    `DROP ROLE ${role};`,
     '\\endif',
     `SELECT ${literal(kept)} WHERE ${oid} IS NOT NULL;`,
   ];

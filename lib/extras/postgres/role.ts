@@ -162,7 +162,7 @@ function restorables(role: Role, want: PostgresRoleWant, canReadPasswords: boole
   const attributes = {
     name: `the attributes of ${title}`,
     read: psql(server, [`SELECT ${columns} FROM pg_roles r WHERE rolname = ${literal(name)};`]),
-    restore: psql(server, ['BEGIN;', ...restore, 'COMMIT;']),
+    restore: psql(server, restore),
   };
   const password = {
     name: `the password of ${title}`,
@@ -269,12 +269,10 @@ const roleType: FactTaskType<PostgresRoleWant, State> = {
     const { wanted, names, added, removed, isPasswordNew } = differences(role ?? NEW_ROLE, want);
     const scriptWith = (verifier?: Secret) =>
       psqlWithEither(server, ownPassword(want), [
-        'BEGIN;',
         (!role || names.length > 0) &&
           `${role ? 'ALTER' : 'CREATE'} ROLE ${identifier(name)} ${clausesOf(wanted, names)};`,
         ...(verifier ? setPassword(name, verifier, !canReadPasswords) : []),
         ...changeMemberships(name, added, removed),
-        'COMMIT;',
       ]);
     if (password === undefined || !isPasswordNew) return scriptWith();
     const verifier = (salt?: Buffer) => secret(literal(verifierOf(secret(password), scramIterations, salt)));

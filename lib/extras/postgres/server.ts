@@ -9,9 +9,9 @@ import {
   sh,
   type Undo,
 } from '../../index.ts';
-import { type Sql, validateNames } from './sql.ts';
+import { BEGIN, type Sql, validateNames } from './sql.ts';
 
-/** A PostgreSQL server, as the task's host reaches it. */
+/** A PostgreSQL server, as the task's host reaches it. Environment variables such as `PGHOST` and `PGSERVICE` are ignored. */
 export interface PostgresServer {
   /** A host name, an address or the directory of a socket. Default: the local socket. */
   readonly host?: string | undefined;
@@ -27,6 +27,10 @@ export interface PostgresServer {
   readonly sslMode?: 'disable' | 'allow' | 'prefer' | 'require' | 'verify-ca' | 'verify-full' | undefined;
   /** A file on the host with the certificates of the trusted authorities. */
   readonly sslRootCert?: string | undefined;
+  /** A file on the host with the administrator's client certificate. */
+  readonly sslCert?: string | undefined;
+  /** A file on the host with the key of that certificate. */
+  readonly sslKey?: string | undefined;
   /** The database to connect to for roles, databases and settings. Default: `postgres`. */
   readonly database?: string | undefined;
 }
@@ -44,6 +48,8 @@ export const SERVER: Schema = {
     passwordFile: TEXT,
     sslMode: { type: 'string', enum: ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'] },
     sslRootCert: TEXT,
+    sslCert: TEXT,
+    sslKey: TEXT,
     database: TEXT,
   },
 };
@@ -52,8 +58,6 @@ export const PROGRAMS: readonly Program[] = [{ name: 'psql', from: 'postgresql-c
 /** The exit code of psql if it can't connect. */
 export const NO_CONNECTION = 2;
 
-/** A fixed search path keeps the objects of a database's users out of the administrator's statements. */
-const SESSION = 'SET search_path = pg_catalog, pg_temp; SET client_min_messages = warning;';
 const PSQL = sh`exec psql --no-psqlrc --no-password --quiet --no-align --tuples-only --set ON_ERROR_STOP=1`;
 
 /** @throws Error for arguments that contradict each other */
@@ -81,7 +85,7 @@ export function isPeer({
   return user === 'postgres' && (password ?? passwordFile) === undefined && host.startsWith('/');
 }
 
-/** Defines the shell function `pg [DATABASE]`, which runs the SQL on its standard input. */
+/** Defines the shell functions `pg [DATABASE]`, which runs the SQL on its standard input in a transaction, and `pg_alone`, which adds nothing to it. */
 export function definePg(server: PostgresServer = {}): Script {
   const { host, port, user = 'postgres', password, passwordFile, database = 'postgres' } = server;
   const variables = {
@@ -91,6 +95,8 @@ export function definePg(server: PostgresServer = {}): Script {
     PGPASSFILE: passwordFile,
     PGSSLMODE: server.sslMode,
     PGSSLROOTCERT: server.sslRootCert,
+    PGSSLCERT: server.sslCert,
+    PGSSLKEY: server.sslKey,
   };
   const run = lines(
     isPeer(server) &&
@@ -101,15 +107,20 @@ fi`,
   );
   // As an argument, a database's name could be an option or a connection string.
   const body = lines(
+    // libpq ranks a service file above the variables that name the server.
+    sh`unset PGSERVICE $(env | sed -n 's/^\(PG[A-Z_]*\)=.*/\1/p')`,
     sh`cd /; PGDATABASE=${database}`,
     sh`export PGDATABASE="\${1-$PGDATABASE}" PGCLIENTENCODING=UTF8 PGCONNECT_TIMEOUT=10 PGAPPNAME=ts-play`,
     ...Object.entries(variables).map(([name, value]) => value !== undefined && sh`export ${name}=${value}`),
     password !== undefined && unlinkedPasswordFile(secret(password)),
-    sh`{ echo ${SESSION}; cat; } | {
-${run}
-}`,
+    run,
   );
-  return lines(sh`pg() (`, body, sh`)`);
+  return lines(
+    sh`pg_alone() (`,
+    body,
+    sh`)`,
+    sh`pg() { { printf '%s\n' ${BEGIN}; cat; printf '\n;COMMIT;\n'; } | pg_alone "$@"; }`,
+  );
 }
 
 /** The file has no name when the password is written, so nothing is left after a kill. */
@@ -117,7 +128,7 @@ function unlinkedPasswordFile(password: Secret): Script {
   return sh`file=$(mktemp -p /dev/shm 2>/dev/null || mktemp) || exit
 exec 7>"$file"; rm "$file"
 printf '%s\n' ${password} | sed 's/[\\:]/\\&/g; s/^/*:*:*:*:/' >&7
-unset PGPASSWORD; export PGPASSFILE=/dev/fd/7`;
+export PGPASSFILE=/dev/fd/7`;
 }
 
 /** Prints SQL, for a pipe to `pg`. */
@@ -125,7 +136,7 @@ export function printSql(sql: Sql): Script {
   return sh`printf '%s\n' ${sql.flatMap((line) => line || [])}`;
 }
 
-/** A script that runs SQL, and stops at the first error. */
+/** A script that runs SQL in a transaction, and stops at the first error. */
 export function psql(server: PostgresServer | undefined, sql: Sql, database?: string): Script {
   return lines(definePg(server), sh`${printSql(sql)} | pg ${database === undefined ? [] : [database]}`);
 }

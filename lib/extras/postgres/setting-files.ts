@@ -51,7 +51,7 @@ export function checkFiles(name: string, text: string | undefined): Sql {
       RAISE 'it has a passphrase, so remove that, or first set ssl_passphrase_command'; END IF;
     EXCEPTION WHEN OTHERS THEN unusable = unusable || (to_jsonb(file) || jsonb_build_object('reason', SQLERRM));
   END; END LOOP;
-  PERFORM set_config('ts_play.unusable', unusable::text, false); END`;
+  PERFORM set_config('ts_play.unusable', unusable::text, true); END`;
   return [
     `DO ${literal(read)};`,
     `SELECT current_setting('ts_play.unusable') AS unusable, coalesce(max(path) FILTER (WHERE name = 'ssl_key_file'), '') AS key,

@@ -33,7 +33,7 @@ import { probeAfterChange, type SettingState, settingFact } from './setting-cata
 import { requireKnownToOpenSsl, requireResettable, type Values } from './setting-files.ts';
 import { isTls, requireStartable, trialFact } from './setting-tls.ts';
 import { alterSystem, isRunning, itemsOf, normalize, textOf, validateValue } from './setting-values.ts';
-import { literal, type Sql } from './sql.ts';
+import { literal, outsideTransaction, type Sql } from './sql.ts';
 
 /**
  * A setting of a PostgreSQL server, which needs a superuser and also works on a standby. The task writes it with `ALTER SYSTEM`, and
@@ -170,8 +170,8 @@ function changesOf(state: SettingState, want: Want, hasHandler: boolean): readon
 
 /** Before PostgreSQL 17, ALTER SYSTEM accepts a setting of a library that is not loaded only if the session knows its name. */
 function write(name: string, text: string | undefined): Sql {
-  const declare = `SELECT count(set_config(${literal(name)}, '', false)) WHERE current_setting(${literal(name)}, true) IS NULL \\gset`;
-  return [name.includes('.') && declare, alterSystem(name, text), RELOAD];
+  const declare = `SELECT count(set_config(${literal(name)}, '', true)) WHERE current_setting(${literal(name)}, true) IS NULL \\gset`;
+  return [name.includes('.') && declare, ...outsideTransaction(alterSystem(name, text)), RELOAD];
 }
 
 /** The statements for a setting that leaves `pruned`. */
