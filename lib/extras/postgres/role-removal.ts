@@ -1,8 +1,8 @@
-import { lines, type Script, sh } from '../../index.ts';
+import { lines, type Script, sh, type TaskType } from '../../index.ts';
 import { DATABASE_ACLS, requireNoGrantor, SCHEMA_ACLS } from './acl.ts';
 import { forgetPassword } from './password.ts';
 import { OWNED } from './role-sql.ts';
-import { definePg, locationOf, type PostgresServer, printSql } from './server.ts';
+import { definePg, identityOf, locationOf, type PostgresServer, printSql, storedRemoval } from './server.ts';
 import { identifier, literal, outsideTransaction, roleOid } from './sql.ts';
 
 export function ownRoleError(name: string): string {
@@ -14,7 +14,7 @@ function ifFound(name: string, condition: string): string {
 }
 
 /** Takes a role's login and ends its sessions. */
-export function lockRole(server: PostgresServer | undefined, name: string): Script {
+function lockRole(server: PostgresServer | undefined, name: string): Script {
   const [role, oid] = [identifier(name), roleOid(name)];
   const lock = [
     ifFound(name, 'true'),
@@ -64,4 +64,23 @@ for encoded in $databases; do
 done
 ${printSql(drop)} | pg`,
   );
+}
+
+interface Want {
+  readonly name: string;
+  readonly server?: PostgresServer | undefined;
+}
+
+type Removal = ReturnType<NonNullable<TaskType<Want, { readonly role: unknown }>['removal']>>;
+
+/** How `pruned` removes a role. */
+export function roleRemoval({ name, server }: Want): Removal {
+  return {
+    kind: 'PostgreSQL role',
+    result: 'no login, and dropped if it owns nothing',
+    server: identityOf(server, name),
+    lock: storedRemoval(server, lockRole(server, name)),
+    script: storedRemoval(server, removeRole(server, name)),
+    exists: ({ role }) => role !== undefined,
+  };
 }

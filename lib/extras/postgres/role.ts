@@ -12,7 +12,7 @@ import {
 } from '../../index.ts';
 import { requireExisting, requirePrimary, resourceOf, rowsOf, serverFact } from './catalog.ts';
 import { isVerifierOf, setPassword, verifierOf } from './password.ts';
-import { lockRole, ownRoleError, removeRole } from './role-removal.ts';
+import { ownRoleError, removeRole, roleRemoval } from './role-removal.ts';
 import {
   ATTRIBUTE_NAMES,
   ATTRIBUTES,
@@ -26,7 +26,6 @@ import {
 } from './role-sql.ts';
 import {
   definePg,
-  identityOf,
   isPeer,
   locationOf,
   type PostgresServer,
@@ -35,7 +34,6 @@ import {
   psqlWithEither,
   SERVER,
   STATE,
-  storedRemoval,
   storedUndo,
   TEXT,
   validateServer,
@@ -286,14 +284,7 @@ const roleType: FactTaskType<PostgresRoleWant, State> = {
     const isPartial = isPasswordNew && !canReadPasswords;
     return storedUndo(want.server, { values: restorables(role, want, canReadPasswords), isPartial });
   },
-  removal: ({ name, server }) => ({
-    kind: 'PostgreSQL role',
-    result: 'no login, and dropped if it owns nothing',
-    server: identityOf(server, name),
-    lock: storedRemoval(server, lockRole(server, name)),
-    script: storedRemoval(server, removeRole(server, name)),
-    exists: ({ role }) => role !== undefined,
-  }),
+  removal: roleRemoval,
 };
 
 /**
