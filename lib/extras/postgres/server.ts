@@ -58,6 +58,8 @@ export const PROGRAMS: readonly Program[] = [{ name: 'psql', from: 'postgresql-c
 /** The exit code of psql if it can't connect. */
 export const NO_CONNECTION = 2;
 
+/** After a failed login, as to a database that does not exist yet, PgBouncer makes clients wait for 15 seconds. */
+const CONNECT_SECONDS = 20;
 const PSQL = sh`exec psql --no-psqlrc --no-password --quiet --no-align --tuples-only --set ON_ERROR_STOP=1`;
 
 /** @throws Error for arguments that contradict each other */
@@ -110,7 +112,7 @@ fi`,
     // libpq ranks a service file above the variables that name the server.
     sh`unset PGSERVICE $(env | sed -n 's/^\(PG[A-Z_]*\)=.*/\1/p')`,
     sh`cd /; PGDATABASE=${database}`,
-    sh`export PGDATABASE="\${1-$PGDATABASE}" PGCLIENTENCODING=UTF8 PGCONNECT_TIMEOUT=10 PGAPPNAME=ts-play`,
+    sh`export PGDATABASE="\${1-$PGDATABASE}" PGCLIENTENCODING=UTF8 PGCONNECT_TIMEOUT=${CONNECT_SECONDS} PGAPPNAME=ts-play`,
     ...Object.entries(variables).map(([name, value]) => value !== undefined && sh`export ${name}=${value}`),
     password !== undefined && unlinkedPasswordFile(secret(password)),
     run,

@@ -18,7 +18,10 @@ import { IS_ROOT } from '../../undo/world.ts';
 
 const DEBIAN = '/usr/lib/postgresql';
 /** PostgreSQL refuses to run as root. */
-const AS_OWNER = IS_ROOT ? 'setpriv --reuid postgres --regid postgres --clear-groups ' : '';
+export const AS_OWNER = IS_ROOT ? 'setpriv --reuid postgres --regid postgres --clear-groups ' : '';
+
+/** The user postgres may be unable to read the clone. */
+export const PROGRAM_CACHE = IS_ROOT ? '/var/cache/ts-play' : tmpdir();
 
 /** The directory of Debian's programs. */
 export function debianPrograms(): string {
@@ -32,15 +35,20 @@ export function debianPrograms(): string {
   );
 }
 
-/** The same for the newest release in conda-forge. The user postgres may be unable to read the clone. */
-function newestPrograms(): string {
-  const prefix =
-    process.env['TS_PLAY_NEWEST_POSTGRES'] ??
-    join(IS_ROOT ? '/var/cache/ts-play' : tmpdir(), 'newest-postgres');
-  const install = '[ -e "$1/bin/initdb" ] || micromamba create -q -y -c conda-forge -p "$1" postgresql';
-  execFileSync('flock', [join(tmpdir(), 'ts-play-newest-postgres.lock'), 'sh', '-c', install, 'sh', prefix]);
+/** The same for a package of conda-forge. */
+function condaPrograms(prefix: string, name: string): string {
+  const install = '[ -e "$1/bin/initdb" ] || micromamba create -q -y -c conda-forge -p "$1" "$2"';
+  const lock = join(tmpdir(), 'ts-play-postgres.lock');
+  execFileSync('flock', [lock, 'sh', '-c', install, 'sh', prefix, name]);
   return join(prefix, 'bin');
 }
+
+const newestPrograms = () =>
+  condaPrograms(
+    process.env['TS_PLAY_NEWEST_POSTGRES'] ?? join(PROGRAM_CACHE, 'newest-postgres'),
+    'postgresql',
+  );
+const oldestPrograms = () => condaPrograms(join(PROGRAM_CACHE, 'postgres-13'), 'postgresql=13');
 
 export class Cluster {
   readonly directory = mkdtempSync(join(tmpdir(), 'ts-play-pg-'));
@@ -54,7 +62,7 @@ export class Cluster {
     if (IS_ROOT) execFileSync('chown', ['postgres', this.directory]);
     if (primary) this.#run(`pg_basebackup -h ${primary.directory} -U postgres -D ${this.data} -R -N -c fast`);
     else this.#run(`initdb -D ${this.data} -U postgres -E UTF8 --locale C -N`);
-    const settings = `listen_addresses = ''\nunix_socket_directories = '${this.directory}'\nfsync = off\nlog_statement = all\n`;
+    const settings = `listen_addresses = ''\nunix_socket_directories = '${this.directory}'\nfsync = off\npassword_encryption = scram-sha-256\nlog_statement = all\n`;
     appendFileSync(join(this.data, 'postgresql.conf'), settings);
     const method = IS_ROOT ? 'peer' : 'trust';
     const rules = `local all postgres ${method}\nlocal replication postgres ${method}\nlocal all all scram-sha-256\n`;
@@ -92,9 +100,15 @@ export class Cluster {
   }
 
   /** What a client with this password gets: the result of its query, or the error. */
-  client(user: string, password: string, query = 'SELECT current_user', database = 'postgres'): string {
+  client(
+    user: string,
+    password: string,
+    query = 'SELECT current_user',
+    database = 'postgres',
+    host = this.directory,
+  ): string {
     const env = {
-      PGHOST: this.directory,
+      PGHOST: host,
       PGUSER: user,
       PGPASSWORD: password,
       PGDATABASE: database,
@@ -119,10 +133,11 @@ export class Cluster {
   }
 }
 
-/** Declares the tests for Debian's server, and in the tier `full` for the newest one. Each gets one cluster, at its first use. */
+/** Declares the tests for Debian's server, and in the tier `full` for the oldest and the newest one. Each gets one cluster, at its first use. */
 export function withEachRelease(declare: (cluster: () => Cluster, programs: () => string) => void): void {
   for (const [release, programs] of [
     ["Debian's PostgreSQL", debianPrograms],
+    ['the oldest supported PostgreSQL @full', oldestPrograms],
     ['the newest PostgreSQL @full', newestPrograms],
   ] as const)
     describe(`with ${release}`, function () {

@@ -1,10 +1,11 @@
 // Runs the modules of community.postgresql against a cluster of the specs.
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
 import type { Cluster } from './cluster.ts';
+import { unpacked } from './debian.ts';
 
 /** A module of the collection, without `postgresql_`, and its arguments. */
 export type Call = readonly [module: string, args: object];
@@ -13,24 +14,11 @@ const CACHE = join(packageRoot, 'node_modules/.cache/ts-play-community-postgresq
 const PYTHON = 'usr/lib/python3/dist-packages';
 
 /** Unpacks the collection and its driver from Debian's packages into the clone. @returns their directory */
-function unpacked(): string {
-  if (!existsSync(CACHE)) {
-    mkdirSync(join(CACHE, '..'), { recursive: true });
-    const cwd = mkdtempSync(CACHE);
-    const script = `mkdir -p lists/partial
-apt() { apt-get -qq -o Dir::State::lists="$PWD/lists" -o Dir::Cache::pkgcache="$PWD/lists/cache" "$@"; }
-apt update
-apt download ansible python3-psycopg2
+function collection(): string {
+  const script = `apt download ansible python3-psycopg2
 dpkg-deb --fsys-tarfile ansible_*.deb | tar -x ./${PYTHON}/ansible_collections/community/postgresql
 dpkg-deb --extract python3-psycopg2_*.deb .`;
-    try {
-      execFileSync('sh', ['-ec', script], { cwd, stdio: 'pipe' });
-      renameSync(join(cwd, PYTHON), CACHE);
-    } finally {
-      rmSync(cwd, { recursive: true });
-    }
-  }
-  return CACHE;
+  return unpacked(CACHE, script, PYTHON);
 }
 
 /** The tasks of a playbook. They log in as the superuser `ansible`, because the user postgres may be unable to read the clone. */
@@ -53,8 +41,8 @@ export function runAnsible(cluster: Cluster, tasks: readonly object[]): string {
     ...process.env,
     LC_ALL: 'C.UTF-8',
     PGDATABASE: 'postgres',
-    PYTHONPATH: unpacked(),
-    ANSIBLE_COLLECTIONS_PATH: unpacked(),
+    PYTHONPATH: collection(),
+    ANSIBLE_COLLECTIONS_PATH: collection(),
     ANSIBLE_PIPELINING: 'true',
   };
   const args = ['-i', 'here,', '-c', 'local', playbook];

@@ -147,7 +147,7 @@ function tests(cluster: () => Cluster): void {
     assert.equal(
       cluster()
         .log.slice(start)
-        .match(/SET search_path/g)?.length,
+        .match(/SET LOCAL search_path/g)?.length,
       2,
     );
   });
