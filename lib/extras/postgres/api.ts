@@ -2,6 +2,8 @@
 
 export { type PostgresDatabaseWant, postgresDatabase } from './database.ts';
 export { type PostgresExtensionWant, postgresExtension } from './extension.ts';
+export { type PostgresHbaWant, postgresHba } from './hba.ts';
+export type { PostgresHbaRule } from './hba-rules.ts';
 export { type PostgresPrivilegesWant, postgresPrivileges } from './privileges.ts';
 export { type PostgresRoleWant, postgresRole } from './role.ts';
 export type { PostgresServer } from './server.ts';
