@@ -11,6 +11,7 @@ import {
   type WrittenTaskOptions,
 } from '../../index.ts';
 import { databaseFact, requireKnownContents, requirePrimary } from './catalog.ts';
+import { withMembership } from './membership.ts';
 import {
   definePg,
   locationOf,
@@ -23,7 +24,7 @@ import {
   TEXT,
   validateServer,
 } from './server.ts';
-import { identifier, literal, validateNames } from './sql.ts';
+import { identifier, literal, type Sql, validateNames } from './sql.ts';
 
 /** An extension in a PostgreSQL database. Its files must be installed on the server. */
 export interface PostgresExtensionWant {
@@ -66,6 +67,28 @@ function changesOf(
   return [
     ...(extension ? [] : [{ what: 'extension', from: 'absent', to: 'present' }]),
     ...differing.map((what) => ({ what, from: extension?.[what], to: want[what] })),
+  ];
+}
+
+function statementsOf(
+  { name, state, version, schema, cascade }: PostgresExtensionWant,
+  extension: State['extension'],
+): Sql {
+  const object = `EXTENSION ${identifier(name)}`;
+  if (state === 'absent') return [`DROP ${object};`];
+  if (extension)
+    return [
+      version !== undefined && `ALTER ${object} UPDATE TO ${literal(version)};`,
+      schema !== undefined &&
+        schema !== extension.schema &&
+        `ALTER ${object} SET SCHEMA ${identifier(schema)};`,
+    ];
+  return [
+    `SET LOCAL search_path = public; CREATE ${object}`,
+    schema !== undefined && `SCHEMA ${identifier(schema)}`,
+    version !== undefined && `VERSION ${literal(version)}`,
+    cascade ? 'CASCADE;' : ';',
+    'SET LOCAL search_path = pg_catalog, pg_temp;',
   ];
 }
 
@@ -115,26 +138,16 @@ const extensionType: FactTaskType<PostgresExtensionWant, State> = {
       isStandby,
     })),
   diff: (state, want, pending) => requirePrimary(state.isStandby, changesOf(state, want, pending)),
-  apply({ name, database, state, version, schema, cascade, server }, _, { extension }) {
-    const object = `EXTENSION ${identifier(name)}`;
-    if (state === 'absent') return psql(server, [`DROP ${object};`], database);
-    const create = [
-      `SET LOCAL search_path = public; CREATE ${object}`,
-      schema !== undefined && `SCHEMA ${identifier(schema)}`,
-      version !== undefined && `VERSION ${literal(version)}`,
-      cascade ? 'CASCADE;' : ';',
-    ];
-    if (!extension) return psql(server, create, database);
-    return lines(
-      definePg(server),
-      // TimescaleDB refuses an update after any other statement of the session.
-      version !== undefined &&
-        version !== extension.version &&
-        sh`${printSql([`ALTER ${object} UPDATE TO ${literal(version)};`])} | pg_alone ${database}`,
-      schema !== undefined &&
-        schema !== extension.schema &&
-        sh`${printSql([`ALTER ${object} SET SCHEMA ${identifier(schema)};`])} | pg ${database}`,
-    );
+  apply(want, _, { extension }) {
+    const { name, database, server } = want;
+    const sql = statementsOf(want, extension);
+    // TimescaleDB refuses an update after any other statement of the session.
+    if (name === 'timescaledb' && extension && want.state !== 'absent')
+      return lines(definePg(server), sh`${printSql(sql)} | pg_alone ${database}`);
+    const owners = `SELECT datdba FROM pg_database WHERE datname = current_database()
+      UNION SELECT extowner FROM pg_extension WHERE extname = ${literal(name)}
+      UNION SELECT nspowner FROM pg_namespace WHERE nspname = ${literal(want.schema ?? 'public')}`;
+    return psql(server, withMembership({ oids: owners }, sql), database);
   },
 };
 

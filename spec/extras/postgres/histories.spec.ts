@@ -4,6 +4,7 @@ import { eachWorld } from '../../undo/world.ts';
 import { Cluster, withEachRelease } from './cluster.ts';
 import { ansibleTasks, runAnsible } from './community.ts';
 import { history, START } from './history.ts';
+import { Pooler } from './pooler.ts';
 import { converge } from './runs.ts';
 
 const SEED = Number(process.env['SEED'] ?? 1);
@@ -11,10 +12,11 @@ const STEPS = Number(process.env['TS_PLAY_POSTGRES_STEPS'] ?? 140);
 
 /** The order of an ACL has no meaning, and a null ACL is the default. */
 const acl = (column: string) => `ARRAY(SELECT unnest(${column})::text ORDER BY 1)`;
-/** One line for each object. It omits Ansible's login, the random salts, and the privilege on future types that only Ansible adds. */
+/** One line for each object. It omits Ansible's login, the random salts, what a creator gets to administer a role, and the privilege on future types that only Ansible adds. */
 const CATALOG = `SELECT line FROM (
   SELECT (to_jsonb(r) - 'oid' - 'rolpassword')::text || (rolpassword LIKE 'SCRAM%' IS TRUE) FROM pg_authid r WHERE rolname <> 'ansible'
   UNION ALL SELECT concat_ws(' ', roleid::regrole, member::regrole, to_jsonb(m) - '{oid,roleid,member,grantor}'::text[]) FROM pg_auth_members m
+    WHERE NOT to_jsonb(m) @> '{"inherit_option": false, "set_option": false}'
   UNION ALL SELECT concat_ws(' ', datname, datdba::regrole, encoding, datcollate, datconnlimit, ${acl("coalesce(datacl, acldefault('d', datdba))")}) FROM pg_database
   UNION ALL SELECT concat_ws(' ', extname, extversion, extnamespace::regnamespace) FROM pg_extension
   UNION ALL SELECT concat_ws(' ', nspname, ${acl("coalesce(nspacl, acldefault('n', nspowner))")}) FROM pg_namespace
@@ -28,14 +30,18 @@ const CATALOG = `SELECT line FROM (
 function tests(_: () => Cluster, programs: () => string): void {
   const world = eachWorld();
 
-  async function compare(seed: number, length: number): Promise<void> {
+  async function compare(seed: number, length: number, isManaged = false): Promise<void> {
     const [ours, theirs] = [new Cluster(programs()), new Cluster(programs())];
+    const pooler = isManaged && (await Pooler.start(ours));
     try {
       for (const each of [ours, theirs]) {
         each.sql(START[0]);
         each.sql(START[1], 'shop');
       }
-      const steps = history(picker(seed), ours.server, length);
+      const server = pooler
+        ? { host: pooler.directory, port: 5432, user: 'admin', password: 'admin-password' }
+        : ours.server;
+      const steps = history(picker(seed), server, length);
       // Ansible starts only once, and a command stores its catalog after each step.
       const snapshot = (n: number) => ({
         command: { argv: ['psql', '-XAt', '-o', world().at(`${n}`), '-c', CATALOG, 'shop'] },
@@ -60,12 +66,15 @@ function tests(_: () => Cluster, programs: () => string): void {
         if (password) assert.doesNotMatch(ours.client(...password), /authentication failed/);
       }
     } finally {
+      if (pooler) await pooler.stop();
       for (const each of [ours, theirs]) each.remove();
     }
   }
 
   it('give the catalogs of community.postgresql, and no second run changes anything', () => compare(SEED, 7));
   it('also if they are long @full', () => compare(SEED + 1, STEPS));
+  it('also through PgBouncer, for an administrator who is no superuser @full', () =>
+    compare(SEED + 2, STEPS, true));
 }
 
 describe('generated histories of PostgreSQL tasks @ci', () => withEachRelease(tests));

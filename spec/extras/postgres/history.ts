@@ -20,9 +20,11 @@ export interface Step {
 
 type Generator = (pick: Pick, server: PostgresServer) => Step;
 
-/** What both servers have at the start: in all databases, and in `shop`. */
+/** What both servers have at the start: in all databases, and in `shop`. `admin` is the administrator of a managed server. */
 export const START = [
-  'CREATE ROLE ann; CREATE ROLE "Bob-2"; CREATE ROLE staff; CREATE ROLE maker; CREATE DATABASE shop',
+  `CREATE ROLE admin LOGIN CREATEROLE CREATEDB PASSWORD 'admin-password';
+  GRANT pg_monitor, pg_read_all_stats, pg_signal_backend TO admin WITH ADMIN OPTION; SET ROLE admin;
+  CREATE ROLE ann; CREATE ROLE "Bob-2"; CREATE ROLE staff; CREATE ROLE maker; CREATE DATABASE shop`,
   `CREATE SCHEMA app AUTHORIZATION maker; SET ROLE maker; CREATE TABLE app.orders (id serial) PARTITION BY LIST (id);
   CREATE TABLE app.rest PARTITION OF app.orders DEFAULT; CREATE VIEW app.recent AS TABLE app.orders;
   CREATE MATERIALIZED VIEW app.old AS TABLE app.orders; GRANT DELETE ON app.rest TO ann`,
@@ -51,6 +53,7 @@ const OBJECTS = {
   ],
 } as const;
 
+const isManaged = ({ user }: PostgresServer) => user === 'admin';
 const some = <T>(pick: Pick, items: readonly T[]) => items.filter(() => pick([true, false]));
 
 const role: Generator = (pick, server) => {
@@ -62,6 +65,7 @@ const role: Generator = (pick, server) => {
     };
   // The tools have different defaults for `login`.
   const flags = Object.entries(FLAGS)
+    .filter(([key]) => !isManaged(server) || (key !== 'replication' && key !== 'bypassRls'))
     .filter(([key]) => key === 'login' || pick([true, false]))
     .map(([key, word]) => [key, word, pick([true, false])] as const);
   const [password, connectionLimit] = [pick(["it's", 'a\\b c', 'pä$$']), pick([-1, 5, 20])];
@@ -79,7 +83,7 @@ const role: Generator = (pick, server) => {
 };
 
 const memberships: Generator = (pick, server) => {
-  const [name, memberOf] = [pick(['ann', 'Bob-2']), some(pick, ['staff', 'pg_monitor', 'pg_read_all_data'])];
+  const [name, memberOf] = [pick(['ann', 'Bob-2']), some(pick, ['staff', 'pg_monitor', 'pg_read_all_stats'])];
   return {
     task: postgresRole({ name, memberOf, server }),
     calls: [['membership', { target_roles: [name], groups: memberOf, state: 'exact' }]],
@@ -153,5 +157,6 @@ const GENERATORS = [role, privileges, database, privileges, memberships, extensi
 
 /** Every seven steps have all kinds. */
 export function history(pick: Pick, server: PostgresServer, length: number): readonly Step[] {
-  return Array.from({ length }, (_, n) => (GENERATORS[n % GENERATORS.length] as Generator)(pick, server));
+  const all = GENERATORS.filter((each) => each !== setting || !isManaged(server));
+  return Array.from({ length }, (_, n) => (all[n % all.length] as Generator)(pick, server));
 }
