@@ -67,6 +67,7 @@ export type { Gate, GateContext, GateMoment } from './model/flow/gate.ts';
 export { defineHandoff, type Handoff, type HandoffContext } from './model/flow/handoff.ts';
 export { type Branch, parallel, sequence } from './model/flow/parallel.ts';
 export type { Retry } from './model/flow/retry.ts';
+export { reverted } from './model/flow/reverted.ts';
 export type { HostQuery, TaskFunction, TaskList } from './model/flow/task-list.ts';
 export { withResult } from './model/flow/with-result.ts';
 export type { CheckedVars, HostView, RoleHost, RoleSettings } from './model/host-view.ts';

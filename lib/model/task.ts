@@ -526,6 +526,8 @@ export interface Assessment {
   expected?(): Script | undefined;
   /** Returns what must be recorded before the changes, if the task type says that. */
   undo?(): Undo | undefined;
+  /** @internal For a handler: returns the script that removes its markers. */
+  discard?(): Script;
   /** Returns the script that makes exactly these changes. */
   apply(): Apply;
 }

@@ -7,4 +7,5 @@ export type { PostgresHbaRule } from './hba-rules.ts';
 export { type PostgresPrivilegesWant, postgresPrivileges } from './privileges.ts';
 export { type PostgresRoleWant, postgresRole } from './role.ts';
 export type { PostgresServer } from './server.ts';
-export { type PostgresSettingWant, postgresSetting } from './setting.ts';
+export { postgresSetting } from './setting.ts';
+export type { PostgresSettingWant } from './setting-want.ts';

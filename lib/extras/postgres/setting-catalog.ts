@@ -1,19 +1,16 @@
 // Reads the settings of a server. Its tasks share one script.
-import { didYouMean, type Fact, lines, type Script, sh } from '../../index.ts';
+import { type Fact, lines, type Script, sh } from '../../index.ts';
 import { catalogFact, rowsOf } from './catalog.ts';
-import { READ_FILES } from './restart.ts';
 import { type PostgresServer, psql } from './server.ts';
+import {
+  findSetting,
+  IS_PENDING,
+  listedName,
+  printSettings,
+  READ_FILES,
+  type Setting,
+} from './setting-definitions.ts';
 import { checkFiles, PRINT_UNUSABLE, type UnusableFile, type Values } from './setting-files.ts';
-import type { Definition } from './setting-values.ts';
-
-interface Setting extends Definition {
-  readonly context?: string;
-  readonly source?: string;
-  /** The value in a new session, in the setting's own unit. Undefined if the server has not loaded the setting's library. */
-  readonly running?: string;
-  readonly isFromAutoFile?: boolean;
-  readonly isPending?: boolean;
-}
 
 /** A line of a configuration file. */
 interface Entry {
@@ -21,14 +18,16 @@ interface Entry {
   readonly text: string;
   readonly isAuto: boolean;
   readonly hasError: boolean;
+  /** Whether its file has changed since the server last applied its files. */
+  readonly isNew: boolean;
 }
 
 interface Catalog {
   readonly settings: readonly Setting[];
   /** These are missing without the privileges of a superuser. */
   readonly entries?: readonly Entry[];
-  readonly isReloadDue?: boolean;
-  readonly libraries?: readonly string[];
+  readonly fileError?: string | null;
+  readonly standbys?: number;
   readonly autoFile?: string | null;
   readonly unusable?: readonly UnusableFile[];
   readonly isAfterChange?: boolean;
@@ -37,21 +36,24 @@ interface Catalog {
 export interface SettingState {
   readonly setting: Setting;
   readonly canChange: boolean;
+  readonly allowsAlterSystem: boolean;
+  /** An error in the configuration files because of which the server applies none of them. */
+  readonly fileError: string | undefined;
   /** The value in `postgresql.auto.conf`, and the last one in the other files. */
   readonly auto: string | undefined;
   readonly other: string | undefined;
-  /** Whether the server can't apply that value, even with a restart. */
+  /** Whether the server can't apply the one that counts, even with a restart. */
   readonly isRejected: boolean;
-  /** Whether `postgresql.auto.conf` has changed since the server last applied its files. */
+  /** Whether the file with that value has changed since the server last applied its files. */
   readonly isReloadDue: boolean;
-  /** For a list of libraries: the files that the server has, unless it searches several directories. */
-  readonly libraries: readonly string[] | undefined;
+  /** For `max_wal_senders`: how many standbys are streaming. */
+  readonly standbys: number;
   /** The path of `postgresql.auto.conf`, if the task's host has the file. */
   readonly autoFile: string | undefined;
   readonly unusable: readonly UnusableFile[];
-  /** Whether the task has just notified its handlers. */
+  /** Whether the task has just reloaded the server, and notified its handlers. */
   readonly isAfterChange: boolean;
-  /** For a setting of TLS: the values of the later tasks for TLS in the step. */
+  /** The values of the later tasks in the step. */
   readonly later?: Values;
 }
 
@@ -63,17 +65,20 @@ const QUERY = [
   "SELECT current_setting('data_directory') AS directory, split_part(pg_read_file('postmaster.pid'), E'\\n', 3) AS started \\gset",
   '\\setenv DIRECTORY :directory',
   '\\set found `sed -n 3p "$DIRECTORY/postmaster.pid" 2>/dev/null || true`',
+  // SQL has the time of a file only in whole seconds.
+  '\\set fraction `date -r "$DIRECTORY/postgresql.auto.conf" +.%N 2>/dev/null | grep -x "[.][0-9][0-9]*" || echo 0`',
   `SELECT jsonb_build_object(
   'autoFile', CASE WHEN :'found' = :'started' THEN :'directory' || '/postgresql.auto.conf' END,
-  'isReloadDue', (pg_stat_file('postgresql.auto.conf', true)).modification > pg_conf_load_time(),
-  'entries', ${rowsOf(`SELECT lower(name) AS name, setting AS text, sourcefile LIKE '%/postgresql.auto.conf' AS "isAuto",
-    error IS NOT NULL AS "hasError" FROM pg_file_settings ORDER BY seqno`)});`,
-  `SELECT jsonb_build_object('libraries', ARRAY(SELECT pg_ls_dir(setting) FROM pg_config WHERE name = 'PKGLIBDIR' ORDER BY 1))
-    WHERE current_setting('dynamic_library_path') = '$libdir';`,
+  'fileError', (SELECT min(format('%s in %s:%s', error, sourcefile, sourceline)) FILTER (WHERE error IS NOT NULL)
+    FROM pg_file_settings HAVING NOT bool_or(applied)),
+  'standbys', (SELECT count(*) FROM pg_stat_replication WHERE state <> 'backup'),
+  'entries', ${rowsOf(`SELECT ${listedName('name')} AS name, setting AS text, auto AS "isAuto", error IS NOT NULL AS "hasError",
+    (pg_stat_file(sourcefile, true)).modification + (auto AND :'found' = :'started')::int * :fraction * interval '1s' > pg_conf_load_time() AS "isNew"
+    FROM pg_file_settings, LATERAL (SELECT sourcefile LIKE '%/postgresql.auto.conf' AS auto) file ORDER BY seqno`)});`,
+  ...printSettings(IS_PENDING),
+  '\\else',
+  ...printSettings('pending_restart'),
   '\\endif',
-  `SELECT jsonb_build_object('settings', ${rowsOf(`SELECT lower(name) AS name, vartype AS type, unit, min_val AS min, max_val AS max,
-    enumvals AS choices, context, source, coalesce(reset_val, '') AS running, pending_restart AS "isPending",
-    sourcefile LIKE '%/postgresql.auto.conf' AS "isFromAutoFile" FROM pg_settings`)});`,
 ];
 
 /** Reads the state directly after a change, when a restart is up to the handlers. */
@@ -97,32 +102,26 @@ export function settingFact(
     ({
       settings,
       entries,
-      libraries,
+      fileError,
+      standbys = 0,
       autoFile,
-      isReloadDue,
       unusable = [],
       isAfterChange = false,
     }: Catalog) => {
-      const setting = settings.find((each) => each.name === name);
-      if (!setting && entries && !name.includes('.'))
-        throw new Error(
-          `PostgreSQL has no setting ${name}: ${
-            didYouMean(
-              name,
-              settings.map((each) => each.name),
-            ) || 'correct the name'
-          }`,
-        );
-      const last = (isAuto: boolean) =>
-        entries?.findLast((each) => each.name === name && each.isAuto === isAuto)?.text;
+      const setting = findSetting(settings, name, entries !== undefined);
+      const own = entries?.filter((each) => each.name === setting.name) ?? [];
       return {
-        setting: setting ?? { name, type: 'string' },
+        setting,
         canChange: entries !== undefined,
-        auto: last(true),
-        other: last(false),
-        isRejected: !setting?.isPending && !!entries?.findLast((each) => each.name === name)?.hasError,
-        isReloadDue: !!isReloadDue && !isAfterChange,
-        libraries: /^(?:shared|session)_preload_libraries$/.test(name) ? libraries : undefined,
+        allowsAlterSystem: !settings.some(
+          (each) => each.name === 'allow_alter_system' && each.running === 'off',
+        ),
+        fileError: fileError ?? undefined,
+        auto: own.findLast(({ isAuto }) => isAuto)?.text,
+        other: own.findLast(({ isAuto }) => !isAuto)?.text,
+        isRejected: !setting.isPending && !!own.at(-1)?.hasError,
+        isReloadDue: !!own.at(-1)?.isNew,
+        standbys: name === 'max_wal_senders' ? standbys : 0,
         autoFile: autoFile ?? undefined,
         unusable,
         isAfterChange,

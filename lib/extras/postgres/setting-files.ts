@@ -1,5 +1,6 @@
 // Checks the files that settings name. A reload only logs a file that the server can't use, and the next start fails.
 import { type Script, sh } from '../../index.ts';
+import { listedName } from './setting-definitions.ts';
 import { literal, type Sql } from './sql.ts';
 
 /** A file that the server would have to load, and can't. */
@@ -20,13 +21,15 @@ const PEM_LABELS = {
 /** The values of ALTER SYSTEM by the name of the setting; null for a reset. */
 export type Values = Readonly<Record<string, string | null>>;
 
-/** A query for the `name` and `value` of each setting at the next start, after these changes. */
+/** A query for the `name` and `value` of each configured setting at the next start, after these changes. */
 export function nextSettings(values: Values): string {
-  const own = `${literal(JSON.stringify(values))}::jsonb`;
-  return `SELECT name, coalesce(CASE WHEN source = 'command line' THEN setting ELSE ${own} ->> name END,
-      (SELECT f.setting FROM pg_file_settings f WHERE lower(f.name) = s.name
-        AND NOT (${own} ? s.name AND f.sourcefile LIKE '%/postgresql.auto.conf') ORDER BY seqno DESC LIMIT 1), boot_val) AS value
-    FROM pg_settings s`;
+  return `WITH own AS (SELECT ${listedName('key')} AS name, value FROM jsonb_each_text(${literal(JSON.stringify(values))})),
+    files AS (SELECT ${listedName('name')} AS name, setting, seqno, sourcefile FROM pg_file_settings WHERE name IS NOT NULL)
+  SELECT DISTINCT ON (name) name, value FROM (
+    SELECT name, setting AS value, 1 AS rank, 0 AS seqno FROM pg_settings WHERE source = 'command line'
+    UNION ALL SELECT name, value, 2, 0 FROM own WHERE value IS NOT NULL
+    UNION ALL SELECT name, setting, 3, seqno FROM files WHERE name NOT IN (SELECT name FROM own) OR sourcefile NOT LIKE '%/postgresql.auto.conf'
+    UNION ALL SELECT name, boot_val, 4, 0 FROM pg_settings WHERE name IN ('ssl_cert_file', 'ssl_key_file')) each ORDER BY name, rank, seqno DESC`;
 }
 
 /**
@@ -57,15 +60,6 @@ export function checkFiles(name: string, text: string | undefined): Sql {
     `SELECT current_setting('ts_play.unusable') AS unusable, coalesce(max(path) FILTER (WHERE name = 'ssl_key_file'), '') AS key,
       coalesce(max(path) FILTER (WHERE name = 'ssl_cert_file'), '') AS cert FROM (${files}) files \\gset`,
   ];
-}
-
-/** Fails if a reset would leave TLS without a usable file. */
-export function requireResettable(name: string): Sql {
-  const check = checkFiles(name, undefined);
-  const error = `TLS would need a file that the server can't use (%): keep the task for ${name}, or switch ssl off`;
-  const raise = `DECLARE reason text = current_setting('ts_play.unusable')::jsonb #>> '{0,reason}';
-  BEGIN IF reason IS NOT NULL THEN RAISE ${literal(error)}, reason; END IF; END`;
-  return check.length === 0 ? [] : [...check, `DO ${literal(raise)};`];
 }
 
 /** SQL can't read a key's mode or compare it with the certificate, so that is done only on the server's own host. */

@@ -1,8 +1,7 @@
 // Compares and writes the values of settings as the server does.
-import { posix } from 'node:path';
 import { identifier, literal } from './sql.ts';
 
-/** A setting as `pg_settings` defines it. */
+/** A setting as the server defines it. */
 export interface Definition {
   readonly name: string;
   readonly type: 'bool' | 'integer' | 'real' | 'enum' | 'string';
@@ -10,18 +9,11 @@ export interface Definition {
   readonly min?: string | null;
   readonly max?: string | null;
   readonly choices?: readonly string[] | null;
+  /** For a list: whether SQL quotes its items. That is `unknown` for a setting that no session can change. */
+  readonly list?: 'quoted' | 'unknown' | null;
 }
 
-/** The lists whose items ALTER SYSTEM quotes. The catalog does not mark them, so pg_dump has such a table too. */
-const QUOTED_LISTS: Readonly<Record<string, 'names' | 'paths'>> = {
-  search_path: 'names',
-  temp_tablespaces: 'names',
-  local_preload_libraries: 'paths',
-  session_preload_libraries: 'paths',
-  shared_preload_libraries: 'paths',
-  oauth_validator_libraries: 'paths',
-  unix_socket_directories: 'paths',
-};
+export type Value = string | number | boolean | readonly string[];
 
 /** The units of memory and of time, in ascending order. */
 const UNITS: readonly Readonly<Record<string, number>>[] = [
@@ -30,28 +22,29 @@ const UNITS: readonly Readonly<Record<string, number>>[] = [
 ];
 
 /** The text of a value, as a configuration file would have it. */
-export function textOf(name: string, value: string | number | boolean | readonly string[]): string {
+export function textOf(value: Value, isQuoted = false): string {
   if (typeof value === 'boolean') return value ? 'on' : 'off';
   if (typeof value !== 'object') return String(value);
-  return value
-    .map((item) => (name in QUOTED_LISTS && !/^[a-z_]+$/.test(item) ? identifier(item) : item))
-    .join(', ');
+  return value.map((item) => (isQuoted && !/^[a-z_]+$/.test(item) ? identifier(item) : item)).join(', ');
 }
 
-/** The items of a quoted list; undefined for another setting. */
-export function itemsOf(name: string, text: string): readonly string[] | undefined {
-  if (!(name in QUOTED_LISTS)) return undefined;
-  return [...text.matchAll(/"((?:[^"]|"")*)"|[^,\s](?:[^,]*[^,\s])?/g)].map(
-    ([plain, quoted]) =>
-      quoted?.replaceAll('""', '"') ?? (QUOTED_LISTS[name] === 'names' ? plain.toLowerCase() : plain),
+/** The items of a value, if the setting is a list. Names of schemas and tablespaces are in lower case unless they have quotes. */
+export function itemsOf(name: string, value: Value): readonly string[] {
+  if (typeof value === 'object') return value;
+  const hasNames = name === 'search_path' || name === 'temp_tablespaces';
+  return [...textOf(value).matchAll(/"((?:[^"]|"")*)"|[^,\s](?:[^,]*[^,\s])?/g)].flatMap(
+    ([plain, quoted]) => (quoted?.replaceAll('""', '"') ?? (hasNames ? plain.toLowerCase() : plain)) || [],
   );
 }
 
-/** @param text undefined removes the setting from `postgresql.auto.conf` */
-export function alterSystem(name: string, text: string | undefined): string {
-  const key = name.split('.').map(identifier).join('.');
-  if (text === undefined) return `ALTER SYSTEM RESET ${key};`;
-  return `ALTER SYSTEM SET ${key} = ${(itemsOf(name, text) ?? [text]).map(literal)};`;
+/** The name of a setting in SQL. */
+export function keyOf(name: string): string {
+  return name.split('.').map(identifier).join('.');
+}
+
+/** `NAME = VALUE` in SQL. A quoted list must have an item. */
+export function assignment(name: string, value: Value, isQuoted = false): string {
+  return `${keyOf(name)} = ${(isQuoted ? itemsOf(name, value) : [textOf(value)]).map(literal)}`;
 }
 
 /** Rounds a half to the even number, as C's `rint` does. */
@@ -77,28 +70,25 @@ function numberOf({ type, unit }: Definition, text: string): number {
   return type === 'integer' ? rounded(number) : number;
 }
 
-/** One spelling for all texts with the same meaning. */
-export function normalize(definition: Definition, text: string): string {
-  const { name, type } = definition;
-  if (type === 'string') return JSON.stringify(itemsOf(name, text) ?? text);
+/** One spelling for the texts that have the same meaning for every setting of a type. */
+function normalize(definition: Definition, text: string): string {
+  const { type } = definition;
+  if (type === 'string') return text;
   if (type === 'integer') return String(numberOf(definition, text));
   // The catalog shows six digits.
   if (type === 'real') return numberOf(definition, text).toPrecision(6);
-  const choice = text
+  return text
     .toLowerCase()
     .replace(/^(?:true|yes|1)$/, 'on')
     .replace(/^(?:false|no|0)$/, 'off');
-  // The catalog lists these synonyms as two choices.
-  return name === 'wal_compression' && type === 'enum' && choice === 'on' ? 'pglz' : choice;
 }
 
-/** Whether the server runs with a value. It respells some texts: a time zone, a path, or a `DateStyle`, which it also completes. */
-export function isRunning(definition: Definition, text: string, running: string): boolean {
-  if (normalize(definition, text) === normalize(definition, running)) return true;
-  const words = (each: string) => each.toLowerCase().split(/\s*,\s*/);
-  if (definition.name === 'datestyle') return words(text).every((word) => words(running).includes(word));
-  if (definition.name.endsWith('timezone')) return text.toLowerCase() === running.toLowerCase();
-  return /_(?:directory|file)$/.test(definition.name) && posix.join(text, '.') === running;
+/** Whether the server's text certainly means this value. A running value may have another spelling that only the server knows. */
+export function isSame(definition: Definition, value: Value, text: string | undefined): boolean {
+  const { name, list } = definition;
+  if (text === undefined) return false;
+  if (list && JSON.stringify(itemsOf(name, value)) === JSON.stringify(itemsOf(name, text))) return true;
+  return list !== 'quoted' && normalize(definition, textOf(value)) === normalize(definition, text);
 }
 
 /** @throws Error for a value that the definition rules out. The server checks other texts before it writes them. */

@@ -2,11 +2,13 @@
 
 import type { Shell } from '../../host/session.ts';
 import type { Reply } from '../../model/fact.ts';
+import { isReverted } from '../../model/flow/reverted.ts';
 import { isRepeatable } from '../../model/resources/reversible.ts';
 import { excerptOf, explainFailure } from '../../model/script-failure.ts';
 import { HIDDEN_OUTPUT, maskOutput } from '../../model/secret-output.ts';
 import type { Apply, Assessment, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
+import type { Script } from '../../util/sh.ts';
 import { foresee } from '../predict/foresee.ts';
 import { assess, checkRules, reassess } from './assess.ts';
 import { checkReversible, checkUntil, cutShort, exitFailure, failed, interruptedApply } from './failures.ts';
@@ -114,6 +116,12 @@ async function change(entry: Entry, step: HostStep, finish?: Finish, found?: Ass
   if (task.hasSecretOutput) maskOutput(reply);
   const shown = task.hasSecretOutput ? { code: reply.code, stdout: '', stderr: HIDDEN_OUTPUT } : reply;
   const what = failure ? failure(reply) : exitFailure(shown);
+  const send = (script: Script | undefined) =>
+    script && step.answers.send(entry, { title: task.title, apply: { script } }, entry.index + 1);
+  if (what !== undefined && isReverted(reply)) {
+    if (task.always) step.onReverted?.();
+    if (assessment.notifies !== false) await send(assessment.discard?.() ?? step.markers.withdraw(task));
+  }
   if (what !== undefined) throw failed(what, explainFailure(shown));
   const report = sent.report?.(reply.stdout);
   for (const text of report?.warnings ?? []) step.warn(text, 'task');
@@ -122,8 +130,7 @@ async function change(entry: Entry, step: HostStep, finish?: Finish, found?: Ass
   const made = changes.filter((each) => !report || each.what !== report.replaces);
   if (hasChanged !== false && hasChanged(reply))
     return { status: 'changed', changes: [...made, ...(report?.changes ?? [])], ...note };
-  const script = step.markers.withdraw(task);
-  if (script) await step.answers.send(entry, { title: task.title, apply: { script } }, entry.index + 1);
+  await send(step.markers.withdraw(task));
   return OK;
 }
 

@@ -67,6 +67,8 @@ export interface ConvergeOptions {
   /** The host on which a task runs. */
   readonly hostOf?: (task: Task) => CallHost;
   readonly originOf?: (task: Task, all: readonly Task[]) => TaskOrigin;
+  /** For the tasks of a handler: called when an action has failed with `reverted`. */
+  readonly onReverted?: () => void;
   /** Called when a change is sent to its host. */
   readonly onApply?: (task: Task, apply: Apply) => void;
   /** Loads what records the changes, and decides about those of `confirmed`. A step without changes does not need it. */

@@ -41,7 +41,7 @@ export async function applyProcedure(entry: Entry, step: HostStep): Promise<Outc
     progress.applying();
     // A host that is drained must be returned to service, even if another host has failed.
     if (step.halt) step.halt.isExempt = true;
-    await runTasks(await layOut(entry, step), step);
+    await runTasks(await layOut(entry, step), step, () => send(apply().script));
     return (await send(apply().script)) ? { status: 'changed', changes } : run();
   };
   return step.turns.take(task, step, run);
@@ -55,10 +55,22 @@ function layOut({ task }: Entry, step: HostStep): Promise<readonly Task[]> {
   return expand({ ...task, options: {}, blocks: [{ block: HANDLER_BLOCK, part: 'tasks' }] }, tasks, [], step);
 }
 
-/** `undo` repeats the whole handler, so its tasks have no records of their own. */
-async function runTasks(tasks: readonly Task[], step: HostStep): Promise<void> {
-  if (await step.nest(tasks, { records: undefined })) return;
+/**
+ * `undo` repeats the whole handler, so its tasks have no records of their own.
+ * @param discard removes the handler's markers
+ */
+async function runTasks(
+  tasks: readonly Task[],
+  step: HostStep,
+  discard?: () => Promise<unknown>,
+): Promise<void> {
+  let isReverted = false;
+  const onReverted = () => {
+    isReverted = true;
+  };
+  if (await step.nest(tasks, { records: undefined, onReverted })) return;
+  if (isReverted) await discard?.();
   throw failed('a task of the handler failed', {
-    next: 'correct the cause and run the playbook again, which repeats all tasks of the handler',
+    next: `correct the cause and run the playbook again${isReverted ? '' : ', which repeats all tasks of the handler'}`,
   });
 }

@@ -183,7 +183,7 @@ function tests(cluster: () => Cluster): void {
     ] as const)
       for (const check of [true, false]) {
         const { exitCode, said } = await world().play(tasks, { check });
-        assert.match(said, /would not start with these TLS settings/);
+        assert.match(said, /would not start with these settings/);
         assert.match(said, reason);
         assert.deepEqual([exitCode, written()], [2, before]);
       }
@@ -239,11 +239,12 @@ function tests(cluster: () => Cluster): void {
     assert.equal((await world().undo()).exitCode, 0);
 
     const restart = { name: 'restart', script: sh`sh -c ${cluster().controlCommand('restart')}` };
-    await world().play([
+    await world().change([
       setting('work_mem', '6MB'),
-      setting('wal_level', 'minimal', restart),
+      setting('wal_level', 'logical', restart),
       setting('temp_buffers', '9MB'),
     ]);
+    cluster().control('stop');
     assert.throws(() => cluster().sql('SELECT'));
     const undone = await world().undo();
     assert.equal(cluster().sql('SHOW work_mem'), '4MB');

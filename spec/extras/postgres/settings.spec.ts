@@ -26,7 +26,9 @@ function tests(cluster: () => Cluster): void {
       DateStyle: ['german', 'German, DMY'],
       log_file_mode: ['0640', '0640'],
       synchronous_commit: [false, 'off'],
-      wal_compression: [true, 'pglz'],
+      wal_compression: [true, cluster().version < 15 ? 'on' : 'pglz'],
+      log_timezone: ['utc', 'UTC'],
+      log_directory: ['log/./x/', cluster().version < 15 ? 'log/./x' : 'log/x'],
       search_path: [['$user', 'My, App', 'public'], '"$user", "My, App", public'],
       log_line_prefix: ["it's \\ %m ", "it's \\ %m "],
       'shop.region': ['north', 'north'],
@@ -54,11 +56,16 @@ function tests(cluster: () => Cluster): void {
     await refuses(world(), setting('shared_buffers', '1gb', restart()), /a number with one of B, kB/);
     await refuses(world(), setting('wal_level', 'all'), /one of minimal, replica, logical/);
     await refuses(world(), setting('work_men', 1), /did you mean "work_mem"/);
-    await refuses(
-      world(),
-      setting('shared_preload_libraries', 'auto_explain, pg_statements'),
-      /no library pg_statements/,
-    );
+    for (const check of [true, false])
+      for (const [task, reason] of [
+        [setting('shared_preload_libraries', 'auto_explain, pg_statements'), /access file "pg_statements"/],
+        [setting('session_preload_libraries', ['auto_explian']), /access file "auto_explian"/],
+        [setting('wal_level', 'minimal'), /WAL streaming .* requires/],
+      ] as const) {
+        const { exitCode, said } = await world().play([task], { check });
+        assert.match(said, reason);
+        assert.equal(exitCode, 2);
+      }
     await refuses(world(), setting('search_path', []), /write state: 'absent'/);
     assert.match((await world().play([setting('timezone', 'Mars')])).said, /invalid value for parameter/);
     assert.equal(written(), before);
@@ -95,15 +102,6 @@ function tests(cluster: () => Cluster): void {
     assert.equal(cluster().sql('SHOW max_connections'), '33');
   });
 
-  it('is undone even if it keeps the server from starting', async () => {
-    const failing = { name: 'restart', script: sh`sh -c ${cluster().controlCommand('restart')}` };
-    assert.equal((await world().play([setting('wal_level', 'minimal', failing)])).exitCode, 2);
-    assert.throws(() => cluster().sql('SELECT'));
-    const undone = await world().undo();
-    assert.equal(undone.exitCode, 0, undone.said);
-    assert.equal(cluster().sql('SHOW wal_level'), 'replica');
-  });
-
   it('is reset when it leaves pruned, without a needless restart', async () => {
     await world().change(pruned({ name: 'settings', tasks: [setting('temp_buffers', '9MB', restart())] }));
     await world().change(pruned({ name: 'settings', maxRemoved: 1, tasks: [] }));
@@ -122,8 +120,16 @@ function tests(cluster: () => Cluster): void {
     const library = setting('shared_preload_libraries', 'pg_prewarm', restart());
     const interval = (value: number) => setting('pg_prewarm.autoprewarm_interval', value, restart());
     const { exitCode, said } = await world().play([library, interval(-5)]);
-    assert.match(said, /rejects the value of pg_prewarm.autoprewarm_interval/);
+    assert.match(said, /-5 s is outside the valid range for parameter "pg_prewarm.autoprewarm_interval"/);
     assert.equal(exitCode, 2);
+    cluster().sql(
+      'SET pg_prewarm.autoprewarm_interval = -5; ALTER SYSTEM SET pg_prewarm.autoprewarm_interval = -5',
+    );
+    assert.match(
+      (await world().play([library])).said,
+      /rejects the value of pg_prewarm.autoprewarm_interval/,
+    );
+    assert.equal(cluster().sql('SELECT count(*) FROM pg_file_settings WHERE error IS NOT NULL'), '0');
     assert.match((await world().play([interval(-5)])).said, /write a number from 0/);
     await world().change([library, interval(5)]);
     assert.equal(cluster().sql('SHOW pg_prewarm.autoprewarm_interval'), '5s');
