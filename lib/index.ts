@@ -96,6 +96,7 @@ export {
   type WrittenPlay,
 } from './model/play.ts';
 export type { Program } from './model/programs.ts';
+export type { ServerList, ServerListState } from './model/pruned/server-list.ts';
 export { predicted } from './model/resources/predicted.ts';
 export type {
   Properties,

@@ -12,6 +12,7 @@ import type { Retry } from './flow/retry.ts';
 import type { Keys } from './keys.ts';
 import type { OddTexts } from './mistakes/odd-texts.ts';
 import type { Program } from './programs.ts';
+import type { ServerList } from './pruned/server-list.ts';
 import type { Pending } from './resources/pending.ts';
 import type { Removable } from './resources/removable.ts';
 import type { Resource, SideEffects } from './resources/resource.ts';
@@ -243,7 +244,14 @@ export interface TaskType<Want, State> {
      * For a resource whose id has a server's address: its id within that server, and a script that prints the server's identity.
      * The resource stays if a task of the same `kind` manages it through another address.
      */
-    readonly server?: { readonly localId: string; readonly identify: Script } | undefined;
+    readonly server?:
+      | {
+          readonly localId: string;
+          readonly identify: Script;
+          /** With a list and a `lock`, a block also locks an account that it has not created. */
+          readonly list?: ServerList<Task> | undefined;
+        }
+      | undefined;
     /** Gets the state before a change, and so tells whether the task creates the resource. */
     exists(state: State): boolean;
   };

@@ -11,6 +11,7 @@ import {
 } from '../../index.ts';
 import { type Acl, aclSummary, DATABASE_ACLS, SCHEMA_ACLS } from './acl.ts';
 import { VERIFIERS } from './password.ts';
+import { LISTS_QUERY } from './role-lists.ts';
 import { ATTRIBUTES, type Attributes, MEMBERSHIPS, type Membership, OWNED } from './role-sql.ts';
 import { locationOf, NO_CONNECTION, type PostgresServer, printSql, psql, psqlWithEither } from './server.ts';
 
@@ -81,6 +82,7 @@ const COMMON = `SELECT jsonb_build_object(
 
 const SERVER_QUERY = [
   COMMON,
+  ...LISTS_QUERY,
   `SELECT jsonb_build_object(
   'administrator', jsonb_build_object('name', current_user, 'isSuperuser', current_setting('is_superuser')::bool,
     'actsAs', ARRAY(SELECT rolname FROM pg_roles WHERE pg_has_role(oid, 'USAGE'))),

@@ -284,7 +284,7 @@ const roleType: FactTaskType<PostgresRoleWant, State> = {
     const isPartial = isPasswordNew && !canReadPasswords;
     return storedUndo(want.server, { values: restorables(role, want, canReadPasswords), isPartial });
   },
-  removal: roleRemoval,
+  removal: (want) => roleRemoval(want, postgresRole),
 };
 
 /**

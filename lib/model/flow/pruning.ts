@@ -1,7 +1,7 @@
 // The interface between `pruned` and the engine.
 
 import { type Script, sh } from '../../util/sh.ts';
-import type { Fact } from '../fact.ts';
+import type { Fact, Probe, Reply } from '../fact.ts';
 import { notified } from '../handler.ts';
 import type { Status } from '../results/events.ts';
 import type { WarningCode } from '../results/warning-codes.ts';
@@ -87,6 +87,8 @@ export interface PruneContext {
   /** Shared by the host's steps. Undefined if a later step may not run in this process. */
   readonly postponed: Set<Postponed> | undefined;
   isInInventory(host: string): boolean;
+  /** Whether the play has the host, without regard to the limit. */
+  isInPlay(host: string): boolean;
   /** Whether an earlier step had this block. */
   isPast(block: string): boolean;
   /** The host's tasks in the other steps, as far as they are known. Undefined if a role that `--role` excludes has an error. */
@@ -99,8 +101,20 @@ export interface PruneContext {
   warn(text: string, code?: WarningCode): void;
   /** Reports it at the end of the run. */
   keeps(kept: Kept): void;
+  /** Adds a record from a server's list, so that the run reports its resource if the block does not remove it. */
+  found(file: string, text: string): void;
   /** Called if the step has not failed. @param isPruned false if the block may have left a removal undone */
   ended(block: string, isPruned: boolean): void;
+}
+
+/** Gets the reply to a task's probe, from the step's last round trip if that is still valid. */
+export type AskProbe = (probe: Probe) => Promise<Reply | undefined>;
+
+/** The step of a block. */
+export interface BlockStep {
+  readonly tasks: readonly Task[];
+  readonly ask: AskProbe;
+  isSelected(task: Task): boolean;
 }
 
 /** Keeps the records of all blocks in a step. */
@@ -108,22 +122,22 @@ export interface Pruner {
   /** Gets each task of the step. Throws if a block can't contain it. */
   add(task: Task): void;
   /** Throws if the block must not start. @param state the state of its last task */
-  begin(end: Task, state: unknown, all: readonly Task[], isSelected: (task: Task) => boolean): Promise<void>;
+  begin(end: Task, state: unknown, step: BlockStep): Promise<void>;
   /** The script that records a change before it is made. */
   before(task: Task, assessment: Assessment): Script | undefined;
   /** The paths of the files that this script creates. */
   newRecords(task: Task, assessment: Assessment): readonly string[];
   done(task: Task, status: Status | 'excluded'): void;
   /** The tasks that follow the last task of a block. @param state the state of that task */
-  removals(end: Task, state: unknown, all: readonly Task[]): Promise<readonly Task[]>;
+  removals(end: Task, state: unknown, step: BlockStep): Promise<readonly Task[]>;
   /** Replaces `removals` if the last task is not selected. */
-  skip(end: Task): void;
+  skip(end: Task, step: BlockStep): Promise<void>;
   /** For a failed task: the later blocks after which it is tried again, if any. */
   postpone(task: Task): readonly string[];
   /** The postponed removals that are due at the end of the step. */
   retries(): readonly Task[];
-  /** The tasks that update the records after the step has succeeded. */
-  updates(): readonly Task[];
+  /** The tasks that update the records at the end of the step. After a failure, they only add to the lists on servers. */
+  updates(isOk: boolean): readonly Task[];
 }
 
 /** The innermost `pruned` block that contains the task; undefined within `unpruned`. */

@@ -50,14 +50,20 @@ export function knownItemsOf(task: Task): readonly Item[] | undefined {
   return orUndefined(() => itemsOf(task));
 }
 
+type Removal = ReturnType<NonNullable<TaskType<unknown, unknown>['removal']>>;
+
+const removals = new WeakMap<Task, Removal | undefined>();
+
+/** What the `removal` of the task's type returns. */
+export function removalOf(task: Task): Removal | undefined {
+  return removals.getOrInsertComputed(task, () => Reflect.get(task, REMOVAL)?.());
+}
+
 function removablesOf(task: Task): readonly Removable[] | undefined {
   const { resources = [], options } = task;
   const resource = resources.find(({ kind }) => kind === 'line') ?? resources[0];
   const name = resource && nameOf(resource);
-  const custom: ReturnType<NonNullable<TaskType<unknown, unknown>['removal']>> | undefined = Reflect.get(
-    task,
-    REMOVAL,
-  )?.();
+  const custom = removalOf(task);
   if (!custom) return Reflect.get(task, BUILT_IN_REMOVAL)?.(name ?? '', options.as);
   if (name === undefined) return undefined;
   const want = {
@@ -67,6 +73,7 @@ function removablesOf(task: Task): readonly Removable[] | undefined {
     adopt: custom.adopt,
     ...(custom.lock && { lock: custom.lock }),
     ...(custom.server && { localId: custom.server.localId, identify: custom.server.identify }),
+    ...(custom.server?.list && custom.lock && { alwaysLocks: true }),
   };
   return [{ type: 'script', names: [name], want, isCreated: (_, state) => !custom.exists(state) }];
 }

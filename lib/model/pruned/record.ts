@@ -5,8 +5,8 @@ import { someOf } from '../../util/text/some-of.ts';
 import type { StoredOptions } from '../stored-handler.ts';
 import type { Item } from './items.ts';
 
-/** Version 2 adds the type `member`. The other types have version 1. */
-const VERSIONS: readonly unknown[] = [1, 2];
+/** Version 2 adds the type `member`, and version 3 `alwaysLocks` in `want`. All other records have version 1. */
+const VERSIONS: readonly unknown[] = [1, 2, 3];
 const ACCESS_FILES = /^\/etc\/(?:sudoers|doas\.conf)|authorized_(?:keys|principals)/;
 
 /** The record of one resource. */
@@ -22,6 +22,8 @@ export interface PrunedRecord extends Omit<Item, 'isCreated'> {
   readonly hasSecrets: boolean;
   /** For a follow-up task of `withResult`: the name of the first task's resource, or an empty string. */
   readonly source?: string | undefined;
+  /** For a record that comes from a server's list: who has written it, if that may be another block with the same name. */
+  readonly listedBy?: string | undefined;
 }
 
 /** The content of files, by their path within the directory of all blocks. Undefined stands for a removal. */

@@ -40,6 +40,7 @@ export function pruneContext(
     postponed: running.around || isPartial ? undefined : blocks.postponed,
     isPast: (block) => blocks.names.has(block),
     isInInventory: (other) => options.inventory.hosts.has(other),
+    isInPlay: (other) => other === name || batch.planned.allHosts.some((each) => each.name === other),
     managed: () => running.histories.get(name)?.dynamic ?? [],
     query: reading.query,
     consent(end, acceptsAllow) {
@@ -53,6 +54,7 @@ export function pruneContext(
     },
     warn: (text, code = 'task') => running.emit({ type: 'warning', code, host: name, text }),
     keeps: (kept) => void blocks.kept.push(kept),
+    found: (file, text) => void blocks.records.add(`./${file}:${text}`),
     ended: (block, isPruned) => void blocks.ended.set(block, isPruned || blocks.ended.get(block) === true),
     otherTasks: () => otherTasks(name, plannedStep, running, reading),
   };

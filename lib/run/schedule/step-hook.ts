@@ -1,6 +1,6 @@
 // What a step does besides running its tasks: it prunes, and tests the logins that it may have affected.
 
-import { type PruneContext, type Pruner, prunedBlockOf } from '../../model/flow/pruning.ts';
+import { type BlockStep, type PruneContext, type Pruner, prunedBlockOf } from '../../model/flow/pruning.ts';
 import { idleTask } from '../../model/idle-task.ts';
 import type { BlockPart, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
@@ -52,15 +52,26 @@ export function stepHook(context: () => PruneContext): StepHook & TaskObserver {
       const isOk = own ? await retryRemovals(own, step) : isListOk;
       if (step.recorder && !(await canLogIn(step, isOk))) return false;
       // The records change last, so that the next run finds a removal whose handler has not run. They need no approval.
-      const updates = isOk && own ? own.updates() : [];
+      const updates = (!step.isNested && pruner?.updates(isOk)) || [];
       if (updates.length === 0) return isOk;
       step.onInsert?.(updates);
-      return step.nest(updates, { selected: () => true, confirm: async () => true });
+      return (await step.nest(updates, { selected: () => true, confirm: async () => true })) && isOk;
     },
   };
 }
 
 const isEnd = ({ task }: Entry) => hasTrait(task, 'endsPrunedBlock');
+
+function blockStep(step: HostStep): BlockStep {
+  return {
+    tasks: step.list.tasks,
+    isSelected: step.selected,
+    async ask(probe) {
+      const [answer] = await step.shell(undefined).ask([probe]);
+      return typeof answer === 'object' ? answer : undefined;
+    },
+  };
+}
 
 /** Checks the records of the blocks that begin with a task. The step's first round trip reads them. */
 async function beginBlocks(
@@ -73,8 +84,7 @@ async function beginBlocks(
     if (!parts.some(({ block }) => block === end.task.blocks?.at(-1)?.block)) continue;
     if (!end.firstAnswer) await step.answers.of(entry);
     const answer = end.firstAnswer ?? (await step.answers.alone(end));
-    if (answer)
-      await pruner.begin(end.task, assessAnswer(answer, end, step).state, step.list.tasks, step.selected);
+    if (answer) await pruner.begin(end.task, assessAnswer(answer, end, step).state, blockStep(step));
   }
 }
 
@@ -92,10 +102,11 @@ async function afterBlockTask(
     step.warn(`"${task.title}" failed: ${outcome.error?.what}; ${reason}`, 'retry');
     return { ...skipped(reason), durationMs: outcome.durationMs };
   }
-  if (isEnd(entry) && !entry.isSelected) pruner.skip(task);
+  if (isEnd(entry) && !entry.isSelected)
+    return (await orFailure(entry, step, () => pruner.skip(task, blockStep(step)))) ?? outcome;
   if (!isEnd(entry) || outcome.status !== 'ok') return outcome;
   const failure = await orFailure(entry, step, async () => {
-    const tasks = await pruner.removals(task, (await reassess(entry, step)).state, list.tasks);
+    const tasks = await pruner.removals(task, (await reassess(entry, step)).state, blockStep(step));
     if (tasks.length > 0) list.insertAfter(entry, await expand(task, tasks, list.tasks, step));
   });
   return { ...(failure ?? OK), durationMs: outcome.durationMs };

@@ -24,6 +24,13 @@ export function checkConsent(
   };
   const others = resources.filter((each) => !most.includes(each));
   const also = others.length > 0 ? `; and also ${labelsOf(others)}` : '';
+  const shared = removed.filter(([, { listedBy }]) => listedBy);
+  if (shared[0])
+    report(
+      `what ${shared[0][1].listedBy} has listed under that name on the same server: ${labelsOf(shared)}`,
+      'give this block another name',
+      consent(end, false),
+    );
   if (most.length > limit)
     report(
       `more than maxRemoved: ${limit} allows: ${labelsOf(most)}${also}`,
@@ -38,10 +45,14 @@ export function checkConsent(
     );
 }
 
-/** One record for each resource that counts. A unit has a record for each property, and a user for each group. */
+/** One record for each resource that counts. A unit has a record for each property, a user for each group, and an account for each address of its server. */
 function resourcesOf(all: readonly Recorded[]): readonly Recorded[] {
   const idOf = ([file, { type, want }]: Recorded) =>
-    type === 'service' || type === 'member' ? `${type} ${want['name']} ${want['user']}` : file;
+    type === 'service' || type === 'member'
+      ? `${type} ${want['name']} ${want['user']}`
+      : want['lock'] && want['localId']
+        ? `${want['customKind']} ${want['localId']}`
+        : file;
   return [...new Map(all.filter(([, { label }]) => label).map((each) => [idOf(each), each])).values()];
 }
 

@@ -58,6 +58,8 @@ export function settle(
     if (isOwned(record)) for (const heir of [moved || [], heirs].flat()) set(heir + CREATED, 'true');
     const isTaken = manager || heirs.length > 0 || record.names.some((name) => managed.has(name));
     if (!isTaken && isOwned(record)) found.removed.push([file, record]);
+    else if (!isTaken && uses.length === 0 && record.want['alwaysLocks'])
+      found.removed.push([file, onlyLocked(record)]);
     else if (!isTaken && uses.length === 0) {
       found.unowned.push([file, record]);
       continue;
@@ -66,6 +68,15 @@ export function settle(
     set(file);
   }
   return found;
+}
+
+/** The removal of an account that the block has not created. Unlike the first lock, it fails the host if it can't lock. */
+function onlyLocked(record: PrunedRecord): PrunedRecord {
+  const { want } = record;
+  return {
+    ...record,
+    want: { ...want, script: want['lock'], result: 'locked, and kept without adopt: true', isKept: true },
+  };
 }
 
 /**

@@ -1,5 +1,6 @@
 import { isOnceBarrier } from '../../model/flow/once.ts';
 import {
+  type BlockStep,
   isOnRequest,
   knownHandlers,
   type Postponed,
@@ -31,6 +32,7 @@ import {
   writeRecords,
 } from './records.ts';
 import { removalTasks } from './removal.ts';
+import { ServerLists } from './server-lists.ts';
 
 type Listed = readonly [file: string, record: PrunedRecord, item: Item];
 
@@ -53,6 +55,10 @@ export class StepPruner implements Pruner {
   /** By title, the removals that a later block may make possible. */
   readonly #retriable = new Map<string, Postponed>();
   readonly #postponed: Set<Postponed>;
+  /** The blocks that have ended, with their lists on servers. */
+  readonly #lists: { readonly end: Task; readonly lists: ServerLists; readonly view: BlockRecords }[] = [];
+  /** By file, the records whose removals have begun. */
+  readonly #removed = new Map<string, PrunedRecord>();
   #directory = '';
 
   constructor(context: PruneContext) {
@@ -76,9 +82,10 @@ export class StepPruner implements Pruner {
     this.#members.set(task, this.#members.size);
   }
 
-  async begin(end: Task, state: unknown, all: readonly Task[], isSelected: (task: Task) => boolean) {
+  async begin(end: Task, state: unknown, step: BlockStep) {
+    const { tasks: all, isSelected } = step;
     const block = prunedBlockOf(end) as PrunedBlock;
-    const view = this.#view(end, state as Records, false);
+    const view = this.#view(end, state as Records, false, await this.#readLists(end, step));
     this.#found.set(block, new Map(view.files));
     if (view.left.length === 0 || this.#context.consent(end, block.maxRemoved === undefined) !== 'error')
       return;
@@ -124,20 +131,24 @@ export class StepPruner implements Pruner {
     return files;
   }
 
-  async removals(end: Task, state: unknown, all: readonly Task[]): Promise<readonly Task[]> {
+  async removals(end: Task, state: unknown, step: BlockStep): Promise<readonly Task[]> {
+    const all = step.tasks;
     const block = prunedBlockOf(end) as PrunedBlock;
-    const view = this.#view(end, state as Records, true);
+    const lists = await this.#readLists(end, step);
+    const view = this.#view(end, state as Records, true, lists);
     this.#ended.add(block);
     this.#record(end, view);
     const isPartial = this.#tasksOf(end).some(
       (task) => !isOnRequest(task) && this.#hasStatus(task, 'excluded', 'ignored', 'rescued', 'failed'),
     );
+    if (lists.hasServers) this.#lists.push({ end, lists, view });
     if (view.left.length === 0) this.#pruned.add(block);
     const others = view.left.length > 0 && !isPartial && (await this.#context.otherTasks());
     if (!others) return [];
     const known = [...all, ...others];
     const departures = await this.#settle(end, view, known, this.#context);
     checkConsent(end, departures.removed, this.#context);
+    for (const [file, record] of departures.removed) this.#removed.set(file, record);
     for (const [file] of await reportUnowned(block.name, departures.unowned, known, this.#context))
       view.set(file);
     for (const file of staleOrigins(block.name, view.files)) view.set(file);
@@ -150,8 +161,11 @@ export class StepPruner implements Pruner {
     return tasks.map(([, task]) => task);
   }
 
-  skip(end: Task): void {
+  async skip(end: Task, step: BlockStep): Promise<void> {
     this.#ended.add(prunedBlockOf(end));
+    const tasks = this.#tasksOf(end).filter((task) => this.#hasSucceeded(task));
+    const { added } = (await this.#readLists(end, { ...step, tasks })).merge(new Map());
+    for (const [file, text] of added) this.#context.found(file, text);
   }
 
   postpone(task: Task): readonly string[] {
@@ -175,7 +189,8 @@ export class StepPruner implements Pruner {
     });
   }
 
-  updates(): readonly Task[] {
+  updates(isOk: boolean): readonly Task[] {
+    if (!isOk) return this.#listUpdates(false);
     // A rescue may have handled a failed removal, which the next run must repeat.
     const hasFailed = [...this.#statuses].some(
       ([task, status]) => status === 'rescued' && (prunedBlockOf(task) || isHandlerTask(task)),
@@ -187,9 +202,41 @@ export class StepPruner implements Pruner {
       if (block) this.#context.ended(block.name, this.#pruned.has(block) && !this.#hasOpenRemoval(block));
     const files = new Map<string, string | undefined>([...this.#origins, ...this.#updates]);
     const isNeeded = this.#updates.size > 0 || (files.size > 0 && !this.#context.predicted);
+    const onServers = this.#listUpdates(!hasFailed && !isDeclined);
     return !isNeeded || hasFailed || isDeclined
-      ? []
-      : [updateRecordsTask({ directory: this.#directory, files }, this.#updates.size > 0)];
+      ? onServers
+      : [...onServers, updateRecordsTask({ directory: this.#directory, files }, this.#updates.size > 0)];
+  }
+
+  /** A block that has lost its last task for a server finds that server through the step's other tasks. */
+  #readLists(end: Task, { tasks, ask, isSelected }: BlockStep): Promise<ServerLists> {
+    const members = this.#tasksOf(end);
+    const isRequired = (task: Task) =>
+      !this.#context.predicted && members.includes(task) && this.#hasSucceeded(task);
+    const used = tasks.filter((task) => members.length === 0 || isSelected(task));
+    return new ServerLists(prunedBlockOf(end) as PrunedBlock, members, this.#context).read(
+      used,
+      ask,
+      isRequired,
+    );
+  }
+
+  /** @param isComplete whether all removals have succeeded */
+  #listUpdates(isComplete: boolean): readonly Task[] {
+    if (this.#context.predicted) return [];
+    return this.#lists.flatMap(({ end, lists, view }) =>
+      lists.updates({
+        listed: this.#succeeded(end),
+        isCreated: (file) =>
+          (this.#updates.get(file + CREATED) ?? view.files.get(file + CREATED)) !== undefined,
+        departureOf: (file) => {
+          if (!isComplete || !this.#updates.has(file) || this.#updates.get(file) !== undefined)
+            return undefined;
+          const removed = this.#removed.get(file);
+          return !removed ? 'released' : removed.want['isKept'] ? 'locked' : 'removed';
+        },
+      }),
+    );
   }
 
   /** Whether a removal has failed or was declined, although the host goes on. */
@@ -206,7 +253,7 @@ export class StepPruner implements Pruner {
    * @param isFinal whether its `set` changes the records of the host
    * @throws Error if a record of the block is damaged
    */
-  #view(end: Task, state: Records, isFinal: boolean): BlockRecords {
+  #view(end: Task, state: Records, isFinal: boolean, lists?: ServerLists): BlockRecords {
     const { directory, files: onHost } = state;
     const { predicted, host, origin } = this.#context;
     const block = prunedBlockOf(end) as PrunedBlock;
@@ -216,9 +263,16 @@ export class StepPruner implements Pruner {
       for (const map of isFinal ? [files, this.#updates, predicted] : [files]) map?.set(file, text);
     };
     for (const [file, text] of convertedGroups(block.name, host, files)) set(file, text);
-    const records = parseRecords(files);
     const listed = this.#filesOf(end);
+    let records = parseRecords(files);
     requireIntact(block.name, { directory, files }, records, listed);
+    const { added = [], stored = [] } = lists?.merge(records) ?? {};
+    for (const [file, text] of stored) set(file, text);
+    for (const [file, text] of added) {
+      files.set(file, text);
+      if (isFinal) this.#context.found(file, text);
+    }
+    if (lists?.hasServers) records = parseRecords(files);
     this.#directory = directory;
     const [noted, text] = [
       originFile(block.name, host),
@@ -263,16 +317,23 @@ export class StepPruner implements Pruner {
 
   /** Records the resources of the tasks that have succeeded. */
   #record(end: Task, { records, isOwned, set }: BlockRecords): void {
-    const succeeded = this.#tasksOf(end).filter((task) => this.#hasStatus(task, 'ok', 'changed', 'unknown'));
     let order = -1;
-    for (const [file, record] of new Map(
-      succeeded.flatMap((task) => this.#listed(task)).map(([id, each]) => [id, each]),
-    )) {
+    for (const [file, record] of this.#succeeded(end)) {
       // A record keeps its number as long as the order is right.
       order = Math.max(order + 1, records.get(file)?.order ?? record.order);
       set(file, JSON.stringify({ ...record, order }));
       if (isOwned(record)) set(file + CREATED, 'true');
     }
+  }
+
+  /** By file, the records of the block's tasks that have succeeded. */
+  #succeeded(end: Task): ReadonlyMap<string, PrunedRecord> {
+    const tasks = this.#tasksOf(end).filter((task) => this.#hasSucceeded(task));
+    return new Map(tasks.flatMap((task) => this.#listed(task)).map(([file, record]) => [file, record]));
+  }
+
+  #hasSucceeded(task: Task): boolean {
+    return this.#hasStatus(task, 'ok', 'changed', 'unknown');
   }
 
   async #settle(end: Task, view: BlockRecords, tasks: readonly Task[], context: PruneContext) {

@@ -128,7 +128,7 @@ export function recordOf(
     typeof value === 'string' || value instanceof Script || value instanceof Secret ? open(value) : value,
   ]);
   return {
-    version: type === 'member' ? 2 : 1,
+    version: want['alwaysLocks'] ? 3 : type === 'member' ? 2 : 1,
     ...place,
     names,
     label,

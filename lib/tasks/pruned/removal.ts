@@ -120,7 +120,9 @@ export function removalTask(
       );
     return removeMember({ user, group, listed }, options);
   }
-  if (type === 'script') return scriptTask(record, 'absent', isCheck, options);
+  // An account may stay locked.
+  const state = String((stored['lock'] && stored['result']) ?? 'absent');
+  if (type === 'script') return scriptTask(record, state, isCheck, options);
   const want = {
     ...(type !== 'service' && { state: 'absent' }),
     ...stored,

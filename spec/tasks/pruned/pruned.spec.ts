@@ -215,7 +215,7 @@ describe('pruned', () => {
     ])
       assert.throws(() => list([task]), /pruned "list" can't remove/);
     await world().change(list([write('a')]));
-    world().sh(`sed -i 's/"version":1/"version":3/' ../ts-play-pruned/list/*`);
+    world().sh(`sed -i 's/"version":1/"version":4/' ../ts-play-pruned/list/*`);
     assert.match((await world().play(list([]))).said, /from a newer ts-play/);
     assert.equal(ls(), 'a');
   });

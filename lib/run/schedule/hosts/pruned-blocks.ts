@@ -209,7 +209,7 @@ function reportOrphans(host: string, own: HostBlocks, run: Run): void {
     const including = access.length > 0 ? `, including ${labelsOf(access)}` : '';
     const what = `the host has resources of pruned "${block}"${including}, but the playbook does not have that block for it`;
     const command = `ts-play pruned-blocks ${quote(host)}${isRoot ? ' -b' : ''}${inventoryOption()}`;
-    const next = `if another playbook has the block, run that one; otherwise list them with ${command}, and add --remove ${block} or --forget ${block}`;
+    const next = `if another playbook has the block, run that one; otherwise list them with ${command}, and add --remove ${block} or --forget ${block}; after a failover, forget the block on the former primary`;
     if (isOwn) reportKept(run, host, { block, what, next, isAccess: access.length > 0 }, 'orphaned-block');
     else run.emit({ type: 'warning', code: 'orphaned-block', host, text: `${what}: ${next}` });
   }
