@@ -159,9 +159,10 @@ export interface TaskType<Want, State> {
   /**
    * For desired states that only the host's state can compare, such as a service and its port: returns the state with what it needs to know
    * about the other tasks of its step. Throws if they contradict this one.
-   * @param step returns the resources of the step's tasks for the host, in order, also its own
+   * @param step returns the resources of the step's tasks for the host, in order, also its own. With `'all'`, it includes the tasks
+   * that the run does not select.
    */
-  beside?(state: State, want: Want, step: () => readonly Resource[]): State;
+  beside?(state: State, want: Want, step: (which?: 'all') => readonly Resource[]): State;
   /** @internal Adds to the state what follows from the task's place in the playbook. */
   withOrigin?(state: State, want: Want, origin: () => TaskOrigin): State;
   /** Whether these changes notify the task's handlers. Default: all changes do. */
@@ -238,6 +239,12 @@ export interface TaskType<Want, State> {
     readonly kind?: string | undefined;
     /** The state after the script, in a few words. Default: `absent`. */
     readonly result?: string | undefined;
+    /** For a task with several resources that can leave separately: one entry for each of its first resources, in place of `script`. */
+    readonly parts?:
+      | readonly { readonly script: Script; readonly localId?: string | undefined }[]
+      | undefined;
+    /** For resources that can overlap: a removal of the same `kind` gets this text as an argument while the task exists, and can spare what the task manages. */
+    readonly claim?: string | undefined;
     /** Removes the resource even if the task has never changed it, as `adopt` does for a block. */
     readonly adopt?: boolean | undefined;
     /**
@@ -484,7 +491,7 @@ export interface Task {
     reply: Reply,
     pending: readonly Pending[],
     predicted?: Predicted,
-    step?: () => readonly Resource[],
+    step?: (which?: 'all') => readonly Resource[],
     /** @internal */ origin?: () => TaskOrigin,
   ): Assessment;
 }

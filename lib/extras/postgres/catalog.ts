@@ -12,11 +12,14 @@ import {
 import { type Acl, aclSummary, DATABASE_ACLS, SCHEMA_ACLS } from './acl.ts';
 import { VERIFIERS } from './password.ts';
 import { LISTS_QUERY } from './role-lists.ts';
+import { DATABASE_CREATOR, type Rights, UNAVAILABLE_ROLES } from './rights.ts';
 import { ATTRIBUTES, type Attributes, MEMBERSHIPS, type Membership, OWNED } from './role-sql.ts';
+import { SCHEMAS, type SchemaRow } from './schema-catalog.ts';
 import { locationOf, NO_CONNECTION, type PostgresServer, printSql, psql, psqlWithEither } from './server.ts';
+import type { Sql } from './sql.ts';
 
 /** What every query reports. */
-export interface Catalog {
+export interface Catalog extends Rights {
   readonly version: number;
   readonly isStandby: boolean;
   readonly acls: readonly Acl[];
@@ -64,6 +67,11 @@ export interface DatabaseCatalog extends Catalog {
     readonly schema: string;
   }[];
   readonly availableExtensions: readonly string[];
+  readonly schemas: readonly SchemaRow[];
+  /** The owner of the database, if the administrator can't create schemas without it. */
+  readonly creator: string | null;
+  /** The databases on which the administrator lacks CONNECT. */
+  readonly closed: readonly string[];
 }
 
 /** An expression for the rows of a query, as a JSON list. */
@@ -75,7 +83,9 @@ const COMMON = `SELECT jsonb_build_object(
   'version', current_setting('server_version_num')::int / 10000,
   'isStandby', pg_is_in_recovery(),
   'allPrivileges', (SELECT jsonb_object_agg(kind, ARRAY(
-    SELECT DISTINCT privilege_type FROM aclexplode(acldefault(kind::"char", 10)) ORDER BY 1)) FROM unnest('{d,n,r,s}'::text[]) kind),
+    SELECT DISTINCT privilege_type FROM aclexplode(acldefault(kind::"char", 10)) ORDER BY 1)) FROM unnest('{d,n,r,s,f}'::text[]) kind),
+  'currentUser', current_user,
+  'unavailableRoles', ${UNAVAILABLE_ROLES},
   'roleNames', ARRAY(SELECT rolname FROM pg_roles),
   'databases', ${rowsOf(`SELECT datname AS name, pg_get_userbyid(datdba) AS owner, pg_encoding_to_char(encoding) AS encoding,
     datcollate AS "collate", datctype AS ctype, datconnlimit AS "connectionLimit" FROM pg_database`)});`;
@@ -105,6 +115,9 @@ const DATABASE_QUERY = [
   'isConnected', true,
   'extensions', ${rowsOf(`SELECT extname AS name, extversion AS version, nspname AS schema
     FROM pg_extension JOIN pg_namespace n ON n.oid = extnamespace`)},
+  'schemas', ${rowsOf(SCHEMAS)},
+  'creator', pg_get_userbyid((${DATABASE_CREATOR})),
+  'closed', ARRAY(SELECT datname FROM pg_database WHERE NOT has_database_privilege(oid, 'CONNECT')),
   'availableExtensions', ARRAY(SELECT name FROM pg_available_extensions),
   'acls', ${rowsOf(aclSummary(SCHEMA_ACLS))});`,
 ];
@@ -143,17 +156,27 @@ export function serverFact<State>(
   return catalogFact(server, psqlWithEither(server, newPassword, SERVER_QUERY), select);
 }
 
-/** Reads one database. Without a connection, the server's list of databases tells whether it is missing. */
+/**
+ * Reads one database. Without a connection, the server's list of databases tells whether it is missing.
+ * @param more queries for further properties, which are too slow or too long for the shared script
+ */
 export function databaseFact<State>(
   server: PostgresServer | undefined,
   database: string,
   select: (catalog: DatabaseCatalog) => State,
+  more: Sql = [],
 ): Fact<State> {
-  const script = sh`${psql(server, DATABASE_QUERY, database)}
+  const script = sh`${psql(server, [...DATABASE_QUERY, ...more], database)}
 code=$?
 [ "$code" = ${NO_CONNECTION} ] || exit "$code"
 ${printSql(DATABASE_QUERY)} | pg 2>/dev/null && echo '{"isConnected": false}'`;
   return catalogFact(server, script, (catalog: DatabaseCatalog, { stderr }) => {
+    if (!catalog.isConnected && catalog.closed.includes(database)) {
+      const [role, name] = [catalog.currentUser, database].map((each) => JSON.stringify(each));
+      throw new Error(
+        `the administrator can't connect to the database ${database}: add postgresPrivileges({ role: ${role}, database: ${name}, objects: 'database', privileges: ['CONNECT'], server }) before this task`,
+      );
+    }
     if (!catalog.isConnected && catalog.databases.some(({ name }) => name === database))
       throw new Error(`can't connect to the database ${database}: ${stderr}`);
     return select(catalog);

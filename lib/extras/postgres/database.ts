@@ -11,8 +11,8 @@ import {
   type WithUndefined,
   type WrittenTaskOptions,
 } from '../../index.ts';
-import { printGrants } from './acl.ts';
 import { type DatabaseRow, requireExisting, requirePrimary, resourceOf, serverFact } from './catalog.ts';
+import { printGrants } from './privileges-sql.ts';
 import {
   definePg,
   locationOf,

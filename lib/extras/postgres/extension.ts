@@ -12,6 +12,7 @@ import {
 } from '../../index.ts';
 import { databaseFact, requireKnownContents, requirePrimary } from './catalog.ts';
 import { withMembership } from './membership.ts';
+import { requireSchema, schemaIn } from './schema-catalog.ts';
 import {
   definePg,
   locationOf,
@@ -47,6 +48,7 @@ export interface PostgresExtensionWant {
 interface State {
   readonly extension: { readonly version: string; readonly schema: string } | undefined;
   readonly hasDatabase: boolean;
+  readonly hasSchema: boolean;
   readonly isAvailable: boolean;
   readonly isStandby: boolean;
 }
@@ -59,6 +61,7 @@ function changesOf(
   const { extension } = state;
   if (want.state === 'absent') return extension ? [{ what: 'extension', from: 'present', to: 'absent' }] : [];
   requireKnownContents(want.database, state.hasDatabase, want.server, pending);
+  if (want.schema !== undefined) requireSchema(want.schema, state.hasSchema, want, pending);
   if (!extension && !state.isAvailable)
     throw new Error(`the server has no files of the extension ${want.name}: install its package`);
   const differing = (['version', 'schema'] as const).filter(
@@ -129,14 +132,19 @@ const extensionType: FactTaskType<PostgresExtensionWant, State> = {
       },
     },
   ],
-  fact: ({ name, database, server }) =>
-    databaseFact(server, database, ({ isConnected, extensions, availableExtensions, isStandby }) => ({
-      // A new database has only plpgsql.
-      extension: extensions.find((each) => each.name === name && (isConnected || name === 'plpgsql')),
-      hasDatabase: isConnected,
-      isAvailable: availableExtensions.includes(name),
-      isStandby,
-    })),
+  fact: ({ name, database, schema = '', server }) =>
+    databaseFact(
+      server,
+      database,
+      ({ isConnected, extensions, availableExtensions, isStandby, schemas, version }) => ({
+        // A new database has only plpgsql.
+        extension: extensions.find((each) => each.name === name && (isConnected || name === 'plpgsql')),
+        hasDatabase: isConnected,
+        hasSchema: schemaIn({ isConnected, schemas, version }, schema) !== undefined,
+        isAvailable: availableExtensions.includes(name),
+        isStandby,
+      }),
+    ),
   diff: (state, want, pending) => requirePrimary(state.isStandby, changesOf(state, want, pending)),
   apply(want, _, { extension }) {
     const { name, database, server } = want;

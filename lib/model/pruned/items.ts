@@ -75,5 +75,15 @@ function removablesOf(task: Task): readonly Removable[] | undefined {
     ...(custom.server && { localId: custom.server.localId, identify: custom.server.identify }),
     ...(custom.server?.list && custom.lock && { alwaysLocks: true }),
   };
-  return [{ type: 'script', names: [name], want, isCreated: (_, state) => !custom.exists(state) }];
+  const whole: Removable = {
+    type: 'script',
+    names: [name],
+    want,
+    isCreated: (_, state) => !custom.exists(state),
+  };
+  const parts = custom.parts?.flatMap((part, at) => {
+    const label = resources[at] && nameOf(resources[at]);
+    return label === undefined ? [] : { ...whole, names: [label], label, want: { ...want, ...part } };
+  });
+  return parts ?? [whole];
 }

@@ -69,6 +69,8 @@ export interface Resource<Kind extends string = string> {
   readonly isUnchanged?: boolean;
   /** @internal */
   readonly readText?: () => string | undefined;
+  /** What the user should do if another task contradicts this desired state. Default: remove one of the tasks. */
+  readonly repair?: string | undefined;
   /** Whether this desired state still holds after a task that wants another value of the property. Default: no. */
   tolerates?(property: string, other: PropertiesOf<Kind>): boolean;
   /** Whether the task only makes room for a later one of its step that wants this. Its desired state then does not count. */

@@ -73,7 +73,8 @@ export function assessAnswer(
   refuseWithoutUser(answer, task, step.prediction.awaited(task) !== undefined);
   const reply = step.markers.visible(task, answer);
   if (task.continuation && hasTrait(task, 'isCondition')) entry.reply = reply;
-  const resources = () => resourcesBeside(task, step.list.tasks.filter(step.selected));
+  const resources = (which?: 'all') =>
+    resourcesBeside(task, which ? step.list.tasks : step.list.tasks.filter(step.selected));
   const { originOf } = step;
   const origin = originOf && (() => originOf(task, step.list.tasks));
   try {

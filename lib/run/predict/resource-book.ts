@@ -140,7 +140,7 @@ function conflict(first: Held, second: Held, wants: readonly string[]): PlayErro
     why: `"${first.task}" wants ${wants[0]}\n"${second.task}" wants ${wants[1]}`,
     next: isRewritten
       ? 'remove one of the tasks; file and template replace a symbolic link if they have follow: false'
-      : 'remove one of the tasks, or give both the same arguments',
+      : (second.repair ?? 'remove one of the tasks, or give both the same arguments'),
     where: { task: second.task },
   });
 }

@@ -1,10 +1,11 @@
 import { argumentsOf } from '../../model/arguments/arguments-of.ts';
 import { defineTask } from '../../model/define-task.ts';
 import type { PruneContext, PrunedBlock } from '../../model/flow/pruning.ts';
-import { knownItemsOf } from '../../model/pruned/items.ts';
+import { knownItemsOf, removalOf } from '../../model/pruned/items.ts';
 import type { PrunedRecord, Recorded } from '../../model/pruned/record.ts';
 import { storedOptions } from '../../model/stored-handler.ts';
 import type { Handler, Task, WrittenTaskOptions } from '../../model/task.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { authorizedKey } from '../accounts/authorized-key.ts';
@@ -81,6 +82,7 @@ function scriptTask(
   state: string,
   isCheck: boolean,
   options: WrittenTaskOptions,
+  claims: readonly string[] = [],
 ): Task {
   const { label, want: stored } = record;
   return defineTask({
@@ -91,7 +93,7 @@ function scriptTask(
     fact: () => NO_STATE,
     diff: () => [{ what: 'resource', from: 'present', to: String(stored['result'] ?? 'absent') }],
     apply: () => ({
-      script: codeOf(stored['script'], record),
+      script: lines(claims.length > 0 && sh`set -- ${claims}`, codeOf(stored['script'], record)),
       report: (stdout) => ({ changes: [], warnings: stdout.match(/(?<=^warning: ).+/gm) ?? [] }),
     }),
   })({ script: hidden(stored['script'], record) }, options);
@@ -122,7 +124,7 @@ export function removalTask(
   }
   // An account may stay locked.
   const state = String((stored['lock'] && stored['result']) ?? 'absent');
-  if (type === 'script') return scriptTask(record, state, isCheck, options);
+  if (type === 'script') return scriptTask(record, state, isCheck, options, claimsOn(record, tasks));
   const want = {
     ...(type !== 'service' && { state: 'absent' }),
     ...stored,
@@ -133,6 +135,14 @@ export function removalTask(
   const accounts = { user: removeUser(block.name), group: removeGroup, key: authorizedKey };
   // Each function checks its arguments.
   return { ...accounts, path: removePath, line, textBlock, cron, service }[type](want as never, options);
+}
+
+/** What the remaining tasks manage of the record's kind. */
+function claimsOn({ want }: PrunedRecord, tasks: readonly Task[]): readonly string[] {
+  return tasks.flatMap((task) => {
+    const removal = task.options.on === undefined ? orUndefined(() => removalOf(task)) : undefined;
+    return removal?.claim !== undefined && removal.kind === want['customKind'] ? removal.claim : [];
+  });
 }
 
 function handlerOf(

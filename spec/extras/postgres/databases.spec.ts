@@ -66,9 +66,9 @@ function tests(cluster: () => Cluster): void {
       "SELECT relname, item FROM pg_class, unnest(relacl::text[]) item WHERE item LIKE 'reader=%' ORDER BY 1, 2";
     const before = cluster().sql(acl, 'shop');
     assert.deepEqual(changesIn(await world().change([grant({ privileges: ['SELECT'] })])), [
-      'DELETE: granted on 1 of 3 tables → revoked',
-      'SELECT: missing on 3 of 3 tables → granted',
-      'UPDATE: granted on 1 of 3 tables → revoked',
+      'DELETE: granted on 1 of 3 tables (rest) → revoked',
+      'SELECT: missing on 3 of 3 tables (orders, recent, rest) → granted',
+      'UPDATE: granted on 1 of 3 tables (recent) → revoked',
     ]);
     assert.equal(
       cluster().sql(acl, 'shop'),
