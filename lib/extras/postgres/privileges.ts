@@ -14,7 +14,7 @@ import {
   singularOf,
   targetOf,
   validatePrivileges,
-  type PostgresPrivilegesWant as Want,
+  type PostgresPrivilegesWant,
 } from './privileges-want.ts';
 import { schemaUsers } from './rights.ts';
 import {
@@ -29,6 +29,10 @@ import {
   TEXT,
 } from './server.ts';
 import { literal } from './sql.ts';
+
+export type { PostgresPrivilegesWant };
+
+type Want = PostgresPrivilegesWant;
 
 /** The privileges of a database are read and changed from the administrator's database. */
 const connectionOf = ({ objects, database }: Want) => (objects === 'database' ? undefined : database);

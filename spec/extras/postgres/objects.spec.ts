@@ -51,13 +51,12 @@ function tests(cluster: () => Cluster): void {
     assert.deepEqual([tablesWith('SELECT'), tablesWith('TRIGGER')], ['pg_buffercache', '']);
   });
 
-  it('name a few tables in the change, and all in its diff', async () => {
+  it('name a few tables in the change, and all in its diff @full', async () => {
     sql("SELECT format('CREATE TABLE t%s ()', n) FROM generate_series(100, 499) n \\gexec");
     const { events } = await world().change([grant({})], { check: true, diff: true });
-    const [change] = events.flatMap((event) => (event.type === 'task' ? event.changes : []));
-    assert.equal(change?.from, 'missing on 405 of 405 tables (orders, t100, t101, …)');
-    assert.equal(change?.text?.after.match(/\w+/g)?.length, 405);
-    assert.ok((change?.text?.after.split('\n').length ?? 0) < 200);
+    const [task] = events.flatMap((event) => (event.type === 'task' ? event : []));
+    assert.equal(task?.changes[0]?.from, 'missing on 405 of 405 tables (orders, t100, t101, …)');
+    assert.equal(task?.diff?.match(/\bt\d{3}\b/g)?.length, 400);
   });
 
   it('revoke all privileges on an exception, its columns and its partitions, and undo restores them', async () => {
@@ -99,7 +98,7 @@ function tests(cluster: () => Cluster): void {
     for (const [lists, advice] of [
       [{ tasks: [grant({}), one] }, /needs the names of the others in except/],
       [{ tasks: [grant({ names: ['users', 'orders'] }), one] }, /give both the same arguments/],
-      [{ preTasks: [grant({ except: ['orders'] })], tasks: [one] }, /into the same task list/],
+      [{ tasks: [grant({ except: ['orders'] })], postTasks: [one] }, /into the same task list/],
     ] as const) {
       const playbook = definePlaybook({ plays: [{ name: 'p', hosts: 'all', ...lists }] });
       await assert.rejects(world().run(playbook), (error) => advice.test(formatError(error as PlayError)));
@@ -119,7 +118,7 @@ function tests(cluster: () => Cluster): void {
     }
   });
 
-  it('cover overloads, procedures, aggregates and the default of PUBLIC', async () => {
+  it('cover overloads, procedures, aggregates and the default of PUBLIC @full', async () => {
     sql(`SET ROLE shop; CREATE TYPE mood AS ENUM ('ok'); CREATE FUNCTION f(int, text) RETURNS int LANGUAGE sql AS 'SELECT 1';
       CREATE FUNCTION f(mood) RETURNS int LANGUAGE sql AS 'SELECT 2'; CREATE PROCEDURE p(INOUT n int) LANGUAGE sql AS 'SELECT 3';
       CREATE AGGREGATE total(*) (sfunc = int8inc, stype = int8, initcond = 0)`);
@@ -146,7 +145,7 @@ function tests(cluster: () => Cluster): void {
     assert.equal(client('SELECT count(*) > 0 FROM pg_ls_waldir()'), 't');
   });
 
-  it('revoke the default of PUBLIC on future functions, and undo restores it', async () => {
+  it('revoke the default of PUBLIC on future functions, and undo restores it @full', async () => {
     const future = (want: Partial<PostgresPrivilegesWant>) =>
       grant({ objects: 'future functions', createdBy: 'shop', role: 'PUBLIC', privileges: [], ...want });
     const call = (name: string) => {

@@ -147,7 +147,7 @@ function tests(cluster: () => Cluster): void {
     assert.equal(sql("SELECT tableowner FROM pg_tables WHERE tablename = 'theirs'"), 'postgres');
   });
 
-  it('work without a superuser, and name what only a superuser can transfer', async () => {
+  it('work without a superuser, and name what only a superuser can transfer @full', async () => {
     const server = administrator();
     const memberships = () => sql('SELECT * FROM pg_auth_members ORDER BY 1, 2');
     const before = memberships();
@@ -178,7 +178,7 @@ function tests(cluster: () => Cluster): void {
     assert.deepEqual(await converge(world(), tasks), ['owner of schema app, table app.t: postgres → shop']);
   });
 
-  it('change nothing if a table stays locked', async () => {
+  it('change nothing if a table stays locked @full', async () => {
     sql('CREATE TABLE a (); CREATE TABLE b (); GRANT SELECT ON b TO shop');
     const session = spawn('psql', ['-XwqAt', '-h', cluster().directory, '-U', 'shop', database], {
       env: { ...process.env, PGPASSWORD: 'pw' },
