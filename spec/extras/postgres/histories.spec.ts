@@ -12,6 +12,7 @@ const STEPS = Number(process.env['TS_PLAY_POSTGRES_STEPS'] ?? 140);
 
 /** The order of an ACL has no meaning, and a null ACL is the default. */
 const acl = (column: string) => `ARRAY(SELECT unnest(${column})::text ORDER BY 1)`;
+const SCHEMAS = "'app'::regnamespace, 'past'::regnamespace";
 /** One line for each object. It omits Ansible's login, the random salts, what a creator gets to administer a role, and the privilege on future types that only Ansible adds. */
 const CATALOG = `SELECT line FROM (
   SELECT (to_jsonb(r) - 'oid' - 'rolpassword')::text || (rolpassword LIKE 'SCRAM%' IS TRUE) FROM pg_authid r WHERE rolname <> 'ansible'
@@ -19,9 +20,12 @@ const CATALOG = `SELECT line FROM (
     WHERE NOT to_jsonb(m) @> '{"inherit_option": false, "set_option": false}'
   UNION ALL SELECT concat_ws(' ', datname, datdba::regrole, encoding, datcollate, datconnlimit, ${acl("coalesce(datacl, acldefault('d', datdba))")}) FROM pg_database
   UNION ALL SELECT concat_ws(' ', extname, extversion, extnamespace::regnamespace) FROM pg_extension
-  UNION ALL SELECT concat_ws(' ', nspname, ${acl("coalesce(nspacl, acldefault('n', nspowner))")}) FROM pg_namespace
-  UNION ALL SELECT concat_ws(' ', relname, ${acl(`coalesce(relacl, acldefault(CASE relkind WHEN 'S' THEN 's' ELSE 'r' END::"char", relowner))`)})
-    FROM pg_class WHERE relnamespace = 'app'::regnamespace
+  UNION ALL SELECT concat_ws(' ', nspname, nspowner::regrole, ${acl("coalesce(nspacl, acldefault('n', nspowner))")}) FROM pg_namespace
+  UNION ALL SELECT concat_ws(' ', relname, relowner::regrole, ${acl(`coalesce(relacl, acldefault(CASE relkind WHEN 'S' THEN 's' ELSE 'r' END::"char", relowner))`)})
+    FROM pg_class WHERE relnamespace IN (${SCHEMAS})
+  UNION ALL SELECT concat_ws(' ', oid::regprocedure, proowner::regrole, ${acl("coalesce(proacl, acldefault('f', proowner))")})
+    FROM pg_proc WHERE pronamespace IN (${SCHEMAS})
+  UNION ALL SELECT concat_ws(' ', typname, typowner::regrole) FROM pg_type WHERE typnamespace IN (${SCHEMAS})
   UNION ALL SELECT concat_ws(' ', defaclrole::regrole, defaclnamespace::regnamespace, defaclobjtype, ${acl('defaclacl')}) FROM pg_default_acl
     WHERE defaclobjtype <> 'T'
   UNION ALL SELECT name || ' ' || setting FROM pg_settings WHERE name ~ '^log_|_mem$|_cost$'
@@ -71,7 +75,7 @@ function tests(_: () => Cluster, programs: () => string): void {
     }
   }
 
-  it('give the catalogs of community.postgresql, and no second run changes anything', () => compare(SEED, 7));
+  it('give the catalogs of community.postgresql, and no second run changes anything', () => compare(SEED, 10));
   it('also if they are long @full', () => compare(SEED + 1, STEPS));
   it('also through PgBouncer, for an administrator who is no superuser @full', () =>
     compare(SEED + 2, STEPS, true));

@@ -3,8 +3,10 @@ import {
   type PostgresServer,
   postgresDatabase,
   postgresExtension,
+  postgresOwner,
   postgresPrivileges,
   postgresRole,
+  postgresSchema,
   postgresSetting,
 } from '../../../lib/extras/postgres/api.ts';
 import type { Task } from '../../../lib/index.ts';
@@ -24,10 +26,15 @@ type Generator = (pick: Pick, server: PostgresServer) => Step;
 export const START = [
   `CREATE ROLE admin LOGIN CREATEROLE CREATEDB PASSWORD 'admin-password';
   GRANT pg_monitor, pg_read_all_stats, pg_signal_backend TO admin WITH ADMIN OPTION; SET ROLE admin;
-  CREATE ROLE ann; CREATE ROLE "Bob-2"; CREATE ROLE staff; CREATE ROLE maker; CREATE DATABASE shop`,
+  CREATE ROLE ann; CREATE ROLE "Bob-2"; CREATE ROLE staff; CREATE ROLE maker; CREATE ROLE one; CREATE ROLE two; CREATE DATABASE shop`,
   `CREATE SCHEMA app AUTHORIZATION maker; SET ROLE maker; CREATE TABLE app.orders (id serial) PARTITION BY LIST (id);
   CREATE TABLE app.rest PARTITION OF app.orders DEFAULT; CREATE VIEW app.recent AS TABLE app.orders;
-  CREATE MATERIALIZED VIEW app.old AS TABLE app.orders; GRANT DELETE ON app.rest TO ann`,
+  CREATE MATERIALIZED VIEW app.old AS TABLE app.orders; GRANT DELETE ON app.rest TO ann;
+  CREATE FUNCTION app.total(int, text) RETURNS int LANGUAGE sql AS 'SELECT 1';
+  CREATE FUNCTION app.total(text) RETURNS int LANGUAGE sql AS 'SELECT 2'; RESET ROLE;
+  CREATE SCHEMA past AUTHORIZATION one; SET ROLE one; CREATE TYPE past.mood AS ENUM ('ok');
+  CREATE TABLE past.notes (id serial, mood past.mood); CREATE VIEW past.latest AS TABLE past.notes;
+  CREATE PROCEDURE past.tidy() LANGUAGE sql AS ''; GRANT SELECT ON past.notes TO ann, two`,
 ] as const;
 
 const FLAGS = {
@@ -46,6 +53,8 @@ const OBJECTS = {
   schema: [['USAGE', 'CREATE'], { type: 'schema', objs: 'app' }],
   tables: [TABLE, { type: 'table', schema: 'app', objs: 'ALL_IN_SCHEMA' }],
   sequences: [SEQUENCE, { type: 'sequence', schema: 'app', objs: 'ALL_IN_SCHEMA' }],
+  functions: [['EXECUTE'], { type: 'function', schema: 'app', objs: 'ALL_IN_SCHEMA' }],
+  'future functions': [['EXECUTE'], { type: 'default_privs', schema: 'app', objs: 'FUNCTIONS', target_roles: 'maker' }],
   'future tables': [TABLE, { type: 'default_privs', schema: 'app', objs: 'TABLES', target_roles: 'maker' }],
   'future sequences': [
     SEQUENCE,
@@ -124,7 +133,7 @@ const privileges: Generator = (pick, server) => {
   const chosen = pick([['ALL'], some(pick, all), some(pick, all)]);
   const [name, wanted] = [
     pick(['ann', 'Bob-2', 'PUBLIC']),
-    isFuture && chosen.length === 0 ? ['SELECT'] : chosen,
+    isFuture && chosen.length === 0 ? [all[0]] : chosen,
   ];
   const args = { ...where, db: 'shop', roles: name };
   const place = {
@@ -135,6 +144,46 @@ const privileges: Generator = (pick, server) => {
   return {
     task: postgresPrivileges({ role: name, database: 'shop', objects, privileges: wanted, ...place, server }),
     calls: isFuture ? grant : [['privs', { ...args, privs: 'ALL', state: 'absent' }], ...grant],
+  };
+};
+
+/** For the module, an exception is a further removal, which must name the partitions. */
+const singlePrivileges: Generator = (pick, server) => {
+  const [objects, name, objs, withPartitions] = pick([
+    ['tables', 'orders', 'orders', 'orders,rest'],
+    ['tables', 'recent', 'recent', 'recent'],
+    ['sequences', 'orders_id_seq', 'orders_id_seq', 'orders_id_seq'],
+    ['functions', 'total(integer, text)', 'total(integer:text)', 'total(integer:text)'],
+    ['functions', 'total', 'total(integer:text),total(text)', 'total(integer:text),total(text)'],
+  ] as const);
+  const [all, where] = OBJECTS[objects];
+  const [role, wanted, isException] = [pick(['ann', 'PUBLIC']), some(pick, all), pick([true, false])];
+  const args = { ...where, db: 'shop', roles: role, ...(!isException && { objs }) };
+  const removal = { ...args, privs: 'ALL', state: 'absent' };
+  const grant: readonly Call[] = wanted.length > 0 ? [['privs', { ...args, privs: wanted.join() }]] : [];
+  const exception: readonly Call[] = isException ? [['privs', { ...removal, objs: withPartitions }]] : [];
+  const selection = isException ? { except: [name] } : { names: [name] };
+  return {
+    task: postgresPrivileges({ role, database: 'shop', schema: 'app', objects, privileges: wanted, ...selection, server }),
+    calls: [['privs', removal], ...grant, ...exception],
+  };
+};
+
+const schema: Generator = (pick, server) => {
+  const [name, owner] = [pick(['extra', 'New one']), pick(['one', 'two', undefined])];
+  const want = owner === undefined ? ({ name, state: 'absent' } as const) : { name, owner };
+  return {
+    task: postgresSchema({ ...want, database: 'shop', server }),
+    calls: [['schema', { ...want, db: 'shop' }]],
+  };
+};
+
+/** These roles own no database, which REASSIGN OWNED would include. */
+const owners: Generator = (pick, server) => {
+  const [from, owner] = pick([['one', 'two'], ['two', 'one']] as const);
+  return {
+    task: postgresOwner({ database: 'shop', owner, from, server }),
+    calls: [['owner', { db: 'shop', new_owner: owner, reassign_owned_by: [from] }]],
   };
 };
 
@@ -153,9 +202,9 @@ const setting: Generator = (pick, server) => {
   };
 };
 
-const GENERATORS = [role, privileges, database, privileges, memberships, extension, setting];
+const GENERATORS = [role, privileges, database, privileges, memberships, extension, setting, singlePrivileges, schema, owners];
 
-/** Every seven steps have all kinds. */
+/** Every ten steps have all kinds. */
 export function history(pick: Pick, server: PostgresServer, length: number): readonly Step[] {
   const all = GENERATORS.filter((each) => each !== setting || !isManaged(server));
   return Array.from({ length }, (_, n) => (all[n % all.length] as Generator)(pick, server));
