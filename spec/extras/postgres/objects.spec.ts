@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type PostgresPrivilegesWant, postgresPrivileges } from '../../../lib/extras/postgres/api.ts';
-import { definePlaybook, formatError, type PlayError, pruned, type Task } from '../../../lib/index.ts';
+import { definePlaybook, defineRole, formatError, type PlayError, pruned, type Task } from '../../../lib/index.ts';
 import { eachWorld } from '../../undo/world.ts';
 import { type Cluster, withEachRelease } from './cluster.ts';
 import { changesIn, converge, refuses } from './runs.ts';
@@ -95,10 +95,11 @@ function tests(cluster: () => Cluster): void {
 
   it('refuse tasks that would undo each other', async () => {
     const one = grant({ names: ['orders'], privileges: ['INSERT'] });
+    const role = defineRole({ name: 'readers', tasks: [grant({ except: ['orders'] })] });
     for (const [lists, advice] of [
       [{ tasks: [grant({}), one] }, /needs the names of the others in except/],
       [{ tasks: [grant({ names: ['users', 'orders'] }), one] }, /give both the same arguments/],
-      [{ tasks: [grant({ except: ['orders'] })], postTasks: [one] }, /into the same task list/],
+      [{ roles: [role()], tasks: [one] }, /into the same task list/],
     ] as const) {
       const playbook = definePlaybook({ plays: [{ name: 'p', hosts: 'all', ...lists }] });
       await assert.rejects(world().run(playbook), (error) => advice.test(formatError(error as PlayError)));
