@@ -11,8 +11,8 @@ import {
 } from '../../index.ts';
 import { type Acl, aclSummary, DATABASE_ACLS, SCHEMA_ACLS } from './acl.ts';
 import { VERIFIERS } from './password.ts';
-import { LISTS_QUERY } from './role-lists.ts';
 import { DATABASE_CREATOR, type Rights, UNAVAILABLE_ROLES } from './rights.ts';
+import { LISTS_QUERY } from './role-lists.ts';
 import { ATTRIBUTES, type Attributes, MEMBERSHIPS, type Membership, OWNED } from './role-sql.ts';
 import { SCHEMAS, type SchemaRow } from './schema-catalog.ts';
 import { locationOf, NO_CONNECTION, type PostgresServer, printSql, psql, psqlWithEither } from './server.ts';

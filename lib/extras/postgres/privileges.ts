@@ -11,10 +11,10 @@ import {
   idOf,
   isAboutMany,
   KINDS,
+  type PostgresPrivilegesWant,
   singularOf,
   targetOf,
   validatePrivileges,
-  type PostgresPrivilegesWant,
 } from './privileges-want.ts';
 import { schemaUsers } from './rights.ts';
 import {

@@ -75,7 +75,8 @@ function tests(_: () => Cluster, programs: () => string): void {
     }
   }
 
-  it('give the catalogs of community.postgresql, and no second run changes anything', () => compare(SEED, 10));
+  it('give the catalogs of community.postgresql, and no second run changes anything', () =>
+    compare(SEED, 10));
   it('also if they are long @full', () => compare(SEED + 1, STEPS));
   it('also through PgBouncer, for an administrator who is no superuser @full', () =>
     compare(SEED + 2, STEPS, true));

@@ -54,7 +54,10 @@ const OBJECTS = {
   tables: [TABLE, { type: 'table', schema: 'app', objs: 'ALL_IN_SCHEMA' }],
   sequences: [SEQUENCE, { type: 'sequence', schema: 'app', objs: 'ALL_IN_SCHEMA' }],
   functions: [['EXECUTE'], { type: 'function', schema: 'app', objs: 'ALL_IN_SCHEMA' }],
-  'future functions': [['EXECUTE'], { type: 'default_privs', schema: 'app', objs: 'FUNCTIONS', target_roles: 'maker' }],
+  'future functions': [
+    ['EXECUTE'],
+    { type: 'default_privs', schema: 'app', objs: 'FUNCTIONS', target_roles: 'maker' },
+  ],
   'future tables': [TABLE, { type: 'default_privs', schema: 'app', objs: 'TABLES', target_roles: 'maker' }],
   'future sequences': [
     SEQUENCE,
@@ -164,7 +167,15 @@ const singlePrivileges: Generator = (pick, server) => {
   const exception: readonly Call[] = isException ? [['privs', { ...removal, objs: withPartitions }]] : [];
   const selection = isException ? { except: [name] } : { names: [name] };
   return {
-    task: postgresPrivileges({ role, database: 'shop', schema: 'app', objects, privileges: wanted, ...selection, server }),
+    task: postgresPrivileges({
+      role,
+      database: 'shop',
+      schema: 'app',
+      objects,
+      privileges: wanted,
+      ...selection,
+      server,
+    }),
     calls: [['privs', removal], ...grant, ...exception],
   };
 };
@@ -180,7 +191,10 @@ const schema: Generator = (pick, server) => {
 
 /** These roles own no database, which REASSIGN OWNED would include. */
 const owners: Generator = (pick, server) => {
-  const [from, owner] = pick([['one', 'two'], ['two', 'one']] as const);
+  const [from, owner] = pick([
+    ['one', 'two'],
+    ['two', 'one'],
+  ] as const);
   return {
     task: postgresOwner({ database: 'shop', owner, from, server }),
     calls: [['owner', { db: 'shop', new_owner: owner, reassign_owned_by: [from] }]],
@@ -202,7 +216,18 @@ const setting: Generator = (pick, server) => {
   };
 };
 
-const GENERATORS = [role, privileges, database, privileges, memberships, extension, setting, singlePrivileges, schema, owners];
+const GENERATORS = [
+  role,
+  privileges,
+  database,
+  privileges,
+  memberships,
+  extension,
+  setting,
+  singlePrivileges,
+  schema,
+  owners,
+];
 
 /** Every ten steps have all kinds. */
 export function history(pick: Pick, server: PostgresServer, length: number): readonly Step[] {

@@ -1,6 +1,13 @@
 import assert from 'node:assert/strict';
 import { type PostgresPrivilegesWant, postgresPrivileges } from '../../../lib/extras/postgres/api.ts';
-import { definePlaybook, defineRole, formatError, type PlayError, pruned, type Task } from '../../../lib/index.ts';
+import {
+  definePlaybook,
+  defineRole,
+  formatError,
+  type PlayError,
+  pruned,
+  type Task,
+} from '../../../lib/index.ts';
 import { eachWorld } from '../../undo/world.ts';
 import { type Cluster, withEachRelease } from './cluster.ts';
 import { changesIn, converge, refuses } from './runs.ts';
