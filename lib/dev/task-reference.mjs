@@ -50,9 +50,14 @@ export function postgresReference(root) {
     tasksIn(path, types, 'ts-play/postgres'),
   );
   const server = new Declarations(join(root, 'lib/extras/postgres/server.ts')).forms('PostgresServer');
-  return [...tasks.map(({ section }) => section), '## The argument `server`', argumentTable(server)].join(
-    '\n\n',
-  );
+  const peer = new Declarations(join(root, 'lib/extras/postgres/peer.ts')).forms('PostgresPeer');
+  return [
+    ...tasks.map(({ section }) => section),
+    '## The argument `server`',
+    argumentTable(server),
+    '## The arguments `primary` and `replicas`',
+    argumentTable(peer),
+  ].join('\n\n');
 }
 
 /**

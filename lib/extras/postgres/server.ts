@@ -60,6 +60,8 @@ export const NO_CONNECTION = 2;
 
 /** After a failed login, as to a database that does not exist yet, PgBouncer makes clients wait for 15 seconds. */
 const CONNECT_SECONDS = 20;
+/** libpq ranks a service file above the variables that name the server. */
+export const UNSET_VARIABLES = sh`unset PGSERVICE $(env | sed -n 's/^\(PG[A-Z_]*\)=.*/\1/p')`;
 const PSQL = sh`exec psql --no-psqlrc --no-password --quiet --no-align --tuples-only --set ON_ERROR_STOP=1`;
 
 /** @throws Error for arguments that contradict each other */
@@ -109,8 +111,7 @@ fi`,
   );
   // As an argument, a database's name could be an option or a connection string.
   const body = lines(
-    // libpq ranks a service file above the variables that name the server.
-    sh`unset PGSERVICE $(env | sed -n 's/^\(PG[A-Z_]*\)=.*/\1/p')`,
+    UNSET_VARIABLES,
     sh`cd /; PGDATABASE=${database}`,
     sh`export PGDATABASE="\${1-$PGDATABASE}" PGCLIENTENCODING=UTF8 PGCONNECT_TIMEOUT=${CONNECT_SECONDS} PGAPPNAME=ts-play`,
     ...Object.entries(variables).map(([name, value]) => value !== undefined && sh`export ${name}=${value}`),
