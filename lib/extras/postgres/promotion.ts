@@ -70,6 +70,7 @@ export function promote({ server }: PostgresInstance, needsUpstream: boolean): S
     definePg(server),
     sh`answer=$({ ${ASK_UPSTREAM}; } 2>&1) || true
 target=$(printf '%s\n' "$answer" | sed -n "s/^$(control_value 'Database system identifier')|[0-9]*|\([^|]*\)|.*/\1/p") tries=0`,
+    sh`if [ -n "$target" ] && printf '%s\n' "$answer" | grep -qx off; then die 'the primary accepts writes again'; fi`,
     needsUpstream && sh`[ -n "$target" ] || die "the demoted primary does not answer: $answer"`,
     sh`until [ "$({ printf '\\set target %s\n' "\${target:-0/0}"; ${hasAll}; } | pg)" = t ]; do
   [ $((tries += 1)) -lt 240 ] || die 'this standby does not receive the last data of its primary: see its log'
