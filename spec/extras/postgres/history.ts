@@ -22,11 +22,12 @@ export interface Step {
 
 type Generator = (pick: Pick, server: PostgresServer) => Step;
 
-/** What both servers have at the start: in all databases, and in `shop`. `admin` is the administrator of a managed server. */
+/** What both servers have at the start: in all databases, and in `shop`. `admin` is the administrator of a managed server, who can connect whoever owns `shop`. */
 export const START = [
   `CREATE ROLE admin LOGIN CREATEROLE CREATEDB PASSWORD 'admin-password';
   GRANT pg_monitor, pg_read_all_stats, pg_signal_backend TO admin WITH ADMIN OPTION; SET ROLE admin;
-  CREATE ROLE ann; CREATE ROLE "Bob-2"; CREATE ROLE staff; CREATE ROLE maker; CREATE ROLE one; CREATE ROLE two; CREATE DATABASE shop`,
+  CREATE ROLE ann; CREATE ROLE "Bob-2"; CREATE ROLE staff; CREATE ROLE maker; CREATE ROLE one; CREATE ROLE two; CREATE DATABASE shop;
+  RESET ROLE; CREATE ROLE operators ROLE admin; GRANT CONNECT ON DATABASE shop TO operators`,
   `CREATE SCHEMA app AUTHORIZATION maker; SET ROLE maker; CREATE TABLE app.orders (id serial) PARTITION BY LIST (id);
   CREATE TABLE app.rest PARTITION OF app.orders DEFAULT; CREATE VIEW app.recent AS TABLE app.orders;
   CREATE MATERIALIZED VIEW app.old AS TABLE app.orders; GRANT DELETE ON app.rest TO ann;
