@@ -19,11 +19,16 @@ for (const release of releasesSince('d823ab28'))
     });
     afterEach(() => site.dispose());
 
-    it('has a verifier that tells an unchanged password from a new one, which replaces it', () => {
+    it('loses the large object with a verifier, and keeps the password until it changes', () => {
+      const verifier = () => site.cluster.sql("SELECT rolpassword FROM pg_authid WHERE rolname = 'shop'");
+      const before = verifier();
+      assert.match(play('first-shop-secret'), /verifiers in large objects/);
+      assert.equal(site.cluster.sql('SELECT count(*) FROM pg_largeobject_metadata'), '0');
       assert.match(play('first-shop-secret'), /nothing changed/);
+      assert.equal(verifier(), before);
       play('second-shop-secret');
       assert.equal(site.cluster.client('shop', 'second-shop-secret'), 'shop');
-      assert.equal(site.cluster.sql('SELECT count(*) FROM pg_largeobject_metadata'), '1');
+      assert.equal(site.cluster.sql('SELECT count(*) FROM pg_largeobject_metadata'), '0');
     });
 
     it('loses the role, the privileges and the setting that have left their block', () => {

@@ -47,7 +47,8 @@ describe('the guide to PostgreSQL @full', function () {
   it('says in a dry run on new hosts that the result depends on the installation', async () => {
     writeFiles(manual('guide/postgres.md', BUILD), workstation.directory);
     const { stdout } = await workstation.ok('ts-play site.ts -i inventory.yml --check');
-    assert.match(stdout, /unknown: .*PostgreSQL role shop.*\n?.*no psql; it may depend on "package/);
+    assert.match(stdout, /unknown: .*PostgreSQL.*\n?.*no psql; it may depend on "package/);
+    assert.match(stdout, /unknown: .*PostgreSQL role shop.*\n?.*for the same reason as "PostgreSQL/);
     await on(PRIMARY, 'test ! -e /etc/postgresql');
   });
 

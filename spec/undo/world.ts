@@ -148,6 +148,8 @@ export function rewriting({ top }: World, given: Replacements): Connection {
     ['/var/lib/ts-play-pruned', `${top}/ts-play-pruned`],
     ['[ -O /var/lib ]', 'true'],
     ['/var/lib/ts-play/owed', `${top}/owed`],
+    ['=/var/lib/ts-play/postgres-passwords', `=${top}/postgres-passwords`],
+    [`\${HOME-}/.local/state/ts-play/postgres-passwords`, `${top}/postgres-passwords`],
     // Without root, other specs may have left markers in these directories, which would take precedence.
     ['.local/state/ts-play/owed-', '.local/state/ts-play/unused-'],
     ['/var/tmp/ts-play-owed-', `${top}/owed-`],

@@ -10,7 +10,9 @@ import {
   sh,
 } from '../../index.ts';
 import { type Acl, aclSummary, DATABASE_ACLS, SCHEMA_ACLS } from './acl.ts';
-import { VERIFIERS } from './password.ts';
+import { CAN_ACT_AS } from './membership.ts';
+import { LARGE_OBJECTS } from './password.ts';
+import { PRINT_RECORDS } from './password-records.ts';
 import { DATABASE_CREATOR, type Rights, UNAVAILABLE_ROLES } from './rights.ts';
 import { LISTS_QUERY } from './role-lists.ts';
 import { ATTRIBUTES, type Attributes, MEMBERSHIPS, type Membership, OWNED } from './role-sql.ts';
@@ -35,6 +37,8 @@ export interface DatabaseRow {
   readonly encoding: string;
   readonly collate: string;
   readonly ctype: string;
+  /** The locale of ICU or of the built-in provider, which overrides `collate` and `ctype`. */
+  readonly providerLocale: string | null;
   readonly connectionLimit: number;
 }
 
@@ -45,17 +49,27 @@ interface RoleRow {
   readonly isOwner: boolean;
 }
 
-interface ServerCatalog extends Catalog {
+export interface ServerCatalog extends Catalog {
   readonly administrator: {
     readonly name: string;
     readonly isSuperuser: boolean;
     readonly actsAs: readonly string[];
+    /** The role that has logged in, which differs from `name` if it has a default role. */
+    readonly login: string;
+    /** The roles whose privileges it has, or can get from `withMembership`. */
+    readonly canActAs: readonly string[];
   };
   readonly roles: readonly RoleRow[];
   readonly encodings: readonly string[];
   readonly canReadPasswords: boolean;
   readonly scramIterations: number;
   readonly verifiers: readonly { readonly name: string; readonly verifier: string | null }[];
+  readonly largeObjects: readonly { readonly name: string | null; readonly verifier: string }[];
+  /** The verifiers that the host has recorded, by `recordName`. */
+  readonly records: Readonly<Record<string, string>>;
+  /** Only for an administrator who can't read passwords. */
+  readonly systemId?: string;
+  readonly firstSuperuser: string;
 }
 
 export interface DatabaseCatalog extends Catalog {
@@ -88,24 +102,28 @@ const COMMON = `SELECT jsonb_build_object(
   'unavailableRoles', ${UNAVAILABLE_ROLES},
   'roleNames', ARRAY(SELECT rolname FROM pg_roles),
   'databases', ${rowsOf(`SELECT datname AS name, pg_get_userbyid(datdba) AS owner, pg_encoding_to_char(encoding) AS encoding,
-    datcollate AS "collate", datctype AS ctype, datconnlimit AS "connectionLimit" FROM pg_database`)});`;
+    datcollate AS "collate", datctype AS ctype, datconnlimit AS "connectionLimit",
+    coalesce(to_jsonb(d) ->> 'datlocale', to_jsonb(d) ->> 'daticulocale') AS "providerLocale" FROM pg_database d`)});`;
 
 const SERVER_QUERY = [
   COMMON,
   ...LISTS_QUERY,
   `SELECT jsonb_build_object(
   'administrator', jsonb_build_object('name', current_user, 'isSuperuser', current_setting('is_superuser')::bool,
+    'login', session_user, 'canActAs', ARRAY(SELECT rolname FROM pg_roles r WHERE ${CAN_ACT_AS}),
     'actsAs', ARRAY(SELECT rolname FROM pg_roles WHERE pg_has_role(oid, 'USAGE'))),
   'roles', ${rowsOf(`SELECT rolname AS name, ${ATTRIBUTES} AS attributes, ${rowsOf(MEMBERSHIPS)} AS memberships,
     EXISTS (${OWNED}) AS "isOwner" FROM pg_roles r`)},
   'encodings', ARRAY(SELECT pg_encoding_to_char(n) FROM generate_series(0, 63) n WHERE pg_encoding_to_char(n) <> ''),
+  'firstSuperuser', pg_get_userbyid(10), 'largeObjects', ${rowsOf(LARGE_OBJECTS)},
   'scramIterations', coalesce(current_setting('scram_iterations', true)::int, 4096),
   'acls', ${rowsOf(aclSummary(DATABASE_ACLS))});`,
   `SELECT has_table_privilege('pg_authid', 'SELECT') AS readable \\gset`,
   '\\if :readable',
-  `SELECT jsonb_build_object('canReadPasswords', true, 'verifiers', ${rowsOf(VERIFIERS.stored)});`,
+  `SELECT jsonb_build_object('canReadPasswords', true, 'verifiers', ${rowsOf('SELECT rolname AS name, rolpassword AS verifier FROM pg_authid')});`,
   '\\else',
-  `SELECT jsonb_build_object('canReadPasswords', false, 'verifiers', ${rowsOf(VERIFIERS.recorded)});`,
+  // LISTS_QUERY has set the variable. It is empty if the administrator may not read the system identifier.
+  `SELECT jsonb_build_object('canReadPasswords', false, 'verifiers', '[]'::jsonb, 'systemId', split_part(:'instance', '/', 1));`,
   '\\endif',
 ];
 
@@ -137,8 +155,10 @@ export function catalogFact<Parsed, State>(
     isPrivate: true,
     exitCodes: [1, NO_CONNECTION, 3],
     parse(reply) {
-      if (reply.code !== 0)
-        throw new Error(`can't read the catalog of PostgreSQL${locationOf(server)}: ${reply.stderr}`);
+      if (reply.code !== 0) {
+        const cause = reply.stderr.includes('Is the server running') ? ', because no server answers' : '';
+        throw new Error(`can't read the catalog of PostgreSQL${locationOf(server)}${cause}: ${reply.stderr}`);
+      }
       const { stdout } = reply;
       if (last?.stdout !== stdout)
         last = { stdout, catalog: Object.assign({}, ...stdout.split('\n').map((line) => JSON.parse(line))) };
@@ -147,13 +167,23 @@ export function catalogFact<Parsed, State>(
   };
 }
 
+/** The script of {@link serverFact}. @param more further queries for the same connection */
+export function serverScript(
+  server: PostgresServer | undefined,
+  newPassword?: Secret,
+  more: Sql = [],
+): Script {
+  return sh`{ ${psqlWithEither(server, newPassword, [...SERVER_QUERY, ...more])}; } || exit
+${PRINT_RECORDS}`;
+}
+
 /** Reads the roles and databases of a server. @param newPassword the one that the task gives the administrator */
 export function serverFact<State>(
   server: PostgresServer | undefined,
   select: (catalog: ServerCatalog) => State,
   newPassword?: Secret,
 ): Fact<State> {
-  return catalogFact(server, psqlWithEither(server, newPassword, SERVER_QUERY), select);
+  return catalogFact(server, serverScript(server, newPassword), select);
 }
 
 /**

@@ -5,6 +5,7 @@ import {
   lines,
   type Pending,
   predicted,
+  type Script,
   sh,
   type Task,
   unpruned,
@@ -12,6 +13,8 @@ import {
   type WrittenTaskOptions,
 } from '../../index.ts';
 import { type DatabaseRow, requireExisting, requirePrimary, resourceOf, serverFact } from './catalog.ts';
+import { asOwner, ownersOf } from './database-owner.ts';
+import { membershipSteps, withMembership } from './membership.ts';
 import { printGrants } from './privileges-sql.ts';
 import {
   definePg,
@@ -34,11 +37,11 @@ export interface PostgresDatabaseWant {
   readonly name: string;
   /** `'absent'` drops the database with all its data. It fails while clients are connected. Default: `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
-  /** The role that owns the database. An administrator who is no superuser becomes a member of it, as PostgreSQL requires. */
+  /** The role that owns the database. */
   readonly owner?: string | undefined;
   /** The character set, such as `'UTF8'`. The task fails if an existing database has another. */
   readonly encoding?: string | undefined;
-  /** `LC_COLLATE` and `LC_CTYPE`, such as `'C.UTF-8'`. The task fails if an existing database has another locale. */
+  /** `LC_COLLATE` and `LC_CTYPE`, such as `'C.UTF-8'`. A new database then does not use ICU. The task fails if an existing database has another locale. */
   readonly locale?: string | undefined;
   /** The database that a new one is copied from. Default: `template0` with `encoding` or `locale`, otherwise `template1`. */
   readonly template?: string | undefined;
@@ -54,8 +57,10 @@ interface State {
   readonly database: Database | undefined;
   readonly hasOwner: boolean;
   readonly hasTemplate: boolean;
-  /** The administrator, if it must join the owner to give it a database. */
-  readonly newMember: string | undefined;
+  /** The present or wanted owner whose privileges the administrator can't get. */
+  readonly foreignOwner: string | undefined;
+  readonly isSuperuser: boolean;
+  readonly version: number;
   readonly encodings: readonly string[];
   readonly isStandby: boolean;
 }
@@ -72,7 +77,11 @@ function normalized(name: string): string {
 }
 
 function requireSameText(database: Database, { name, encoding, locale }: PostgresDatabaseWant): void {
+  const { providerLocale } = database;
+  // ICU's en-US is the equivalent of en_US.UTF-8.
+  const isEquivalent = normalized(providerLocale ?? '') === normalized(locale?.replace(/\..*/, '') ?? '');
   const properties = [
+    ['locale', isEquivalent ? undefined : (providerLocale ?? undefined), locale],
     ['encoding', database.encoding, encoding],
     ['locale', database.collate, locale],
     ['locale', database.ctype, locale],
@@ -85,7 +94,7 @@ function requireSameText(database: Database, { name, encoding, locale }: Postgre
 }
 
 function changesOf(state: State, want: PostgresDatabaseWant, pending: readonly Pending[]): readonly Change[] {
-  const { database, encodings, newMember } = state;
+  const { database, encodings } = state;
   const { name, owner, encoding, template, server } = want;
   if (want.state === 'absent') return database ? [{ what: 'database', from: 'present', to: 'absent' }] : [];
   if (encoding !== undefined && !encodings.map(normalized).includes(normalized(encoding)))
@@ -105,10 +114,19 @@ function changesOf(state: State, want: PostgresDatabaseWant, pending: readonly P
     ...(database ? [] : [{ what: 'database', from: 'absent', to: 'present' }]),
     ...differing.map((what) => ({ what, from: database?.[what]?.toString(), to: String(want[what]) })),
     ...initial.map((what) => ({ what, to: want[what] })),
-    ...(newMember !== undefined && differing.includes('owner')
-      ? [{ what: `membership of ${newMember} in ${owner}`, to: 'granted' }]
-      : []),
   ];
+}
+
+/** @returns the changes @throws Error if the administrator can't make them */
+function requireOwnership(
+  { foreignOwner }: State,
+  name: string,
+  changes: readonly Change[],
+): readonly Change[] {
+  if (foreignOwner === undefined || changes.length === 0) return changes;
+  throw new Error(
+    `the administrator can't act as ${foreignOwner}, the owner of the database ${name}: set server.user to a superuser, or grant that role to the administrator WITH ADMIN OPTION`,
+  );
 }
 
 function alter(
@@ -125,22 +143,24 @@ function alter(
   ];
 }
 
-function create({
-  name,
-  owner,
-  encoding,
-  locale,
-  template,
-  connectionLimit = -1,
-}: PostgresDatabaseWant): Sql {
+/** An administrator who is no superuser creates the database for itself, and then gives it away, as a rerun would. */
+function create(want: PostgresDatabaseWant, { isSuperuser, version }: State): Script {
+  const { name, owner, encoding, locale, template, connectionLimit = -1, server } = want;
   const source = template ?? ((encoding ?? locale) === undefined ? 'template1' : 'template0');
-  return [
+  const statement = [
     `CREATE DATABASE ${identifier(name)} TEMPLATE ${identifier(source)} CONNECTION LIMIT ${connectionLimit}`,
-    owner !== undefined && `OWNER ${identifier(owner)}`,
+    owner !== undefined && isSuperuser && `OWNER ${identifier(owner)}`,
     encoding !== undefined && `ENCODING ${literal(encoding)}`,
     locale !== undefined && `LOCALE ${literal(locale)}`,
+    // Any other template decides on the provider.
+    locale !== undefined && version >= 15 && source === 'template0' && 'LOCALE_PROVIDER libc',
     ';',
   ];
+  if (isSuperuser) return psql(server, outsideTransaction(...statement));
+  return lines(
+    asOwner(server, source, statement, 'NOT datistemplate'),
+    owner !== undefined && psql(server, withMembership([owner], alter(name, {}, { owner }))),
+  );
 }
 
 const databaseType: FactTaskType<PostgresDatabaseWant, State> = {
@@ -172,16 +192,27 @@ const databaseType: FactTaskType<PostgresDatabaseWant, State> = {
       state: state === 'absent' ? state : { exists: true, owner, connectionLimit, template },
     },
   ],
-  fact: ({ name, owner = '', template, server }) =>
-    serverFact(server, ({ databases, roleNames, administrator, encodings, isStandby }) => ({
-      database: databases.find((each) => each.name === name),
-      hasOwner: roleNames.includes(owner),
-      hasTemplate: databases.some((each) => each.name === template),
-      newMember:
-        administrator.isSuperuser || administrator.actsAs.includes(owner) ? undefined : administrator.name,
-      encodings,
-      isStandby,
-    })),
+  fact: ({ name, state, owner, template, server }) =>
+    serverFact(server, ({ databases, roleNames, administrator, encodings, isStandby, version }) => {
+      const database = databases.find((each) => each.name === name);
+      const owners = roleNames.filter(
+        (each) => each === database?.owner || (each === owner && state !== 'absent'),
+      );
+      return {
+        database,
+        hasOwner: roleNames.includes(owner ?? ''),
+        hasTemplate: databases.some((each) => each.name === template),
+        foreignOwner: owners.find(
+          (each) =>
+            !administrator.canActAs.includes(each) &&
+            !(each === database?.owner && administrator.actsAs.includes(each)),
+        ),
+        isSuperuser: administrator.isSuperuser,
+        version,
+        encodings,
+        isStandby,
+      };
+    }),
   predict(state, { name, server }, pending) {
     const { kind, id } = resourceOf('database', name, server);
     const { exists, ...properties } = predicted(pending, kind, id) ?? {};
@@ -191,22 +222,19 @@ const databaseType: FactTaskType<PostgresDatabaseWant, State> = {
       database: exists ? { connectionLimit: -1, ...state.database, ...properties } : undefined,
     };
   },
-  diff: (state, want, pending) => requirePrimary(state.isStandby, changesOf(state, want, pending)),
-  apply(want, changes, { database, newMember }) {
-    const { name, owner = '', server } = want;
-    if (want.state === 'absent')
-      return psql(server, outsideTransaction(`DROP DATABASE ${identifier(name)};`));
-    const joins = newMember !== undefined && changes.some(({ what }) => what === 'owner');
-    const grant = joins && `GRANT ${identifier(owner)} TO CURRENT_USER;`;
-    return psql(server, [
-      grant,
-      ...(database ? alter(name, database, want) : outsideTransaction(...create(want))),
-    ]);
+  diff: (state, want, pending) =>
+    requireOwnership(state, want.name, requirePrimary(state.isStandby, changesOf(state, want, pending))),
+  apply(want, _, state) {
+    const { name, owner, server } = want;
+    if (want.state === 'absent') return asOwner(server, name, [`DROP DATABASE ${identifier(name)};`]);
+    if (!state.database) return create(want, state);
+    return psql(server, withMembership(ownersOf(name, owner), alter(name, state.database, want)));
   },
-  undo(want, { database, newMember }) {
+  undo(want, { database }) {
     const { name, owner, server } = want;
     if (!database || want.state === 'absent') return { isPartial: true };
     const isNewOwner = owner !== undefined && owner !== database.owner;
+    const { grant, revoke } = membershipSteps(ownersOf(name, database.owner));
     const value = {
       name: `the owner and connection limit of the PostgreSQL database ${name}${locationOf(server)}`,
       read: psql(server, [
@@ -214,9 +242,12 @@ const databaseType: FactTaskType<PostgresDatabaseWant, State> = {
         // The new owner's earlier grants would pass to the former owner.
         ...(isNewOwner ? printGrants({ kind: 'database', place: name, role: owner }) : []),
       ]),
-      restore: lines(definePg(server), sh`{ ${printSql(alter(name, {}, database))}; cat; } | pg`),
+      restore: lines(
+        definePg(server),
+        sh`{ ${printSql([...grant, ...alter(name, {}, database)])}; cat; ${printSql(revoke)}; } | pg`,
+      ),
     };
-    return storedUndo(server, { values: [value], isPartial: isNewOwner && newMember !== undefined });
+    return storedUndo(server, { values: [value] });
   },
 };
 

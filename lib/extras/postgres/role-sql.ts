@@ -30,6 +30,9 @@ export const DEFAULTS: Required<Attributes> = {
   expires: 'never',
 };
 
+/** The flags that are false if a task omits them. */
+export const PRIVILEGES = ['superuser', 'createDatabase', 'createRole', 'replication', 'bypassRls'] as const;
+
 export const ATTRIBUTE_NAMES = Object.keys(DEFAULTS) as readonly (keyof Attributes)[];
 
 /** An expression for {@link Attributes}. */

@@ -10,8 +10,10 @@ import {
   secret,
   sh,
 } from '../../index.ts';
-import { requireExisting, requirePrimary, resourceOf, rowsOf, serverFact } from './catalog.ts';
-import { isVerifierOf, setPassword, verifierOf } from './password.ts';
+import { requireExisting, requirePrimary, resourceOf, rowsOf } from './catalog.ts';
+import { isVerifier, isVerifierOf, validatePassword, verifierOf } from './password.ts';
+import { forgetRecord, migrateLargeObjects, withRecord } from './password-records.ts';
+import { requirePermitted } from './role-refusals.ts';
 import { ownRoleError, removeRole, roleRemoval } from './role-removal.ts';
 import {
   ATTRIBUTE_NAMES,
@@ -21,9 +23,10 @@ import {
   clausesOf,
   DEFAULTS,
   MEMBERSHIPS,
-  type Membership,
   membershipIn,
+  PRIVILEGES,
 } from './role-sql.ts';
+import { ownPassword, type Role, type RoleState, roleFact } from './role-state.ts';
 import {
   definePg,
   isPeer,
@@ -40,17 +43,17 @@ import {
 } from './server.ts';
 import { identifier, literal, type Sql, validateNames } from './sql.ts';
 
-/** A role of a PostgreSQL server. An attribute that the task omits stays as it is, and a new role gets its default. */
+/** A role of a PostgreSQL server. It loses the privileges and memberships that the task omits, and keeps an omitted password or restriction. */
 export interface PostgresRoleWant {
   /** The name of the role. */
   readonly name: string;
   /** `'absent'` ends the role's sessions, revokes its privileges and drops it. It fails if the role owns objects. Default: `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
-  /** The password in plain text. The server gets only its SCRAM verifier, which also replaces an MD5 hash. */
+  /** The password in plain text, or its SCRAM verifier. The server stores a verifier, which also replaces an MD5 hash. */
   readonly password?: string | Secret | undefined;
-  /** Whether the role can log in. Default: `true` if the task has a password. */
+  /** Whether the role can log in. A task without a password must declare it for a role that can. Default: `true` if the task has a password. */
   readonly login?: boolean | undefined;
-  /** Whether the role is a superuser. */
+  /** Whether the role is a superuser, which includes the next four privileges. */
   readonly superuser?: boolean | undefined;
   /** Whether the role can create databases. */
   readonly createDatabase?: boolean | undefined;
@@ -60,55 +63,54 @@ export interface PostgresRoleWant {
   readonly replication?: boolean | undefined;
   /** Whether the role bypasses row security policies. */
   readonly bypassRls?: boolean | undefined;
-  /** Whether the role inherits the privileges of its groups. Since PostgreSQL 16, this affects only new memberships. Default: `true`. */
+  /** Whether the role inherits the privileges of its groups. Since PostgreSQL 16, this affects only new memberships. Default: unchanged, and `true` for a new role. */
   readonly inherit?: boolean | undefined;
   /** The most concurrent connections, or -1 for no limit. */
   readonly connectionLimit?: number | undefined;
   /** The date on which the password expires, at midnight UTC, as in `'2030-01-31'`; or `'never'`. */
   readonly expires?: string | undefined;
-  /** All roles of which it is a member. Other memberships are revoked. */
+  /** All roles of which it is a member. Other memberships are revoked. Default: `[]`. */
   readonly memberOf?: readonly string[] | undefined;
   /** The server and its administrator. Default: the local socket, as `postgres`. */
   readonly server?: PostgresServer | undefined;
 }
 
-interface Role {
-  readonly attributes: Attributes;
-  readonly memberships: readonly Membership[];
-  /** How the stored password compares with the wanted one. */
-  readonly password: 'same' | 'none' | 'unknown' | 'MD5 hash' | 'another';
-  readonly isOwner?: boolean;
-}
-
-interface State {
-  readonly role: Role | undefined;
-  readonly missingGroups: readonly string[];
-  readonly isAdministrator: boolean;
-  readonly isStandby: boolean;
-  readonly canReadPasswords: boolean;
-  readonly scramIterations: number;
-}
-
 const NEW_ROLE: Role = { attributes: DEFAULTS, memberships: [], password: 'none' };
+const LARGE_OBJECTS = 'verifiers in large objects';
 const FLAG = { type: 'boolean' } as const;
 
 function attributesOf(want: PostgresRoleWant): Attributes {
-  const all = { ...want, login: want.login ?? (want.password === undefined ? undefined : true) };
-  return Object.fromEntries(
-    ATTRIBUTE_NAMES.flatMap((name) => (all[name] === undefined ? [] : [[name, all[name]]])),
-  );
+  const implied: Attributes = {
+    ...(want.password !== undefined && { login: true }),
+    ...(!want.superuser && Object.fromEntries(PRIVILEGES.map((name) => [name, false]))),
+  };
+  const entries = ATTRIBUTE_NAMES.map((name) => [name, want[name] ?? implied[name]]);
+  return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }
 
-/** The password, if the task's own login needs it after the change. */
-function ownPassword({ name, password, server }: PostgresRoleWant): Secret | undefined {
-  const isOwn = password !== undefined && name === (server?.user ?? 'postgres') && !isPeer(server);
-  return isOwn ? secret(password) : undefined;
+/** The first task of a server that runs removes all of its large objects. */
+function largeObjectsOf({ server }: PostgresRoleWant): { kind: string; id: string } {
+  return {
+    kind: `PostgreSQL ${LARGE_OBJECTS}`,
+    id: `${server?.database ?? 'postgres'}${locationOf(server)}`,
+  };
+}
+
+/** @throws Error if the next login of the administrator might fail */
+function requireOwnLogin({ name, password, server }: PostgresRoleWant, scramIterations: number): void {
+  if (password === undefined || !isVerifier(secret(password)) || isPeer(server)) return;
+  const current = server?.password;
+  if (current !== undefined && isVerifierOf(secret(current), secret(password).reveal(), scramIterations))
+    return;
+  throw new Error(
+    `the task logs in as ${name}, and can't log in with a verifier afterwards: set the password in plain text`,
+  );
 }
 
 /** What separates a role from the wanted one. */
 function differences({ attributes, memberships, password }: Role, want: PostgresRoleWant) {
   const [wanted, groups] = [attributesOf(want), memberships.map(({ name }) => name)];
-  const { memberOf = groups } = want;
+  const { memberOf = [] } = want;
   return {
     wanted,
     names: ATTRIBUTE_NAMES.filter((name) => name in wanted && wanted[name] !== attributes[name]),
@@ -118,10 +120,10 @@ function differences({ attributes, memberships, password }: Role, want: Postgres
   };
 }
 
-function changesOf(state: State, want: PostgresRoleWant, pending: readonly Pending[]): readonly Change[] {
-  const { role = NEW_ROLE, isAdministrator } = state;
+function changesOf(state: RoleState, want: PostgresRoleWant, pending: readonly Pending[]): readonly Change[] {
+  const { role = NEW_ROLE, rank, reserved } = state;
   if (want.state === 'absent') {
-    if (isAdministrator) throw new Error(ownRoleError(want.name));
+    if (rank === 'own') throw new Error(ownRoleError(want.name));
     if (role.isOwner)
       throw new Error(
         `the role ${want.name} owns objects, is named in a policy or has granted memberships: drop them, or run REASSIGN OWNED in their databases`,
@@ -131,8 +133,20 @@ function changesOf(state: State, want: PostgresRoleWant, pending: readonly Pendi
   for (const name of want.memberOf ?? [])
     requireExisting('role', name, !state.missingGroups.includes(name), want.server, pending);
   const { wanted, names, added, removed, isPasswordNew } = differences(role, want);
-  if (isAdministrator && names.some((name) => (name === 'login' || name === 'superuser') && !wanted[name]))
-    throw new Error(ownRoleError(want.name));
+  requirePermitted({
+    name: want.name,
+    rank,
+    declared: want,
+    changed: Object.fromEntries(names.map((name) => [name, wanted[name]])),
+    omittedGroups: want.memberOf ? [] : removed,
+    reserved,
+    isSuperuser: wanted.superuser === true,
+  });
+  if (role.attributes.login && wanted.login === undefined)
+    throw new Error(
+      `the role ${want.name} can log in, but the task has neither password nor login: declare login: true or login: false`,
+    );
+  if (rank === 'own' && isPasswordNew) requireOwnLogin(want, state.scramIterations);
   const from = (value: unknown) => state.role && String(value);
   return [
     ...(state.role ? [] : [{ what: 'role', from: 'absent', to: 'present' }]),
@@ -175,7 +189,7 @@ function restorables(role: Role, want: PostgresRoleWant, canReadPasswords: boole
   ];
 }
 
-const roleType: FactTaskType<PostgresRoleWant, State> = {
+const roleType: FactTaskType<PostgresRoleWant, RoleState> = {
   name: 'postgresRole',
   argumentSchema: {
     type: 'object',
@@ -197,8 +211,7 @@ const roleType: FactTaskType<PostgresRoleWant, State> = {
     validateNames({ name, memberOf });
     if (name === 'public' || name === 'PUBLIC')
       throw new Error(`${name} stands for all roles: choose another name`);
-    if (password !== undefined && !secret(password).matches(/^[^\0]+$/))
-      throw new Error('password is empty or has a NUL character: set another, or omit it');
+    if (password !== undefined) validatePassword(secret(password));
     if (ownPassword(want)?.matches(/[\r\n]/))
       throw new Error("the administrator's password has a line break, which psql can't read: remove it");
     if (expires !== 'never' && new Date(expires).toJSON() !== `${expires}T00:00:00.000Z`)
@@ -208,39 +221,21 @@ const roleType: FactTaskType<PostgresRoleWant, State> = {
     `PostgreSQL role ${name}${locationOf(server)}${state === 'absent' ? ' absent' : ''}`,
   programs: () => PROGRAMS,
   resources(want) {
-    const { name, server, password, memberOf } = want;
+    const { name, server, password, memberOf = [] } = want;
     const present = {
       exists: true,
       ...attributesOf(want),
       password: password && secret(password),
-      memberOf: memberOf?.toSorted(),
+      memberOf: [...new Set(memberOf)].toSorted(),
     };
     return [{ ...resourceOf('role', name, server), state: want.state === 'absent' ? 'absent' : present }];
   },
-  fact: ({ name, password, memberOf = [], server }) =>
-    serverFact(
-      server,
-      ({ roles, roleNames, verifiers, administrator, isStandby, canReadPasswords, scramIterations }) => {
-        const role = roles.find((each) => each.name === name);
-        const verifier = verifiers.find((each) => each.name === name)?.verifier;
-        const compare = (): Role['password'] => {
-          if (password === undefined || verifier === undefined) return 'unknown';
-          if (verifier === null) return 'none';
-          if (verifier.startsWith('md5')) return 'MD5 hash';
-          return isVerifierOf(secret(password), verifier, scramIterations) ? 'same' : 'another';
-        };
-        return {
-          role: role && { ...role, password: compare() },
-          missingGroups: memberOf.filter((each) => !roleNames.includes(each)),
-          isAdministrator: administrator.name === name,
-          isStandby,
-          canReadPasswords,
-          scramIterations,
-        };
-      },
-      ownPassword({ name, password, server }),
-    ),
-  predict(state, want, pending) {
+  leaves: ({ hasLargeObjects }, want) =>
+    hasLargeObjects ? [{ ...largeObjectsOf(want), state: 'absent' }] : [],
+  fact: roleFact,
+  predict(found, want, pending) {
+    const objects = largeObjectsOf(want);
+    const state = predicted(pending, objects.kind, objects.id) ? { ...found, hasLargeObjects: false } : found;
     const { kind, id } = resourceOf('role', want.name, want.server);
     const { exists, password, memberOf, ...attributes } = predicted(pending, kind, id) ?? {};
     if (exists !== true) return exists === false ? { ...state, role: undefined } : state;
@@ -254,29 +249,48 @@ const roleType: FactTaskType<PostgresRoleWant, State> = {
     };
     return { ...state, role: after };
   },
-  diff: (state, want, pending) => requirePrimary(state.isStandby, changesOf(state, want, pending)),
-  warnings: (_, { name, password }) =>
-    password !== undefined && secret(password).matches(/^(?:md5[\da-f]{32}$|SCRAM-SHA-256\$\d+:)/)
+  diff: (state, want, pending) => [
+    ...(state.hasLargeObjects ? [{ what: LARGE_OBJECTS, from: 'present', to: 'absent' }] : []),
+    ...requirePrimary(state.isStandby, changesOf(state, want, pending)),
+  ],
+  notifies: (changes) => changes.some(({ what }) => what !== LARGE_OBJECTS),
+  warnings: ({ isJudgedByRecord }, { server }) =>
+    isJudgedByRecord
       ? [
-          `the password of ${name} looks like a hash, but clients must send this very text: set the password in plain text`,
+          `a login can't test some passwords of PostgreSQL${locationOf(server)}, so they are compared with the ones that this host has last set: to find a change by others, connect without a pooler, and with the passwords in plain text, or as a superuser`,
         ]
       : [],
-  apply(want, _, { role, canReadPasswords, scramIterations }) {
+  apply(want, _, { role, hasLargeObjects, systemId, scramIterations }) {
     const { name, password, server } = want;
-    if (want.state === 'absent') return removeRole(server, name);
+    const migration = hasLargeObjects && migrateLargeObjects(server, systemId);
+    if (want.state === 'absent')
+      return lines(migration, removeRole(server, name), forgetRecord(server, name));
     const { wanted, names, added, removed, isPasswordNew } = differences(role ?? NEW_ROLE, want);
-    const scriptWith = (verifier?: Secret) =>
+    const change = (...setPassword: Sql) =>
       psqlWithEither(server, ownPassword(want), [
         (!role || names.length > 0) &&
           `${role ? 'ALTER' : 'CREATE'} ROLE ${identifier(name)} ${clausesOf(wanted, names)};`,
-        ...(verifier ? setPassword(name, verifier, !canReadPasswords) : []),
+        ...setPassword,
         ...changeMemberships(name, added, removed),
       ]);
-    if (password === undefined || !isPasswordNew) return scriptWith();
-    const verifier = (salt?: Buffer) => secret(literal(verifierOf(secret(password), scramIterations, salt)));
-    return { script: scriptWith(verifier()), identity: scriptWith(verifier(Buffer.alloc(16))) };
+    if (password === undefined || !isPasswordNew) return lines(migration, change());
+    const scriptWith = (salt?: Buffer) => {
+      const given = secret(password);
+      const verifier = isVerifier(given) ? given : secret(verifierOf(given, scramIterations, salt));
+      const script = change(
+        `ALTER ROLE ${identifier(name)} PASSWORD`,
+        secret(literal(verifier.reveal())),
+        ';',
+      );
+      return lines(
+        migration,
+        systemId === undefined ? script : withRecord(server, { systemId, role: name, verifier }, script),
+      );
+    };
+    return { script: scriptWith(), identity: scriptWith(Buffer.alloc(16)) };
   },
-  undo(want, { role, canReadPasswords }) {
+  undo(want, { role, systemId }) {
+    const canReadPasswords = systemId === undefined;
     if (!role || want.state === 'absent') return { isPartial: true };
     const { isPasswordNew } = differences(role, want);
     // The stored scripts would log in with the old password.

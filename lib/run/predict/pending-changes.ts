@@ -15,6 +15,8 @@ export class PendingChanges {
   readonly #certain = new Set<number>();
   readonly #causes: Cause[] = [];
   #last: string | undefined;
+  /** By error, the first task that could not be predicted because of it. */
+  readonly firstWithError = new Map<string, string>();
 
   /** The earlier tasks that would or might change something, in order. */
   get pending(): readonly Pending[] {

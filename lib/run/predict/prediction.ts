@@ -62,6 +62,10 @@ export class Prediction {
     const awaited = isLacking(error.what) ? this.#of(task).installer : this.awaited(task);
     const isCertain = causeOf(error)?.name === 'written-text';
     if (awaited === undefined || isCertain) return { status: 'failed', changes: [], error };
+    const first = this.#of(task).firstWithError.get(error.what);
+    if (first !== undefined) return this.unknown(task, `for the same reason as "${first}"`);
+    // A missing program or server affects many tasks, so its error is shown once for each host.
+    if (!task.isAuxiliary) this.#of(task).firstWithError.set(error.what, task.title);
     const providers = this.#of(task).providers(task, error.what);
     const isProvided = providers.length > 0 || this.#of(task).installer !== undefined;
     const titles = (providers.length > 0 ? providers : [awaited]).map((title) => `"${title}"`);

@@ -215,7 +215,12 @@ function tests(cluster: () => Cluster): void {
       [{ password: 'one' }, 'two'],
       [{ passwordFile: world().at('pgpass') }, 'three'],
     ] as const) {
-      const want = { name: 'root', password, server: { ...cluster().server, user: 'root', ...login } };
+      const want = {
+        name: 'root',
+        password,
+        superuser: true,
+        server: { ...cluster().server, user: 'root', ...login },
+      };
       assert.deepEqual(changesIn(await world().change([postgresRole(want)])), ['password: another → set']);
       assert.match((await world().undo()).said, /undo can't roll back "PostgreSQL role root/);
       assert.equal(cluster().client('root', password), 'root');
@@ -226,7 +231,9 @@ function tests(cluster: () => Cluster): void {
       );
       assert.throws(() => postgresRole({ ...want, password: 'a\nb' }), /has a line break/);
     }
-    await world().change([postgresRole({ name: 'postgres', password: 'a\nb', server: cluster().server })]);
+    await world().change([
+      postgresRole({ name: 'postgres', superuser: true, password: 'a\nb', server: cluster().server }),
+    ]);
   });
 
   it('fails an undo while the server is down, unless a handler starts it', async () => {

@@ -162,6 +162,11 @@ function tests(cluster: () => Cluster): void {
       JSON.stringify((await world().change([install, absent], { check: true })).events),
       /may depend on \\"install/,
     );
+    const later = [postgresRole({ name: 'web', password: 'word', server }), grant({ server })];
+    const { events } = await world().change([install, absent, ...later], { check: true });
+    const reasons = events.flatMap((event) => (event.type === 'task' && event.reason) || []);
+    assert.match(reasons[0] ?? '', /no server answers/);
+    assert.deepEqual(reasons.slice(1), Array(2).fill(`for the same reason as "${absent.title}"`));
     cluster().sql('CREATE DATABASE closed ALLOW_CONNECTIONS false');
     const extension = postgresExtension({
       name: 'plpgsql',

@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { postgresDatabase, postgresRole } from '../../../lib/extras/postgres/api.ts';
 import { withMembership } from '../../../lib/extras/postgres/membership.ts';
 import { psql } from '../../../lib/extras/postgres/server.ts';
 import type { Sql } from '../../../lib/extras/postgres/sql.ts';
 import { action } from '../../../lib/index.ts';
 import { eachWorld } from '../../undo/world.ts';
 import { type Cluster, withEachRelease } from './cluster.ts';
+import { converge, refuses } from './runs.ts';
 
 function tests(cluster: () => Cluster): void {
   const world = eachWorld();
@@ -42,6 +45,36 @@ function tests(cluster: () => Cluster): void {
     }
     assert.equal(asAdmin('CREATE ROLE gone'), '');
     assert.equal((await run(withMembership(['gone'], ['DROP OWNED BY gone; DROP ROLE gone;']))).exitCode, 0);
+  });
+
+  it('stay as they were while it gives away, alters, copies and drops a database', async () => {
+    writeFileSync(world().at('pgpass'), '*:*:*:admin:admin word\n', { mode: 0o600 });
+    const server = { ...admin(), password: undefined, passwordFile: world().at('pgpass') };
+    const database = (name: string, more: object) => postgresDatabase({ name, server, ...more });
+    const facts = (name: string) =>
+      cluster().sql(`SELECT datdba::regrole, datconnlimit, ARRAY(SELECT unnest(datacl::text[]) ORDER BY 1)
+        FROM pg_database WHERE datname = '${name}'`);
+    await world().change(['shop', 'crm'].map((name) => postgresRole({ name, server })));
+    const before = memberships();
+    await converge(world(), [database('shop', { owner: 'shop' })]);
+    await world().change([database('shop', { owner: 'crm', connectionLimit: 4 })]);
+    assert.equal(facts('shop'), 'crm|4|{}');
+    assert.equal((await world().undo()).exitCode, 0);
+    assert.equal(facts('shop'), 'shop|-1|{}');
+
+    cluster().sql('GRANT CONNECT ON DATABASE shop TO admin');
+    const granted = facts('shop');
+    await world().change([database('copy', { owner: 'crm', template: 'shop' })]);
+    assert.deepEqual([facts('shop'), facts('copy')], [granted, 'crm|-1|{}']);
+    cluster().sql('ALTER DATABASE shop IS_TEMPLATE true');
+    assert.match(
+      (await world().play([database('shop', { state: 'absent' })])).said,
+      /cannot drop a template/,
+    );
+    assert.equal(facts('shop'), granted);
+    await world().change([database('copy', { state: 'absent' })]);
+    assert.deepEqual([facts('copy'), memberships()], ['', before]);
+    await refuses(world(), database('new', { owner: 'postgres' }), /can't act as postgres/);
   });
 }
 

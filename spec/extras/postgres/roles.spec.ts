@@ -72,30 +72,29 @@ function tests(cluster: () => Cluster, programs: () => string): void {
       postgresDatabase({ name: 'tenant', owner: 'tenant', server }),
       postgresPrivileges({ role: 'PUBLIC', database: 'tenant', objects: 'database', privileges: [], server }),
     ];
-    assert.ok(
-      (await converge(world(), tasks('first word'))).includes('membership of admin in tenant: granted'),
-    );
+    await converge(world(), tasks('first word'));
     const rotated = await world().change(tasks('second word'));
     assert.deepEqual(changesIn(rotated), ['password: another → set', 'password: another → set']);
     assert.equal(cluster().client('tenant', 'second word', 'SELECT user', 'tenant'), 'tenant');
-    assert.equal(cluster().sql('SELECT count(*) FROM pg_largeobject_metadata'), '2');
-    assert.match(
-      cluster().client('tenant', 'second word', 'SELECT lo_get(oid) FROM pg_largeobject_metadata'),
-      /permission denied/,
-    );
-    await world().change([role({ name: 'tenant', connectionLimit: 9, server })]);
+    assert.equal(cluster().sql('SELECT count(*) FROM pg_largeobject_metadata'), '0');
+    await world().change([role({ name: 'tenant', login: true, connectionLimit: 9, server })]);
     assert.doesNotMatch(stored(), /adm:in/);
     assert.match((await world().undo()).said, /role tenant/);
     assert.throws(
       () => pruned({ name: 'roles', tasks: tasks('x') }),
       /replace server.password with server.passwordFile/,
     );
-    await refuses(world(), role({ name: 'admin', login: false, server }), /would lock itself out/);
+    await refuses(
+      world(),
+      role({ name: 'admin', login: false, createRole: true, createDatabase: true, server }),
+      /would lock itself out/,
+    );
 
     writeFileSync(world().at('pgpass'), '*:*:*:admin:adm\\:in\\\\pass\n', { mode: 0o600 });
     const withFile = { ...server, password: undefined, passwordFile: world().at('pgpass') };
     await world().change([role({ name: 'dormant', state: 'absent', server: withFile })]);
-    assert.equal(cluster().sql("SELECT to_regrole('dormant'), count(*) FROM pg_largeobject_metadata"), '|1');
+    assert.equal(cluster().sql("SELECT to_regrole('dormant')"), '');
+    assert.equal(world().sh(`ls ${world().top}/postgres-passwords.1 | wc -l`), '1');
   });
 
   it('takes the login of a role that leaves pruned, and drops only one that owns nothing', async () => {
@@ -218,6 +217,8 @@ describe('the arguments of postgresRole @ci', () => {
     assert.throws(() => postgresRole({ name: 'ä'.repeat(32) }), /1 to 63 bytes/);
     assert.throws(() => postgresRole({ name: 'public' }), /stands for all roles/);
     assert.throws(() => postgresRole({ name: 'a', password: '' }), /password is empty/);
+    assert.throws(() => postgresRole({ name: 'a', password: `md5${'0a'.repeat(16)}` }), /is an MD5 hash/);
+    assert.throws(() => postgresRole({ name: 'a', password: 'SCRAM-SHA-256$4096:c2FsdA==$' }), /malformed/);
     assert.throws(() => postgresRole({ name: 'a', expires: '2030-02-30' }), /write a date/);
   });
 });

@@ -20,7 +20,8 @@ export const inherent: readonly Inherent[] = [
   {
     title: 'a task that depends on an earlier change can be `unknown`',
     reason: 'its probe fails until that change is made',
-    is: ({ status, reason }) => status === 'unknown' && /it may depend on "|^it runs if "/.test(reason ?? ''),
+    is: ({ status, reason }) =>
+      status === 'unknown' && /it may depend on "|^for the same reason as "|^it runs if "/.test(reason ?? ''),
   },
   {
     title: 'a task that is `ok` can need a change in the real run',

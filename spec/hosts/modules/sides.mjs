@@ -72,7 +72,7 @@ const STATUSES = { 'would change': 'changed', ignored: 'failed' };
 
 /** After a predicted change, our check mode doubts what a module says. The reason still has its answer. @param {string} reason */
 function doubted(reason) {
-  return reason.includes('; it may depend on') ? 'failed' : 'skipped';
+  return /; it may depend on|^for the same reason as/.test(reason) ? 'failed' : 'skipped';
 }
 
 /**
