@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { type Script, sh } from '../../index.ts';
 import { locationOf, type PostgresServer, printSql } from './server.ts';
+import { DEFINE_AS_OWNER, REPLACE_LINES } from './setting-auto-file.ts';
 import { IS_PENDING, READ_FILES } from './setting-definitions.ts';
 
 /**
@@ -19,11 +20,6 @@ const RECORD = printSql([
   FROM pg_settings s WHERE ${IS_PENDING} AND (sourcefile LIKE '%/postgresql.auto.conf'
     OR lower(name) IN (SELECT lower(name) FROM pg_file_settings WHERE sourcefile LIKE '%/postgresql.auto.conf')) HAVING count(*) > 0;`,
 ]);
-
-/** The data directory's owner edits the file, so that a link there gives it no access to other files. */
-const RESTORE = sh`set -e; umask 077; new=postgresql.auto.conf.ts-play
-{ grep -viE "^[[:space:]]*($1)[[:space:]=]" postgresql.auto.conf || [ $? = 1 ]; cat; } >"$new"
-chmod "$(stat -c %a postgresql.auto.conf)" "$new"; sync "$new" 2>/dev/null || :; mv "$new" postgresql.auto.conf`;
 
 /** Prints the files to which the server logs, each after its size. `$1` is the collector's directory. */
 const LOGS = sh`for log in "$(readlink "/proc/$(sed -n 1p postmaster.pid)/fd/2")" \${1:+"$1/$(ls -t "$1" | sed -n 1p)"}; do
@@ -50,18 +46,14 @@ field() { sed -n "$1p" "$kept"; }
 forget() { rm -f "$kept" "$kept.logs" "$kept.reason"; }
 pid_line() { sed -n "$1p" "$(field 1)/postmaster.pid" 2>/dev/null || :; }
 is_alive() { pid=$(pid_line 1); [ -n "$pid" ] && grep -qs '^State:.[^Z]' "/proc/$pid/status"; }
-as_owner() (
-  cd "$(field 1)" || exit; code=$1; shift
-  [ "$(id -u)" != 0 ] || exec "$(command -v runuser || echo su)" -s /bin/sh -c "$code" "$(stat -c %U .)" sh "$@"
-  exec sh -c "$code" sh "$@"
-)
+${DEFINE_AS_OWNER}
 record() {
   values=$(${RECORD} | pg) || return
   if [ -n "$values" ] && (umask 022; mkdir -p "\${kept%/*/*}"; umask 077; mkdir -p "\${kept%/*}" && printf '%s\n' "$values" >"$kept.new") &&
     mv "$kept.new" "$kept" && [ "$(pid_line 3)" = "$(field 2)" ]; then return; fi
   forget
 }
-watch_logs() { as_owner ${LOGS.quoted()} "$(field 3)" >"$kept.logs" 2>/dev/null </dev/null || :; }
-logged() { as_owner ${NEW_LINES.quoted()} "$(field 3)" <"$kept.logs" 2>/dev/null || :; }
-restore() { field '5,$' | as_owner ${RESTORE.quoted()} "$(field 4)"; }`;
+watch_logs() { as_owner "$(field 1)" ${LOGS.quoted()} "$(field 3)" >"$kept.logs" 2>/dev/null </dev/null || :; }
+logged() { as_owner "$(field 1)" ${NEW_LINES.quoted()} "$(field 3)" <"$kept.logs" 2>/dev/null || :; }
+restore() { field '5,$' | as_owner "$(field 1)" ${REPLACE_LINES.quoted()} "$(field 4)"; }`;
 }

@@ -14,7 +14,12 @@ export interface Setting extends Definition {
 }
 
 /** A server with the new name still accepts the old one, but does not list it. */
-export const RENAMED: Readonly<Record<string, string>> = { ssl_ecdh_curve: 'ssl_groups' };
+const RENAMED: Readonly<Record<string, string>> = { ssl_ecdh_curve: 'ssl_groups' };
+
+/** The listed name of a setting, and its former ones. */
+export function spellingsOf(name: string): readonly string[] {
+  return [name, ...Object.keys(RENAMED).filter((each) => RENAMED[each] === name)];
+}
 
 /** Reading the files updates `pending_restart` in this session, even without a reload. */
 export const READ_FILES = 'SELECT count(*) FROM pg_file_settings \\gset';

@@ -13,7 +13,9 @@ import {
 import { NO_ANSWER } from './restart.ts';
 import { defineRecord } from './restart-record.ts';
 import { identityOf, locationOf, NO_CONNECTION, psql, storedRemoval, storedUndo } from './server.ts';
+import { linesOf } from './setting-auto-file.ts';
 import { probeAfterChange, type SettingState, settingFact } from './setting-catalog.ts';
+import { spellingsOf } from './setting-definitions.ts';
 import { requireKnownToOpenSsl, type Values } from './setting-files.ts';
 import { requireReplayable, requireStartable, trialFact } from './setting-trial.ts';
 import { isSame, itemsOf, textOf, type Value, validateValue } from './setting-values.ts';
@@ -166,10 +168,10 @@ function reset(name: string): Sql {
 function undoOf(want: Want, state: SettingState): Undo {
   const { auto, autoFile } = state;
   const { server } = want;
-  // A file can also be restored if the setting keeps the server from starting.
+  const name = `the ${KIND} ${idOf(want)}`;
   if (autoFile !== undefined)
     return {
-      files: [{ kind: 'file', id: autoFile, state: { type: 'file' } }],
+      values: [{ name, ...linesOf(autoFile, spellingsOf(state.setting.name)) }],
       repeat: {
         name: `reload PostgreSQL${locationOf(server)}`,
         script: sh`${psql(server, [RELOAD])} || [ $? = ${NO_CONNECTION} ]`,
@@ -183,7 +185,7 @@ function undoOf(want: Want, state: SettingState): Undo {
   return {
     values: [
       {
-        name: `the PostgreSQL setting ${idOf(want)}`,
+        name,
         read: psql(server, [read]),
         restore: psql(server, write(state.setting, auto)),
       },

@@ -1,5 +1,5 @@
 // Writes a setting with ALTER SYSTEM, and writes the previous value back unless the server works with the new one.
-import { IS_PENDING, listedName, READ_FILES, RENAMED, type Setting } from './setting-definitions.ts';
+import { IS_PENDING, listedName, READ_FILES, type Setting, spellingsOf } from './setting-definitions.ts';
 import { assignment, itemsOf, keyOf, textOf, type Value } from './setting-values.ts';
 import { literal, outsideTransaction, type Sql } from './sql.ts';
 
@@ -18,10 +18,8 @@ export function write({ name, list }: Pick<Setting, 'name' | 'list'>, value: Val
       `SELECT count(set_config(${literal(name)}, '', true)) WHERE current_setting(${literal(name)}, true) IS NULL \\gset`,
     ...outsideTransaction(`ALTER SYSTEM ${action};`),
   ];
-  if (value === undefined) {
-    const former = Object.keys(RENAMED).filter((each) => RENAMED[each] === name);
-    return [...[name, ...former].flatMap((each) => alter(`RESET ${keyOf(each)}`)), RELOAD];
-  }
+  if (value === undefined)
+    return [...spellingsOf(name).flatMap((each) => alter(`RESET ${keyOf(each)}`)), RELOAD];
   const set = (isQuoted: boolean) => alter(`SET ${assignment(name, value, isQuoted)}`);
   if (!list) return [...set(false), RELOAD];
   // The server quotes the text as one item if it wants the items one by one.

@@ -23,7 +23,10 @@ export interface Undo {
         readonly completesValues?: true;
       }
     | undefined;
-  /** With `repeat`: this runs after all handlers. If it fails, so does the rollback. */
+  /**
+   * With `repeat`, which then also follows the task's own `values`: this runs after all handlers. If it fails, so does the
+   * rollback.
+   */
   readonly check?: { readonly name: string; readonly script: Script } | undefined;
 }
 

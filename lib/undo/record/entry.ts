@@ -47,15 +47,25 @@ export function entryOf(tasks: readonly RecordedTask[], step: readonly Task[], p
     paths: tasks.flatMap(({ paths }) => paths),
     values: tasks.flatMap(({ values }) => values),
     unmanaged: unmanaged.length > 0 ? lines(...unmanaged) : undefined,
-    handlers: notifiedHandlers(
-      tasks.flatMap(({ task, assessment }) => (assessment.notifies === false ? [] : task)),
-      step,
-    ),
-    repeats: tasks.flatMap(({ repeat, task }) =>
-      repeat ? { ...repeat, ...storedOptions(task.options) } : [],
-    ),
+    handlers: [
+      ...tasks.flatMap(ownHandlers),
+      ...notifiedHandlers(
+        tasks.flatMap(({ task, assessment }) => (assessment.notifies === false ? [] : task)),
+        step,
+      ),
+    ],
+    repeats: repeatsOf(tasks),
     checks: [...tasks.flatMap(({ check }) => check ?? []), ...checksAfter(tasks, step)],
   };
+}
+
+/** A `repeat` with a `check` follows the task's own values, before the notified handlers. */
+export function ownHandlers(task: RecordedTask): readonly EntryHandler[] {
+  return task.check && task.values.length > 0 ? repeatsOf([task]).map((each) => ({ ...each, rank: -1 })) : [];
+}
+
+function repeatsOf(tasks: readonly RecordedTask[]): readonly EntryHandler[] {
+  return tasks.flatMap(({ repeat, task }) => (repeat ? { ...repeat, ...storedOptions(task.options) } : []));
 }
 
 function checksAfter(tasks: readonly RecordedTask[], step: readonly Task[]): readonly EntryHandler[] {

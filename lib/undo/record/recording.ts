@@ -6,7 +6,7 @@ import { runRedactor, withoutSecrets } from '../../util/secrets/redact.ts';
 import type { RecordedStep } from '../engine.ts';
 import { type About, FORMAT, type StoredHandler, type StoredRun } from '../store/format.ts';
 import { customStore } from '../store/location.ts';
-import type { Entry, EntryHandler, RecordedTask } from './entry.ts';
+import { type Entry, type EntryHandler, ownHandlers, type RecordedTask } from './entry.ts';
 import { isRecordedFile } from './footprint.ts';
 import { appendEntry, recordAfter, recordBefore } from './scripts.ts';
 
@@ -88,7 +88,10 @@ function aboutOf(entry: Entry, host: string): About {
     count: tasks.length,
     tasks: tasks.map((each) => ({
       values: each.values.map(({ key }) => key),
-      handlers: each.assessment.notifies === false ? [] : notified(each.task).map(({ name }) => name),
+      handlers: [
+        ...ownHandlers(each),
+        ...(each.assessment.notifies === false ? [] : notified(each.task)),
+      ].map(({ name }) => name),
     })),
     values: values.map(({ key, name, read, restore }) => ({
       key,

@@ -47,6 +47,8 @@ function tests(cluster: () => Cluster): void {
           server,
         }),
         postgresSetting({ name: 'work_mem', value: '5MB', server }),
+        postgresSetting({ name: 'shop.region', value: 'north', server }),
+        postgresSetting({ name: 'search_path', value: [], role: 'ann', server }),
       ]);
       assert.deepEqual(sessions(), before);
     });
