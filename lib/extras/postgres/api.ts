@@ -13,5 +13,4 @@ export { type PostgresReplicaWant, postgresReplica } from './replica.ts';
 export { type PostgresRoleWant, postgresRole } from './role.ts';
 export { type PostgresSchemaWant, postgresSchema } from './schema.ts';
 export type { PostgresServer } from './server.ts';
-export { postgresSetting } from './setting.ts';
-export type { PostgresSettingWant } from './setting-want.ts';
+export { type PostgresSettingWant, postgresSetting } from './setting.ts';

@@ -11,6 +11,8 @@ import { scopedSettingType } from './setting-scoped.ts';
 import { serverSettingType } from './setting-server.ts';
 import type { PostgresSettingWant } from './setting-want.ts';
 
+export type { PostgresSettingWant };
+
 const withHandler = defineTask(serverSettingType(true));
 const withoutHandler = defineTask(serverSettingType(false));
 const scoped = defineTask(scopedSettingType);
