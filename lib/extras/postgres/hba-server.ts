@@ -197,10 +197,10 @@ restore() {
 ${write(sh`printf '%s\n' "$old" | base64 -d`, 'u+r')}
 chmod "$mode" "$file"
 }
-trap 'restore; reload || :; exit 143' HUP INT TERM
-reload() { ${printSql([RELOAD])} | pg; }`,
+take_back() { restore; ${printSql([RELOAD, PAUSE])} | pg 2>/dev/null || :; }
+trap 'take_back; exit 143' HUP INT TERM`,
     content && write(content, isPrivate ? 'o=' : 'u+r'),
-    sh`fail() { restore; refuse "$1"; }
+    sh`fail() { take_back; refuse "$1"; }
 broken=$(${printSql([BROKEN_LINES])} | pg 2>&1) && [ -z "$broken" ] ||
   fail "PostgreSQL rejects the new rules, so the file is as it was: $broken"
 [ "$(${printSql([`SELECT encode(sha256(${FILE}), 'hex') || '  -';`])} | pg)" = "$(sha256sum <"$file")" ] ||

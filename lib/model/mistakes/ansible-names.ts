@@ -53,6 +53,24 @@ export function moduleRemedy(name: string): Remedy | undefined {
     ['register', '...withResult(task, ({ code, stdout }) => [ … ])'],
     ['include_tasks import_tasks include_role import_role', 'an import of its file'],
     ['meta', 'flushHandlers() or resetConnection()', 'flushHandlers'],
+    ['postgresql_db', 'postgresDatabase({ name, owner })', 'postgresDatabase'],
+    ['postgresql_user postgresql_membership', 'postgresRole({ name, password, memberOf })', 'postgresRole'],
+    ['postgresql_ext postgresql_lang', 'postgresExtension({ name, database })', 'postgresExtension'],
+    ['postgresql_privs', 'postgresPrivileges({ role, database, objects, privileges })', 'postgresPrivileges'],
+    ['postgresql_set postgresql_alter_system', 'postgresSetting({ name, value })', 'postgresSetting'],
+    ['postgresql_pg_hba', 'postgresHba({ rules })', 'postgresHba'],
+    ['postgresql_schema', 'postgresSchema({ name, database, owner })', 'postgresSchema'],
+    ['postgresql_owner', 'postgresOwner({ database, owner })', 'postgresOwner'],
+    [
+      'postgresql_query postgresql_script postgresql_table postgresql_idx postgresql_sequence postgresql_tablespace postgresql_copy postgresql_slot postgresql_publication postgresql_subscription',
+      'postgresSql({ database, sql, unless })',
+      'postgresSql',
+    ],
+    [
+      'postgresql_info postgresql_ping postgresql_user_obj_stat_info',
+      'await query(postgresRows({ database, sql })) in an async function of tasks',
+      'postgresRows',
+    ],
   ];
   const ours = find(rows, snake(name));
   return ours && { ...ours, text: `write ${ours.text}` };

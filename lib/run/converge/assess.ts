@@ -10,6 +10,7 @@ import { orUndefined } from '../../util/or-undefined.ts';
 import { resourcesBeside } from '../predict/resource-book.ts';
 import { failed, refuseWithoutUser, unanswered } from './failures.ts';
 import { checkGuard } from './guards.ts';
+import { checkHbaText } from './hba-typos.ts';
 import type { HostStep } from './step.ts';
 import type { Entry } from './task-list.ts';
 
@@ -20,8 +21,10 @@ export async function assess(entry: Entry, step: HostStep): Promise<Assessment> 
   checkChange(entry, assessment, step);
   checkGuard(entry, step);
   for (const text of assessment.warnings ?? []) step.warn(text, assessment.rules?.get(text) ?? 'task');
-  for (const each of entry.task.resources ?? [])
+  for (const each of entry.task.resources ?? []) {
     if (each.id.startsWith('/etc/sudoers.d/')) checkSudoersName(each, step);
+    if (each.kind === 'file' && each.id.endsWith('/pg_hba.conf')) checkHbaText(each.id, assessment);
+  }
   return assessment;
 }
 

@@ -1,25 +1,6 @@
-import {
-  defineFact,
-  definePlay,
-  file,
-  packages,
-  reload,
-  restart,
-  service,
-  sh,
-  textBlock,
-  withResult,
-} from 'ts-play';
-import { postgresDatabase, postgresRole } from 'ts-play/postgres';
+import { command, definePlay, packages, restart, sh } from 'ts-play';
+import { postgresDatabase, postgresHba, postgresRole, postgresSetting } from 'ts-play/postgres';
 import { vars } from './vars.ts';
-
-/** The installed version, or else the version that apt would install. Empty on a host without package lists. */
-const postgresVersion = defineFact({
-  name: 'PostgreSQL version',
-  script: sh`if [ -d /etc/postgresql ]; then ls -v /etc/postgresql
-else apt-cache depends postgresql 2>/dev/null | sed -n 's/.*Depends: postgresql-\([0-9]*\)$/\1/p'; fi | tail -n 1`,
-  parse: ({ stdout }) => stdout,
-});
 
 export const database = definePlay({
   name: 'database',
@@ -27,35 +8,32 @@ export const database = definePlay({
   become: true,
   anyErrorsFatal: true,
   vars,
-  tasks: async ({ vars, query }) => {
-    const install = packages({ names: 'postgresql', updateCache: true });
-    const configure = (version: string) => {
-      const config = `/etc/postgresql/${version}/main`;
-      const unit = `postgresql@${version}-main`;
-      return [
-        file(
-          { path: `${config}/conf.d/shop.conf`, content: "listen_addresses = '*'\n" },
-          { notify: restart(unit) },
-        ),
-        textBlock(
-          {
-            path: `${config}/pg_hba.conf`,
-            marker: '# {mark} shop',
-            content: `hostssl shop shop ${vars.db_clients} scram-sha-256`,
-          },
-          { notify: reload(unit) },
-        ),
-        service({ name: unit, state: 'started' }),
-      ];
-    };
-    // With a known version, a plan for a new host can show the files.
-    const known = await query(postgresVersion);
-    return [
-      known
-        ? [install, configure(known)]
-        : withResult(install, async () => configure(await query(postgresVersion))),
-      postgresRole({ name: 'shop', password: vars.db_password }),
-      postgresDatabase({ name: 'shop', owner: 'shop', encoding: 'UTF8' }),
-    ];
-  },
+  tasks: ({ vars }) => [
+    packages({ names: 'postgresql', updateCache: true }),
+    // Debian's unit "postgresql" is active even if the server is down, so ask the server.
+    command(
+      {
+        run: sh`systemctl start postgresql
+for second in $(seq 60); do if pg_isready -q; then break; fi; sleep 1; done`,
+        unless: sh`pg_isready -q`,
+        unlessExitCodes: [1, 2],
+      },
+      { title: 'start PostgreSQL' },
+    ),
+    postgresSetting({ name: 'listen_addresses', value: '*' }, { notify: restart('postgresql') }),
+    postgresHba({
+      name: 'shop',
+      rules: [
+        {
+          type: 'hostssl',
+          database: 'shop',
+          user: 'shop',
+          address: vars.db_clients,
+          method: 'scram-sha-256',
+        },
+      ],
+    }),
+    postgresRole({ name: 'shop', password: vars.db_password }),
+    postgresDatabase({ name: 'shop', owner: 'shop', encoding: 'UTF8' }),
+  ],
 });

@@ -15,19 +15,17 @@
   any_errors_fatal: true
   tasks:
     - ansible.builtin.apt: { name: postgresql }
-    - ansible.builtin.copy:
-        dest: /etc/postgresql/15/main/conf.d/shop.conf
-        content: "listen_addresses = '*'\n"
-      notify: restart postgresql
     - ansible.builtin.blockinfile:
         path: /etc/postgresql/15/main/pg_hba.conf
-        marker: "# {mark} shop"
+        marker: "# {mark} {{ hba_block }}"
         block: hostssl shop shop {{ db_clients }} scram-sha-256
       notify: reload postgresql
     - ansible.builtin.systemd: { name: postgresql@15-main, state: started }
     - become: true
       become_user: postgres
       block:
+        - community.postgresql.postgresql_set: { name: listen_addresses, value: "*" }
+          notify: restart postgresql
         - community.postgresql.postgresql_user: { name: shop, password: "{{ db_password }}" }
         - community.postgresql.postgresql_db: { name: shop, owner: shop, encoding: UTF8, template: template0 }
   handlers:

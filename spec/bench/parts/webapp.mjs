@@ -1,7 +1,7 @@
 // @ts-check
 // The project of `ts-play init --template webapp`, against the same job in Ansible.
 import assert from 'node:assert/strict';
-import { cp, writeFile } from 'node:fs/promises';
+import { cp, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { Ansible } from '../ansible.mjs';
 import { paired } from '../baseline.mjs';
@@ -33,7 +33,11 @@ async function createProject(lab, temp, baseline) {
   await tsPlay(['init', cwd, '--template', 'webapp'], { clone: baseline });
   await writeFile(join(cwd, 'inventory.yml'), inventoryFor(lab));
   await cp(join(root, 'spec/bench/ansible/webapp.yml'), join(cwd, 'webapp.yml'));
+  // Both tools manage the same block of pg_hba.conf, whose name depends on the template's version.
+  const hasHbaTask = (await readFile(join(cwd, 'database.ts'), 'utf8')).includes('postgresHba');
   const ansibleArgs = [
+    '-e',
+    JSON.stringify({ hba_block: hasHbaTask ? 'ts-play postgresHba shop' : 'shop' }),
     '-i',
     `${cwd}/inventory.yml`,
     '--vault-id',

@@ -3,10 +3,10 @@ import { appendFileSync, chmodSync, readFileSync, statSync, writeFileSync } from
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { type PostgresHbaRule, type PostgresHbaWant, postgresHba } from '../../../lib/extras/postgres/api.ts';
-import { pruned, secret, textBlock } from '../../../lib/index.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { file, pruned, secret, textBlock } from '../../../lib/index.ts';
+import { eachWorld, rewriting } from '../../undo/world.ts';
 import { withEachRelease } from './cluster.ts';
-import { converge, refuses } from './runs.ts';
+import { changesIn, converge, refuses } from './runs.ts';
 
 const local = (user: PostgresHbaRule['user'], method: string, database = 'all'): PostgresHbaRule => ({
   type: 'local',
@@ -104,6 +104,7 @@ describe('postgresHba @ci', () => {
         assert.equal(exitCode, 2);
         assert.equal(text(), before);
         assert.equal(cluster().sql('SELECT 1'), '1');
+        assert.deepEqual(changesIn(await world().change([hba([])], { check: true })), []);
       }
     });
 
@@ -130,6 +131,18 @@ describe('postgresHba @ci', () => {
       await converge(world(), [hba([local('ann', 'scram-sha-256'), local('bob', 'scram-sha-256')])]);
       await world().change([hba([local('ann', 'scram-sha-256')])]);
       assert.match(login('bob'), REJECTED);
+    });
+
+    it('has the file tasks refuse a certain typo too, but no valid rule', async () => {
+      const block = (content: string) => textBlock({ path: path(), content });
+      await refuses(world(), block('hostssl shop shop 192.0.2.12 scram-sha-256'), /line 4 .* without a mask/);
+      await refuses(world(), block('host shop shop 192.0.2.12/32'), /too few fields/);
+      await refuses(world(), file({ path: path(), content: 'local all all pear\n' }), /unknown method/);
+      const valid = `host all all 192.0.2.12 255.255.255.255 md5 # a
+local "a b" ann, bob peer map=a
+hostnossl all +staff .example.org reject`;
+      await world().change([block(valid)]);
+      assert.equal(cluster().sql('SELECT count(error) FROM pg_hba_file_rules'), '0');
     });
 
     describe('rarer cases @full', () => {
@@ -191,6 +204,15 @@ describe('postgresHba @ci', () => {
         assert.match(login('bob'), REJECTED);
         await world().change([block('ann'), hba([], { name: 'bob' })]);
         assert.equal(text().replace(/# BEGIN.*ann\n.*\n# END.*ann\n/, ''), before);
+      });
+
+      it('refuses a server of another host, although this host has the same file', async () => {
+        const other = world().at('other');
+        world().sh(`mkdir other; sed 1s/^/1/ ${cluster().data}/postmaster.pid >other/postmaster.pid`);
+        const connect = async () => rewriting(world(), [['$(field 1)', other]]);
+        const { said } = await world().play([hba([local('ann', 'trust')])], { connect });
+        assert.match(said, /not on this host/);
+        assert.doesNotMatch(text(), /ann/);
       });
 
       it('works on a standby', async () => {

@@ -78,6 +78,12 @@ export function describeWebapp(workstation: Workstation): void {
       assert.deepEqual(await onWebHosts(MAIN_PID), processes);
     });
 
+    it('starts a database that is down @ci', async () => {
+      await on(BALANCER, "systemctl stop 'postgresql@*'");
+      await workstation.tsPlay('site.ts');
+      assert.equal(await on(BALANCER, REQUEST), 'We sell tea');
+    });
+
     it('reports and repairs drift', async () => {
       await on('hadoop002', 'systemctl disable --now shop');
       assert.match((await workstation.ok('ts-play drift site.ts', 2)).stdout, /web2.*service shop/s);
