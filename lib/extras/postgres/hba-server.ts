@@ -207,11 +207,12 @@ broken=$(${printSql([BROKEN_LINES])} | pg 2>&1) && [ -z "$broken" ] ||
   fail "the server does not see the new $file, so the file is as it was: mount its directory instead of the file"
 began=$(${printSql([`SELECT ${utc('clock_timestamp()')};`])} | pg) || fail "PostgreSQL does not answer, so the file is as it was"
 await_rules() {
-  tries=0
+  tries=0 reloaded=
   while [ $((tries += 1)) -le ${LOAD_SECONDS * 5} ]; do
     said=$(${isCurrent} | pg 2>&1) || { echo "the administrator can't log in with the new rules, so the old ones are back: $said"; return 1; }
-    [ "$said" != t ] || return 0
-    sleep 0.2
+    # A session that has logged in just before the reload reports it too, so only the next login is a proof.
+    [ -z "$reloaded" ] || return 0
+    if [ "$said" = t ]; then reloaded=1; else sleep 0.2; fi
   done
   echo "PostgreSQL has not reloaded its files, so pg_hba.conf is as it was: see its log for an error in postgresql.conf"; return 1
 }
