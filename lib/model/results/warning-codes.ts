@@ -281,6 +281,9 @@ export const WARNING_CODES = {
     cause:
       'A host has resources of a `pruned` block that its playbook no longer has. The run fails if one of them gives access and no task manages it.',
   },
+  'orphaned-handler': {
+    cause: '`drift` has found a pending handler that the playbook no longer has, so the next run would fail.',
+  },
   'pending-handler': { cause: 'A handler stays pending, and this run may not be the one that must run it.' },
   'plan-comparison': { cause: '`apply` cannot compare a part of the run with the plan.' },
   'play-stopped': { cause: 'A play has stopped before all of its batches finished.' },

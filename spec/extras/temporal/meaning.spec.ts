@@ -146,7 +146,7 @@ describe('a run through workers @full', function () {
     });
     assert.deepEqual(
       [same.exitCode, same.warnings.map((text) => text.split(' ', 2).join(' '))],
-      [2, ['orphaned-block h1', 'orphaned-block h3', 'pending-handler h3']],
+      [2, ['orphaned-block h1', 'orphaned-block h3', 'orphaned-handler h3']],
     );
   });
 

@@ -166,12 +166,15 @@ function eventsOf(marker: Pending, host: string, isCertain: boolean, isDrift: bo
   const cause = notifier === undefined ? 'no task notifies it' : `${subject} no longer notifies it`;
   const what = `the handler "${name}" (role ${role}) is pending from an earlier run, but did not run because ${cause}`;
   const next = `run it with ${handlersCommand(host, 'run', marker)}, or use --drop instead of --run`;
-  const warning: RunEvent = { type: 'warning', code: 'pending-handler', host, text: `${what}; ${next}` };
-  if (!isCertain) return [warning];
+  const warning = { type: 'warning', host, text: `${what}; ${next}` } as const;
+  if (!isCertain) return [{ ...warning, code: 'pending-handler' }];
   const ref = { id: `${host}:${path}`, play: 'pending handlers', role, host, task: name };
   const task = { type: 'task', ...ref, durationMs: 0 } as const;
   if (isDrift)
-    return [warning, { ...task, status: 'would change', changes: [{ what: 'pending', to: 'run' }] }];
+    return [
+      { ...warning, code: 'orphaned-handler' },
+      { ...task, status: 'would change', changes: [{ what: 'pending', to: 'run' }] },
+    ];
   return [
     {
       ...task,
