@@ -1,6 +1,5 @@
 // Selects the run for `resume` and `undo`. A run on Temporal continues without its client, so its journal may be missing or incomplete.
 
-import { dirname } from 'node:path';
 import { listRuns } from '../journal/list.ts';
 import { readRun } from '../journal/read.ts';
 import { FOLLOW_ADVICE, lastUnrecorded } from '../journal/temporal-runs.ts';
@@ -65,11 +64,11 @@ export async function lastRun(
   });
 }
 
-/** The wanted runs in the directory of a journal, newest first, without dry runs. */
-export async function* runsBeside(
-  { file }: Journal,
+/** The wanted runs in a directory of journals, newest first, without dry runs. */
+export async function* runsIn(
+  folder: string,
   isWanted: (start: RunStart) => boolean,
 ): AsyncIterable<Journal> {
-  for (const { id, start } of await listRuns(dirname(file)))
-    if (!start.check && isWanted(start)) yield readRun(String(id), dirname(file));
+  for (const { id, start } of await listRuns(folder))
+    if (!start.check && isWanted(start)) yield readRun(String(id), folder);
 }

@@ -1,5 +1,5 @@
 // Decides from the records of the hosts whether undo rolls back the run of a journal, or another run.
-import { basename, resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { warnOnce } from '../load/loader.ts';
 import type { RunStart } from '../model/results/recorded-run.ts';
 import { type Attempt, idsOf, type Journal, numberOf, placesOf } from '../undo/restore/attempts.ts';
@@ -9,9 +9,11 @@ import { describeRun, newestFirst } from '../undo/restore/run-order.ts';
 import type { Access, Survey } from '../undo/restore/survey.ts';
 import { inputError } from '../util/errors.ts';
 import { inventoryOption } from '../util/inventory-option.ts';
+import { packageAt } from '../util/package-at.ts';
 import { quote } from '../util/sh.ts';
 import { someOf } from '../util/text/some-of.ts';
-import { runsBeside } from './last-run.ts';
+import { workingDirectory } from '../util/working-directory.ts';
+import { runsIn } from './last-run.ts';
 
 /** Runs that the journal does not lead to. */
 export interface Selection {
@@ -20,9 +22,16 @@ export interface Selection {
   readonly access: readonly Access[];
 }
 
-/** Omits the runs of this controller with another inventory, and other projects on `localhost`. */
-export async function candidatesBeside(journal: Journal | undefined): Promise<IsCandidate> {
-  if (!journal) return () => true;
+/**
+ * Omits the runs of this controller with another inventory, and other projects on `localhost`.
+ * @param journals their directory, if there is one
+ */
+export async function candidatesBeside(
+  journal: Journal | undefined,
+  journals: string | false,
+): Promise<IsCandidate> {
+  const foreign = await recordsOfOtherPackages(journals);
+  if (!journal) return (host, { id }) => host !== 'localhost' || !foreign.has(id);
   const inventoryOf = ({ folder, inventory }: RunStart) =>
     String(inventory.map((path) => resolve(folder, path)));
   const others = new Set<string>();
@@ -30,11 +39,23 @@ export async function candidatesBeside(journal: Journal | undefined): Promise<Is
     start.started > journal.start.started &&
     start.folder === journal.start.folder &&
     inventoryOf(start) !== inventoryOf(journal.start);
-  for await (const run of runsBeside(journal, isOther)) for (const { id } of placesOf(run)) others.add(id);
+  for await (const run of runsIn(dirname(journal.file), isOther))
+    for (const { id } of placesOf(run)) others.add(id);
   const isLocal = placesOf(journal).every(({ host }) => host === 'localhost');
   return (host, { id, playbook }) =>
     !others.has(id) &&
-    (host !== 'localhost' || (isLocal && basename(playbook) === basename(journal.start.playbook)));
+    (host !== 'localhost' ||
+      (isLocal && !foreign.has(id) && basename(playbook) === basename(journal.start.playbook)));
+}
+
+/** The records of the runs from a package with another name. Checkouts of one project have the same name. */
+async function recordsOfOtherPackages(journals: string | false): Promise<ReadonlySet<string>> {
+  const ids = new Set<string>();
+  const own = packageAt(workingDirectory())?.name;
+  if (journals === false || !own) return ids;
+  const isOther = ({ folder }: RunStart) => (packageAt(folder)?.name || own) !== own;
+  for await (const run of runsIn(journals, isOther)) for (const { id } of placesOf(run)) ids.add(id);
+  return ids;
 }
 
 /** The records with this name, if a host has them. */
@@ -54,6 +75,10 @@ export function selectLast(
 ): Selection | undefined {
   const runs = survey.lastRuns();
   const last = runs.at(-1);
+  if (!last && !journal && survey.stores.some((store) => store.runs.length > 0))
+    throw inputError('only other projects have undo records on localhost', {
+      next: 'run ts-play undo in the directory of the project that has made the changes',
+    });
   if (!last) return undefined;
   const orOwn = journal ? `; to roll back your own last run: ts-play undo ${numberOf(journal.file)}` : '';
   const roots = [...survey.unreadRoots].flatMap(([host, changed]) => (changed > last.began ? host : []));

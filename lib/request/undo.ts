@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import { loadTemporalRollback } from '../extras/temporal/index.ts';
 import { fieldsIn, type RequestContext } from '../job/check-request.ts';
 import { isHidden } from '../job/hidden.ts';
@@ -21,7 +22,7 @@ import { someOf } from '../util/text/some-of.ts';
 import { withoutUndefined } from '../util/with-undefined.ts';
 import { workingDirectory } from '../util/working-directory.ts';
 import { type Opening, openJob } from './job.ts';
-import { lastRun, requireCompleteJournal, runsBeside } from './last-run.ts';
+import { lastRun, requireCompleteJournal, runsIn } from './last-run.ts';
 import { hasUnknownConnection, playbookConnections } from './own-connections.ts';
 import { runsFolder } from './runs-folder.ts';
 import { requestOf, temporalOf } from './stored.ts';
@@ -85,7 +86,7 @@ export async function openUndoing(
   if (name !== undefined && (journal ? !mayGrow : !logins)) return own;
 
   const select: Job['select'] = async (read) => {
-    const survey = new Survey(await candidatesBeside(journal));
+    const survey = new Survey(await candidatesBeside(journal, await journalsOf(changes)));
     const known = accessTo(journal ? places : logins ? placesOf(logins) : []);
     const surveyOf = async (hosts: readonly Access[], targets: readonly Target[]) => {
       const { request, ...rest } = await jobOf(survey.playbook(targets, store), hosts);
@@ -198,8 +199,8 @@ function inInventory(places: readonly RecordPlace[], { options, request }: Job):
 /** The earlier runs with the same working directory and inventory, newest first. */
 function runsBefore(journal: Journal): AsyncIterable<Journal> {
   const own = journal.start;
-  return runsBeside(
-    journal,
+  return runsIn(
+    dirname(journal.file),
     ({ folder, inventory, started }) =>
       folder === own.folder && String(inventory) === String(own.inventory) && started < own.started,
   );
@@ -229,10 +230,17 @@ async function named(run: string, { journal }: Partial<RunRequest>): Promise<Jou
   });
 }
 
+/** The directory of the journals, if there is one. */
+async function journalsOf({ journal }: Partial<RunRequest>): Promise<string | false> {
+  if ((journal ?? (await projectSettings('.')).journal) === false) return false;
+  return journal || runsFolder();
+}
+
 /** The last run in this folder that has changed something, with this inventory if one is given. */
-async function lastOf({ journal, inventory }: Partial<RunRequest>): Promise<Journal | undefined> {
-  if ((journal ?? (await projectSettings('.')).journal) === false) return undefined;
-  const found = await lastRun('undo', journal || (await runsFolder()), inventory);
+async function lastOf(changes: Partial<RunRequest>): Promise<Journal | undefined> {
+  const journals = await journalsOf(changes);
+  if (journals === false) return undefined;
+  const found = await lastRun('undo', journals, changes.inventory);
   if (!found || placesOf(found).length > 0) return found;
   // An older run is not the one that the user means.
   throw inputError(`the last run that has changed something, ${numberOf(found.file)}, has no undo records`, {

@@ -170,6 +170,22 @@ describe('undo with several controllers @full', () => {
     await assert.rejects(undo(), { what: /newer run has changed localhost/, next: /ts-play undo 1$/ });
   });
 
+  it('skips a package with another name on localhost, also if its playbook has the same name @ci', async () => {
+    const request = { inventory: '../local.yml', ...on('laptop') };
+    world().sh(`cd ..; echo 'all: { hosts: { localhost: { ansible_connection: local } } }' >local.yml
+      for p in a b c; do mkdir $p; echo '{"name":"'$p'"}' >$p/package.json; done`);
+    const inPackage = (name: string) => ({ connect, cwd: `${world().top}/${name}` });
+    for (const name of ['a', 'b']) {
+      const tasks = [file({ path: world().at(`${name}.good`), content: 'new\n' })];
+      const playbook = { plays: [{ name: 'p', hosts: 'localhost', tasks }] };
+      await runRequest({ playbook: 'site.ts', ...request }, { ...inPackage(name), playbook });
+    }
+    const undoIn = async (name: string) =>
+      `${(await undoRun(undefined, request, inPackage(name))).exitCode} ${world().sh('grep -l new * | xargs').trim()}`;
+    await assert.rejects(undoIn('c'), /only other projects/);
+    assert.equal(await undoIn('a'), '0 b.good');
+  });
+
   it('changes nothing if the newest records have a later format', async () => {
     await deploy('laptop', 'a');
     await deploy('ci', 'b');

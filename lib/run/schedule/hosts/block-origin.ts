@@ -1,10 +1,11 @@
 // Which playbook a `pruned` block on a host belongs to.
 
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import type { BlockOrigin } from '../../../model/flow/pruning.ts';
 import type { Play } from '../../../model/play.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
+import { packageAt } from '../../../util/package-at.ts';
 import { sha256Of } from '../../../util/sha256.ts';
 import { workingDirectory } from '../../../util/working-directory.ts';
 import type { RunOptions } from '../../options.ts';
@@ -67,9 +68,7 @@ function isFile(path: string): boolean {
 function packageOf(playbook: string): { root: string; project?: string; file?: string } | undefined {
   const path = resolve(workingDirectory(), playbook);
   if (playbook === '' || !existsSync(path)) return undefined;
-  for (let root = dirname(path); root !== dirname(root); root = dirname(root)) {
-    const manifest = orUndefined(() => JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')));
-    if (manifest) return { root, project: String(manifest.name ?? ''), file: relative(root, path) };
-  }
-  return { root: dirname(path) };
+  const found = packageAt(dirname(path));
+  if (!found) return { root: dirname(path) };
+  return { root: found.root, project: found.name, file: relative(found.root, path) };
 }

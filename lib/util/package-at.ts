@@ -1,0 +1,12 @@
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { orUndefined } from './or-undefined.ts';
+
+/** The npm package that contains a directory. Its name may be empty. */
+export function packageAt(directory: string): { readonly root: string; readonly name: string } | undefined {
+  for (let root = directory; root !== dirname(root); root = dirname(root)) {
+    const manifest = orUndefined(() => JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')));
+    if (manifest) return { root, name: String(manifest.name ?? '') };
+  }
+  return undefined;
+}
