@@ -12,15 +12,9 @@ import {
   readUnderway,
   type Underway,
 } from './lease/apply-record.ts';
-import {
-  describeUnderway,
-  isDead,
-  type Patience,
-  stillUnderway,
-  summarizeUnderway,
-  waitScript,
-} from './lease/busy.ts';
+import { describeUnderway, isDead, type Patience, summarizeUnderway, waitScript } from './lease/busy.ts';
 import { CAVEATS, IDENTITY, REFUSED } from './lease/guard.ts';
+import type { Holdings } from './lease/holdings.ts';
 import { withReceipt } from './lease/receipt.ts';
 import { refuseLeaseOf } from './lease/stamps.ts';
 import type { Part } from './payload.ts';
@@ -50,7 +44,6 @@ export interface Shared {
   readonly followed: Set<Followed>;
   /** The warnings about the host that were given. */
   readonly caveats: Set<string>;
-  hasChanged: boolean;
   /** Whether the run has the result of another run's change. */
   hasFollowed?: boolean;
   /** The host's stamps before the run's first probe. */
@@ -58,7 +51,7 @@ export interface Shared {
 }
 
 export function newShared(): Shared {
-  return { followed: new Set(), caveats: new Set(), hasChanged: false };
+  return { followed: new Set(), caveats: new Set() };
 }
 
 /** A change that needs its host. */
@@ -83,6 +76,7 @@ export interface ChangesOptions {
   /** Called with a text for the user when a change waits for another run, or the host weakens a guarantee. */
   readonly onWait?: ((text: string) => void) | undefined;
   readonly shared: Shared;
+  readonly holdings: Holdings;
   /** Awaited before each change, when the run has the lease. So who ends that lease knows that no change follows. */
   readonly beforeChange?: (() => Promise<void>) | undefined;
 }
@@ -148,7 +142,7 @@ export class HostChanges {
   }
 
   async #make(parts: readonly Part[], limitSeconds: number, options: ChangeOptions): Promise<PayloadResult> {
-    const { host, shared, admit } = this.#options;
+    const { host, shared, admit, holdings } = this.#options;
     const made = [...shared.followed].find((each) => isSame(each, options));
     if (made && shared.followed.delete(made)) throw new Waited(made.reply);
     shared.followed.clear();
@@ -162,7 +156,7 @@ export class HostChanges {
     const join = (found: readonly Underway[]) => this.#join(found, options);
     const outlast = async (found: readonly Underway[]): Promise<never> => {
       if (await this.outlast(found, options)) throw new Waited();
-      throw stillUnderway(host, found, shared.hasChanged ? 'this host' : 'other hosts');
+      throw holdings.refusal(host, found);
     };
     this.#unsent.add(unsent.promise);
     if (admit) return admit({ signal, waitsUntil, isRelayed, send, join, outlast }).finally(onSent);
@@ -173,15 +167,16 @@ export class HostChanges {
   }
 
   async #send(...given: Parameters<HostPayloads['run']>): ReturnType<Applicant['send']> {
-    const { shared, onWait } = this.#options;
+    const { host, shared, onWait, holdings } = this.#options;
     const result = await this.#payloads.run(...given);
     const refused = result.frames.reply(REFUSED);
     if (refused !== undefined) {
       // Its lease would block the other run.
       await this.#payloads.lease.release();
+      holdings.requireAll();
       return [...readUnderway(refused.stdout)];
     }
-    shared.hasChanged = true;
+    holdings.noteChange(host);
     for (const text of readCaveats(result.frames.reply(CAVEATS)?.stdout ?? '')) {
       if (!shared.caveats.has(text)) onWait?.(text);
       shared.caveats.add(text);

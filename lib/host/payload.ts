@@ -5,7 +5,7 @@ import { callAs, defineAs, defineSudoOnTerminal } from './become/as-user.ts';
 import { defineBoot } from './boot.ts';
 import { claimPayload, endPayload, relayed } from './lease/apply-log.ts';
 import { type ApplyRecord, type Author, markShell, recordedShell } from './lease/apply-record.ts';
-import { guard, nameChange } from './lease/guard.ts';
+import { guard, nameChange, requireLease } from './lease/guard.ts';
 import { writeReceipt } from './lease/receipt.ts';
 import { readStamps } from './lease/stamps.ts';
 import type { FrameReader } from './shell/frame.ts';
@@ -71,7 +71,7 @@ export function payloadScript(
     isNew ? lines(defineBoot, sh`boot; group; unset first`) : sh`boot=; group`,
     stampsOf && lines(readStamps(stampsOf), sh`mark "stamps$stamps"; unset stamps`),
     record && lines(sh`owner=$1`, markShell),
-    record && isFirst && guard(record, log),
+    record && (isFirst ? guard(record, log) : requireLease()),
     record && nameChange(record),
     record?.receipt !== undefined && log !== undefined && writeReceipt(record.receipt, log, mark),
     needs &&

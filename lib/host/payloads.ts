@@ -49,8 +49,6 @@ export interface Notices {
 
 /** What the payloads of one host have in common. */
 export interface PayloadsOptions extends LeaseOptions {
-  /** The name of the host, for errors. */
-  readonly host: string;
   readonly redactor: Redactor;
   /** Returns the password that sudo asks the login user for. It is called only when a task runs as another user. */
   readonly sudoPassword?: (() => Secret | undefined) | undefined;
@@ -130,7 +128,8 @@ export class HostPayloads {
     limitSeconds: number,
     { onLine = () => {}, signal = this.#options.signal, record, restartSeconds }: PayloadOptions = {},
   ): Promise<PayloadResult> {
-    const { redactor, sudoPassword, onScript, shared, author } = this.#options;
+    const { redactor, sudoPassword, onScript, shared, author, holdings } = this.#options;
+    if (record) holdings.requireAll();
     for (const { script } of parts) redactor.add(...script.secrets);
     const password = parts.some(({ as }) => as !== undefined) ? sudoPassword?.() : undefined;
     if (password !== undefined) redactor.add(password);

@@ -11,6 +11,7 @@ import { type ChangeOptions, HostChanges, newShared, Waited, type WaitOptions } 
 import { type Held, HostCommands } from './commands.ts';
 import { keepLog } from './lease/apply-log.ts';
 import { type Author, makeAuthor, makeRecord, type Underway } from './lease/apply-record.ts';
+import { Holdings } from './lease/holdings.ts';
 import { type Receipt, unknownOutcome, withReceipt } from './lease/receipt.ts';
 import { type Part, SEQUENCE_SECONDS } from './payload.ts';
 import { HostPayloads } from './payloads.ts';
@@ -64,6 +65,7 @@ export class HostSession {
 
   constructor(name: string, connection: Connection, redactor: Redactor, options: SessionOptions = {}) {
     const { become, author = makeAuthor(), patience = 'refuse', shared = newShared() } = options;
+    const { holdings = new Holdings() } = options;
     this.name = name;
     this.probeSeconds = options.probeSeconds ?? PROBE_SECONDS;
     this.#options = options;
@@ -83,8 +85,16 @@ export class HostSession {
       sudoPassword: become === undefined ? options.sudoPassword : undefined,
       follows: patience === 'follow',
       author,
+      holdings,
     });
-    this.#changes = new HostChanges(this.#payloads, { ...options, host: name, author, patience, shared });
+    this.#changes = new HostChanges(this.#payloads, {
+      ...options,
+      host: name,
+      author,
+      patience,
+      shared,
+      holdings,
+    });
   }
 
   /**

@@ -4,8 +4,10 @@ import { lines, type Script, sh } from '../util/sh.ts';
 
 /** Prefix of the folders with a shell's output. They are in memory, so a restart of the host removes them. */
 export const LOGS = '/dev/shm/ts-play-log-';
-/** Prefix of the empty files that tell which runs have last held the host. It ends with the version of their names. */
+/** Prefix of the files that tell which runs have last held the host. It ends with the version of their names. */
 export const STAMPS = '/dev/shm/ts-play-stamp-1.';
+/** Prefix of their copies, which outlast a reboot. */
+export const LASTING_STAMPS = '/var/tmp/.ts-play-stamp-1.';
 /** Prefix of the files that keep a host for the run that reboots it, with their version. All users must see them after the boot. */
 export const RESERVATIONS = '/var/tmp/ts-play-reservation-1.';
 /** Prefixes of the folders for uploads. The first writable place is used. */

@@ -23,7 +23,7 @@ import type { Running } from './schedule/running.ts';
 import { unseenFollowUps } from './schedule/unseen-follow-ups.ts';
 
 /** What an executor adds that runs only a part of a run in this process. */
-export type RunHooks = Pick<PoolOptions, 'onSession' | 'beforeChange'> & {
+export type RunHooks = Pick<PoolOptions, 'onSession' | 'beforeChange' | 'isPart'> & {
   readonly mayWaitFor?: (host: string) => boolean;
 } & Partial<Pick<Running, 'author' | 'around' | 'aroundBatch' | 'aroundGate' | 'forks' | 'ids' | 'once'>>;
 
@@ -75,7 +75,7 @@ export function openRunning(
   prepared: PreparedRun,
   listener: Listener,
   signal: AbortSignal,
-  { onSession, beforeChange, mayWaitFor, ...hooks }: RunHooks = {},
+  { onSession, beforeChange, mayWaitFor, isPart, ...hooks }: RunHooks = {},
 ): Running {
   const { playbook, connections } = prepared;
   const redactor = runRedactor();
@@ -87,12 +87,17 @@ export function openRunning(
       (asked: Proposal) => orInterrupted(Promise.resolve(confirm(asked))),
       confirm,
     );
-  const emit = redacting(listener, redactor);
+  const emit = redacting((event) => {
+    if (event.type === 'task' && event.status === 'changed' && !event.auxiliary)
+      pool.admission.holdings.noteChange(event.host, event.task);
+    listener(event);
+  }, redactor);
+  const stop: Running['stop'] = (error) => stopping.abort(error);
   const open: Connect = options.connect ?? (async (host, signal) => connections.route(host).open(signal));
   // Our own connections end at once, and must be left the time to clean up.
   const connect = (options.connect ?? options.connections ?? playbook.connections) ? abandonable(open) : open;
   const { author = makeAuthor(runName(prepared), playbook.lock?.name) } = hooks;
-  const pool = new Pool({
+  const pool: Pool = new Pool({
     connect,
     loginWait: async (host) => {
       if (mayWaitFor?.(host.name) === false) return undefined;
@@ -109,6 +114,8 @@ export function openRunning(
     run: options,
     onSession,
     beforeChange,
+    isPart,
+    stop,
   });
   const pending = new Map<string, PendingChanges>();
   return {
@@ -120,7 +127,7 @@ export function openRunning(
     tags: runTags(playbook, options, prepared.stepTags),
     omissions: new Omissions(options),
     author,
-    stop: (error) => stopping.abort(error),
+    stop,
     pendingChanges: (host) => pending.getOrInsertComputed(host, () => new PendingChanges()),
     shownWarnings: new Set(prepared.warnings.events.map(({ text }) => text)),
     once: onceRecords(),

@@ -1,4 +1,4 @@
-import { PassThrough, type Readable, Transform } from 'node:stream';
+import { type Readable, Transform } from 'node:stream';
 import type { Connection } from '../../lib/connection/connection.ts';
 import { connectLocal } from '../../lib/connection/local.ts';
 import { PlayError } from '../../lib/util/errors.ts';
@@ -11,11 +11,15 @@ process.env['TS_PLAY_APPLY_NAME'] = APPLIES;
  * This machine as a host, with `from` replaced by `to` in everything that is sent to it.
  * @param applies the name of its applies; hosts with different names don't see each other's applies
  */
-export function rebasedLocal(from: string | RegExp, to: string, applies = APPLIES): Connection {
-  const local = connectLocal();
+export function rebasedLocal(
+  from: string | RegExp,
+  to: string,
+  applies = APPLIES,
+  local = connectLocal(),
+): Connection {
   const rebase = (text: string) => text.replaceAll(from, to).replaceAll(APPLIES, applies);
   const rebased = (part: Uint8Array | Readable) => {
-    if (!(part instanceof PassThrough)) return part;
+    if (!(part instanceof Transform)) return part;
     return part.pipe(
       new Transform({
         transform(chunk: Buffer, _encoding, done) {

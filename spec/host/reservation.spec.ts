@@ -28,7 +28,7 @@ describe('a host that a run reboots @ci', () => {
   let sessions: HostSession[];
   let cases = 0;
   const file = (name: string) => join(folder, name);
-  const reservations = () => readdirSync(file('var/tmp'));
+  const reservations = () => readdirSync(file('var/tmp')).filter((name) => !name.includes('-stamp-'));
   function setBoot(id: string, uptime: number): void {
     writeFileSync(file('proc/sys/kernel/random/boot_id'), `${id}\n`);
     writeFileSync(file('proc/uptime'), `${uptime}.00 0.00\n`);

@@ -295,7 +295,7 @@ describe('HostSession @ci', () => {
       writeFileSync(from, text);
       return { from, sha256: sha256(text) };
     };
-    const leftOn = () => readdirSync(join(folder, 'var'));
+    const leftOn = () => readdirSync(join(folder, 'var')).filter((name) => !name.includes('-stamp-'));
     /** Another session on this machine: of another run, or of the same one. */
     const another = (author = makeAuthor('other.ts')) =>
       new HostSession('h', rebasedLocal('/var/tmp/', `${folder}/var/`), new Redactor(), { author });

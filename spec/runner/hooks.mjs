@@ -17,7 +17,7 @@ process.env['TS_PLAY_UNDO'] = 'false';
 process.env['TS_PLAY_APPLY_NAME'] = `tsp${process.pid}`;
 process.on('exit', () => {
   const stamps = [process.pid, process.pid.toString(36)].map(
-    (id) => `/dev/shm/ts-play-stamp-1.tsp${id}[.-]*`,
+    (id) => `{/dev/shm/,/var/tmp/.}ts-play-stamp-1.tsp${id}[.-]*`,
   );
   for (const stamp of globSync(stamps))
     if (lstatSync(stamp, { throwIfNoEntry: false })?.uid === process.getuid?.())

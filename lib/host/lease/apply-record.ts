@@ -27,6 +27,16 @@ export interface EntryTerms {
   readonly claim?: number | undefined;
   /** The stamps at its first probe. If there is a new one, the change is refused. */
   readonly seen?: readonly string[] | undefined;
+  /** The host when the run first took it. If another run has had it since, this one must stop. */
+  readonly since?:
+    | {
+        /** Empty if any boot is accepted. */
+        readonly boot: string;
+        readonly stamps: readonly string[];
+        /** Whether the copies of the stamps are unknown. */
+        readonly isPartial?: boolean;
+      }
+    | undefined;
 }
 
 /** How a shell takes the lease with its first change. */

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { PlayError } from '../../util/errors.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
-import { defineAlive, type Underway } from './apply-record.ts';
+import { type Author, defineAlive, type Underway } from './apply-record.ts';
 import { listReservations, NO_PROCESS, removeReservations } from './reservation.ts';
 
 /**
@@ -10,11 +10,15 @@ import { listReservations, NO_PROCESS, removeReservations } from './reservation.
  */
 export type Patience = 'refuse' | 'wait' | 'follow';
 
+export function describeAuthor({ who, process, playbook, since }: Author): string {
+  return `${playbook}, run by ${who} (process ${process}), since ${since}`;
+}
+
 /** Describes what a run has on a host: the task, who runs it, since when, and the process. */
-export function describeUnderway({ who, process, playbook, task, since, pid }: Underway): string {
-  const what = task === undefined ? playbook : `"${task}" of ${playbook}`;
+export function describeUnderway(other: Underway): string {
+  const { task, pid } = other;
   const state = pid === NO_PROCESS ? 'it is rebooting the host' : `process ${pid} on the host`;
-  return `${what}, run by ${who} (process ${process}), since ${since}; ${state}`;
+  return `${task === undefined ? '' : `"${task}" of `}${describeAuthor(other)}; ${state}`;
 }
 
 /** A run with many local hosts has a process for each host, which would fill the screen. */
@@ -44,8 +48,7 @@ export function worthNaming(found: readonly Underway[]): readonly Underway[] {
 const REFUSALS = {
   nothing: 'another run is changing this host; this run has changed no host',
   'other hosts': 'another run is changing this host; this run has not changed it',
-  'this host':
-    'another run has begun to change this host while the connection was lost; this run has made only a part of its changes',
+  unknown: 'another run is changing this host',
 };
 
 /** The error when another run is changing the host. */

@@ -3,12 +3,22 @@ import { lines, type Script, sh } from '../../util/sh.ts';
 import { findCaveats } from '../caveats.ts';
 import { sweepScript } from '../uploads.ts';
 import { keepLog, sweepLogs } from './apply-log.ts';
-import { type ApplyRecord, type Author, defineUnderway, type EntryTerms } from './apply-record.ts';
+import {
+  type ApplyRecord,
+  type Author,
+  defineAlive,
+  defineUnderway,
+  type EntryTerms,
+} from './apply-record.ts';
 import { findUnderwayOrReserved, NO_PROCESS, removeUsedReservations } from './reservation.ts';
-import { findNewStamp, readStamps, writeStamp } from './stamps.ts';
+import { findNewStamp, findTakeover, readStamps, writeStamp } from './stamps.ts';
 
 /** The id of the reply of a payload that was refused: it lists what other runs have on the host. */
 export const REFUSED = 'refused';
+/** The id of a further reply of a refused payload: the run that has taken the host from this one. */
+export const TAKEN = 'taken';
+/** The id of the reply that confirms a lease, with the state of the host. */
+export const SINCE = 'since';
 /** The id of the reply with the host's caveats. */
 export const CAVEATS = 'caveats';
 /** The id of the reply with the identity of the change, for runs that follow it. */
@@ -19,6 +29,12 @@ const REFUSED_CODE = 75;
 /** Writes the identity of a payload's change into its log. */
 export function nameChange({ change }: ApplyRecord): Script {
   return sh`mark begin ${IDENTITY}; echo ${change}; mark end ${IDENTITY} 0`;
+}
+
+/** Begins each later change of a shell. Refuses it if something has ended the lease, but not the shell. */
+export function requireLease(): Script {
+  return sh`${defineAlive}
+alive "$owner" || { mark begin ${REFUSED}; mark end ${REFUSED} ${REFUSED_CODE}; exit 0; }`;
 }
 
 /** Which processes of other runs count. */
@@ -67,7 +83,7 @@ export function keepLogsOfOthers(run: string): Script {
 
 /**
  * Begins the first change of a shell. Refuses it while another run has the host, or if one has had it since this run's first
- * probe; otherwise confirms the lease, and removes the files of interrupted runs.
+ * probe or lease; otherwise confirms the lease, and removes the files of interrupted runs.
  */
 export function guard(record: ApplyRecord, log = ''): Script {
   const { run, terms } = record;
@@ -75,17 +91,20 @@ export function guard(record: ApplyRecord, log = ''): Script {
     findOthers(record, terms),
     sh`outdated=`,
     terms?.seen && findNewStamp(terms.seen, run),
-    sh`if [ -n "$others$outdated" ]; then`,
+    findTakeover(record, terms?.since),
+    sh`if [ -n "$others$outdated$taken" ]; then
+[ -z "$taken" ] || { mark begin ${TAKEN}; printf %s "$taken"; mark end ${TAKEN} 0; }`,
     terms?.follows && keepLogsOfOthers(run),
     sh`mark begin ${REFUSED}; printf %s "$others"; mark end ${REFUSED} ${REFUSED_CODE}; exit 0
 fi
 log=${log}; ! own "$log" || true >"$log/held"
 ${writeStamp(record)}
+mark begin ${SINCE}; printf %s "$since"; mark end ${SINCE} 0
 mark begin ${CAVEATS}; ${findCaveats}; mark end ${CAVEATS} 0`,
     removeUsedReservations(run),
     sweepScript(run),
     sweepLogs(),
     sh`unset all locks others at pid line left name of by shell parents group abandoned log chain was stat`,
-    sh`unset held newline look stamps outdated file`,
+    sh`unset held newline look stamps outdated file since taken first`,
   );
 }

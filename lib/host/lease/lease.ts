@@ -10,7 +10,8 @@ import type { FrameReader } from '../shell/frame.ts';
 import { HostShell, type PayloadResult, type ShellOptions } from '../shell/shell.ts';
 import { emptyLogs, endConnection, removeLogs } from './apply-log.ts';
 import { type ApplyRecord, type Author, makeRecord } from './apply-record.ts';
-import { REFUSED } from './guard.ts';
+import { REFUSED, SINCE, TAKEN } from './guard.ts';
+import type { Holdings } from './holdings.ts';
 import { removeReservations, reserve } from './reservation.ts';
 
 /** How long a shell may take to end by itself, in seconds. */
@@ -25,6 +26,9 @@ const SPARE_SECONDS = 5;
 const FULL_LOG = 8 * 1024 * 1024;
 
 export interface LeaseOptions {
+  readonly host: string;
+  /** Shared by all sessions of a run. */
+  readonly holdings: Holdings;
   readonly connection: Connection;
   /** The user to become; undefined for the login user. */
   readonly become: BecomeUser | undefined;
@@ -92,13 +96,14 @@ export class Lease {
       this.settle(shell.log, result.frames);
       return result;
     } finally {
-      if (shell.trace?.frames.running !== undefined) this.settle(shell.log, shell.trace.frames);
+      const frames = shell.trace?.frames;
+      if (frames && (frames.running !== undefined || frames.reply(SINCE))) this.settle(shell.log, frames);
       if (this.#held !== this.#previous?.log) await this.#endPrevious();
     }
   }
 
   /**
-   * Gives a new shell the lease of the last one. If another run was faster, the next change reports it.
+   * Gives a new shell the lease of the last one. If another run was faster, the holdings learn of it.
    * @returns the host's boot, which a shell reports only in its first payload
    */
   async retake(signal: ShellOptions['signal']): Promise<string | undefined> {
@@ -114,12 +119,17 @@ export class Lease {
   /** The first part of a change that restarts the host within some seconds. */
   reserve(seconds: number): Part {
     this.#hasReserved = true;
+    this.#options.holdings.expectReboot(this.#options.host);
     return { id: 'reserve', script: reserve(this.#options.author, seconds), aside: 'now' };
   }
 
   /** Notes whether a change has got the lease. */
   settle(log: string | undefined, frames: FrameReader): void {
     this.#held = frames.reply(REFUSED) === undefined ? log : undefined;
+    const { host, holdings } = this.#options;
+    const [since, taken] = [frames.reply(SINCE), frames.reply(TAKEN)];
+    if (since) holdings.take(host, since.stdout);
+    if (taken) holdings.lose(host, taken.stdout);
   }
 
   /** Forgets the current shell, because its caller deals with its end. */
@@ -169,9 +179,9 @@ export class Lease {
   }
 
   #withTerms(record: ApplyRecord): ApplyRecord {
-    const { reconnectSeconds = 0, follows } = this.#options;
+    const { reconnectSeconds = 0, follows, host, holdings } = this.#options;
     const graceSeconds = reconnectSeconds > 0 ? reconnectSeconds + SPARE_SECONDS : 0;
-    return { ...record, terms: { ...record.terms, graceSeconds, follows } };
+    return { ...record, terms: { ...record.terms, graceSeconds, follows, since: holdings.since(host) } };
   }
 
   async #endPrevious(): Promise<void> {

@@ -1,13 +1,17 @@
-// Each lease leaves an empty file, its stamp. So a run can tell whether another one has changed the host since its first probe.
-// Only the names are read, because all users can write to that folder.
-import { STAMPS } from '../../model/host-state.ts';
+// Each lease leaves a file, its stamp. So a run can tell whether another one has changed the host since its first probe.
+// All users can write to these folders, so only the names count. The content describes the run in an error.
+import { LASTING_STAMPS, STAMPS } from '../../model/host-state.ts';
 import { randomHex } from '../../util/random-hex.ts';
-import { type Script, sh } from '../../util/sh.ts';
-import { type Author, applyName, defineAlive } from './apply-record.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
+import { defineBoot } from '../boot.ts';
+import { type Author, applyName, defineAlive, type EntryTerms, recordWord } from './apply-record.ts';
 
 type Scope = Pick<Author, 'project'>;
 
-const prefixOf = ({ project = 'all' }: Scope) => `${STAMPS}${applyName()}.${project}.`;
+/** The value of `$taken` if a reboot has removed all stamps. */
+export const REBOOTED = 'rebooted';
+
+const prefixOf = ({ project = 'all' }: Scope, place = STAMPS) => `${place}${applyName()}.${project}.`;
 
 /** Sets `$stamps` to a word `RUN.PID.RANDOM` for each stamp. It ends with `+` while the lease lasts. Starts no program. */
 export function readStamps(scope: Scope): Script {
@@ -21,10 +25,47 @@ for at in ${prefixOf(scope)}*; do
 done; unset at name pid stat`;
 }
 
-/** Writes the stamp of the lease `$owner`, and removes those in `$stamps` whose lease has ended. */
+/** Writes the stamp of the lease `$owner` and its copy. Removes those in `$stamps` whose lease has ended, and the other copies. */
 export function writeStamp(author: Author): Script {
-  return sh`{ (set -C; : >${`${prefixOf(author)}${author.run}`}".$owner."${randomHex(6)}) &&
-  for name in $stamps; do case $name in *+) ;; *) rm -f -- ${prefixOf(author)}"$name" ;; esac; done; } 2>/dev/null`;
+  const lasting = prefixOf(author, LASTING_STAMPS);
+  return sh`name=${author.run}".$owner."${randomHex(6)}; line=${recordWord(author)}; set --
+{ for file in ${lasting}*; do set -- "$@" "$file"; done
+(set -C; printf '%s\n' "$line" >${lasting}"$name") || set --
+(set -C; printf '%s\n' "$line" >${prefixOf(author)}"$name") &&
+  for name in $stamps; do case $name in *+) ;; *) set -- "$@" ${prefixOf(author)}"$name" ;; esac; done
+rm -f -- "$@"; } 2>/dev/null; set --`;
+}
+
+/**
+ * Sets `$since` to the host's boot and the names of all stamps, with commas. Sets `$taken` to the record of a run that has left a
+ * stamp after an earlier such state, or to {@link REBOOTED} if that can't be known.
+ */
+export function findTakeover(author: Author, earlier: EntryTerms['since']): Script {
+  const inFolder = (place: string, isCompared: boolean) =>
+    lines(
+      sh`for file in ${prefixOf(author, place)}*; do
+  name=\${file#${prefixOf(author, place)}}
+  case $name in *[!0-9a-f.]* | ${author.run}.*) continue ;; esac
+  since=$since,$name`,
+      earlier !== undefined &&
+        isCompared &&
+        sh`case ${`,${earlier.stamps.join()},`} in *",$name,"*) continue ;; esac
+  line=; [ ! -f "$file" ] || [ -L "$file" ] || read -r line <"$file"
+  line=\${line#* }; taken=\${line:-\${taken:-$name}}`,
+      sh`done 2>/dev/null`,
+    );
+  return lines(
+    sh`${defineBoot}
+boot; since=$boot taken=`,
+    inFolder(STAMPS, true),
+    inFolder(LASTING_STAMPS, !earlier?.isPartial),
+    // With `hidepid`, only root sees the end of `$boot`.
+    earlier !== undefined &&
+      sh`was=${earlier.boot}
+case $boot in "$was"*) ;; *) case $was in "$boot"*) ;; *)
+  [ -w /var/tmp ] && case $(stat -f -c %T /var/tmp) in tmpfs | ramfs) false ;; esac || taken=\${taken:-${REBOOTED}} ;;
+esac ;; esac`,
+  );
 }
 
 /** Fails if one of these runs has the lease. */

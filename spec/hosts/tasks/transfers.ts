@@ -29,7 +29,10 @@ export const transfers: readonly TaskCase[] = [
     title: 'download with update replaces a file that differs from its URL',
     given: files,
     tasks: download({ source, to: path, update: true }),
-    shows: [sh`cat ${path}; ls -A /var/tmp | grep ts-play | grep -v ^ts-play-transfers || :`, 'new'],
+    shows: [
+      sh`cat ${path}; ls -A /var/tmp | grep ts-play | grep -v -e ^ts-play-transfers -e ts-play-stamp || :`,
+      'new',
+    ],
     changes,
   },
   {

@@ -10,6 +10,7 @@ import {
   action,
   file,
   type Play,
+  parallel,
   parseInventory,
   type RunEvent,
   type RunOptions,
@@ -171,6 +172,24 @@ describe('runs that share hosts @ci', () => {
     open('go');
     assert.equal((await first.result).exitCode, 0);
     assert.deepEqual([...logs(), read('h4.log')], ['', 'A', 'B', 'A']);
+  });
+
+  it('do not say that they have changed no host while their first change is running', async () => {
+    const first = start([{ name: 'one', hosts: 'h2', tasks: [note('h2', 'A'), pause('go')] }]);
+    await reaches('go');
+    const slow = sh`printf B >${path('h1.log')}; while [ -d ${folder} ] && [ ! -e ${path('go')} ]; do sleep 0.1; done`;
+    const late = withResult(pause('h1.log'), () => [note('h1', 'B', 'h2')]);
+    const second = start(
+      parallel(
+        { name: 'slow', hosts: 'h1', tasks: [action({ title: 'slow', run: slow })] },
+        { name: 'late', hosts: 'h1', tasks: late },
+      ),
+      { onEvent: (event) => void (event.type === 'task' && event.status === 'failed' && open('go')) },
+    );
+    const { errors } = await second.result;
+    assert.match(errors[0]?.what ?? '', /another run is changing this host; this run has not changed it/);
+    await first.result;
+    assert.deepEqual(logs(), ['B', 'A', '']);
   });
 
   it('change the other hosts if one is unreachable', async () => {

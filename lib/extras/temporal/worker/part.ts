@@ -88,6 +88,7 @@ export async function runPart(
     ...(early.isNeeded && !isWhole && { onSession }),
     // An earlier attempt has already waited for these hosts.
     mayWaitFor: (host) => !absent.has(host),
+    isPart: true,
     ...sliced,
   });
   const names =

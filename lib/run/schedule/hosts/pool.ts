@@ -19,7 +19,7 @@ import type { Redactor } from '../../../util/secrets/redact.ts';
 import type { Secret } from '../../../util/secrets/secret.ts';
 import type { Connect, RunOptions } from '../../options.ts';
 import { isPosixOnly } from '../../prepare/posix-controller.ts';
-import { Admission } from '../leases/admission.ts';
+import { Admission, type AdmissionOptions } from '../leases/admission.ts';
 import { withoutContent } from './file-content.ts';
 import { firstLogin } from './first-login.ts';
 import { isLocal, projectOn } from './local.ts';
@@ -34,7 +34,7 @@ const BRANCH_SHELLS = 4;
 
 export type OnOpening = (session: HostSession) => void;
 
-export interface PoolOptions {
+export interface PoolOptions extends Pick<AdmissionOptions, 'stop' | 'isPart'> {
   /** Awaited when a session is open, before anything uses it. */
   readonly onSession?: ((session: HostSession, host: string) => Promise<void>) | undefined;
   /** Awaited before each change on a host. */
@@ -101,10 +101,12 @@ export class Pool {
 
   constructor(options: PoolOptions) {
     this.#options = options;
-    const { redactor, emit, connect, run, forks = 1 } = options;
+    const { redactor, emit, connect, run, forks = 1, stop, isPart } = options;
     this.admission = new Admission({
       redactor,
       forks,
+      stop,
+      isPart,
       signal: run.signal,
       follows: run.follow,
       hosts: this.#used,
@@ -184,6 +186,7 @@ export class Pool {
   expectRestart(host: string): () => void {
     const restart = { host };
     this.#restarts.add(restart);
+    this.admission.holdings.expectReboot(host);
     return () => {
       // An idle connection would report its loss only when it is used again.
       if (this.#restarts.delete(restart)) this.reset(host);
@@ -282,6 +285,7 @@ export class Pool {
       sudoPassword: () => sudoPassword?.(host),
       epoch: this.#epoch,
       shared,
+      holdings: this.admission.holdings,
       signal: run.signal,
       author: this.#authorOn(host),
       admit: (applicant) => this.admission.admit({ host, become }, applicant),

@@ -3,12 +3,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Applicant, type Shared, Waited } from '../../../host/changes.ts';
 import type { EntryTerms, Underway } from '../../../host/lease/apply-record.ts';
-import { isDead, mutualWait, type Patience, stillUnderway } from '../../../host/lease/busy.ts';
+import { isDead, mutualWait, type Patience } from '../../../host/lease/busy.ts';
+import { Holdings } from '../../../host/lease/holdings.ts';
 import { hasNewStamp } from '../../../host/lease/stamps.ts';
 import { HostSession } from '../../../host/session.ts';
 import { interrupted, type PayloadResult } from '../../../host/shell/shell.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { orAborted } from '../../../util/abort.ts';
+import { codeOf, type PlayError } from '../../../util/errors.ts';
 import type { Redactor } from '../../../util/secrets/redact.ts';
 import { Claims, type ClaimsOptions, type Target } from './claims.ts';
 
@@ -17,7 +19,11 @@ const ROUND_SECONDS = 2;
 /** The longest pause between two attempts, as a multiple of the duration of an attempt. */
 const MAX_BACKOFF = 8;
 
-export interface AdmissionOptions extends Omit<ClaimsOptions, 'dead' | 'isWaiting'> {
+export interface AdmissionOptions extends Omit<ClaimsOptions, 'dead' | 'isWaiting' | 'holdings'> {
+  /** Whether other processes make changes of the run too. */
+  readonly isPart?: boolean | undefined;
+  /** Ends the run. */
+  readonly stop?: ((error: PlayError) => void) | undefined;
   readonly redactor: Redactor;
   /** What the sessions of each contacted host share. */
   readonly hosts: ReadonlyMap<string, Shared>;
@@ -37,6 +43,8 @@ export interface Scope {
 
 /** The attempts to claim some hosts. */
 interface Taking {
+  /** They come before the run's first change or after it, or only look whether the hosts are free. */
+  readonly purpose: 'first' | 'late' | 'look';
   /** Resolves to whether probe results were discarded. */
   done?: Promise<boolean>;
   isOver: boolean;
@@ -52,7 +60,8 @@ interface Taking {
 
 /** Decides when a run may change a host. */
 export class Admission {
-  readonly #options: AdmissionOptions;
+  readonly holdings: Holdings;
+  readonly #options: AdmissionOptions & Pick<ClaimsOptions, 'holdings'>;
   readonly #claims: Claims;
   readonly #dead: Underway[] = [];
   #scope: Scope | undefined;
@@ -63,6 +72,10 @@ export class Admission {
   readonly #late = new Map<string, Taking>();
   /** The changes that were sent before any claim, because the run has only one host. */
   readonly #unclaimed = new Set<Promise<unknown>>();
+  /** The changes that have not ended. */
+  readonly #sending = new Set<Promise<unknown>>();
+  /** After a takeover: resolves when the run is stopped. */
+  #stopping: Promise<void> | undefined;
   /** The hosts with a lease. */
   readonly #leased = new Map<string, Target>();
   readonly #closed = new AbortController();
@@ -70,7 +83,10 @@ export class Admission {
 
   constructor(options: AdmissionOptions) {
     this.#signal = AbortSignal.any([this.#closed.signal, options.signal ?? this.#closed.signal]);
-    this.#options = { ...options, signal: this.#signal };
+    this.holdings = new Holdings(() => {
+      if (!this.#signal.aborted) this.#stopping = this.#stop();
+    }, options.isPart);
+    this.#options = { ...options, signal: this.#signal, holdings: this.holdings };
     this.#claims = new Claims({ ...this.#options, dead: this.#dead });
   }
 
@@ -87,7 +103,7 @@ export class Admission {
 
   /** Claims all hosts, once. @returns a host that another run has changed since its first probe @throws PlayError `failed` if another run has one */
   async claim(): Promise<string | undefined> {
-    this.#first ??= this.#begin(this.#scope?.targets() ?? [], false);
+    this.#first ??= this.#begin(this.#scope?.targets() ?? [], 'first');
     await this.#first.done;
     return this.#first.changed;
   }
@@ -101,7 +117,7 @@ export class Admission {
     if (this.#first || this.#leased.size > 0) return false;
     const hadLease = ({ stamps }: Shared) => stamps?.some((stamp) => stamp.endsWith('+'));
     if (!(await look()) && !this.#options.hosts.values().some(hadLease)) return false;
-    const isOutdated = await this.#begin(this.#scope?.targets() ?? [], false).done;
+    const isOutdated = await this.#begin(this.#scope?.targets() ?? [], 'look').done;
     await this.#claims.releaseAll();
     if (isOutdated) this.#forgetStamps();
     return isOutdated === true;
@@ -109,12 +125,24 @@ export class Admission {
 
   /** @throws Waited if the host must be probed again, PlayError `failed` if another run has it */
   async admit(target: Target, applicant: Applicant): Promise<PayloadResult> {
+    try {
+      this.holdings.requireAll();
+      return await this.#admit(target, applicant);
+    } catch (thrown) {
+      // No task may fail before the run is stopped: its `rescue` would begin.
+      await this.#stopping;
+      const { signal, stop } = this.#options;
+      throw this.#stopping && stop && signal ? interrupted(signal) : thrown;
+    }
+  }
+
+  async #admit(target: Target, applicant: Applicant): Promise<PayloadResult> {
     const { host } = target;
     const { name } = host;
     const isFirst = () => this.#scope !== undefined && !this.#first && this.#leased.size === 0;
     const claimAll = () => {
       const others = this.#targets?.filter((each) => each.host.name !== name) ?? [];
-      this.#first = this.#begin([target, ...others], false, applicant);
+      this.#first = this.#begin([target, ...others], 'first', applicant);
     };
     if (isFirst()) this.#targets ??= this.#scope?.targets(host);
     if (isFirst() && this.#targets?.some((each) => each.host.name !== name)) claimAll();
@@ -122,14 +150,15 @@ export class Admission {
     const seen = isFirst() ? this.#options.hosts.get(name)?.stamps : undefined;
     const sending = this.#send(target, applicant, seen);
     if (isFirst()) this.#unclaimed.add(sending);
-    const sent = await sending;
+    this.#sending.add(sending);
+    const sent = await sending.finally(() => this.#sending.delete(sending));
     if (!Array.isArray(sent)) return sent;
     await applicant.join(sent);
     for (const each of this.#unclaimed) await each.catch(() => {});
     if (isFirst()) claimAll();
     else if (!this.#unclaimed.has(sending) || !this.#first) {
       const known = this.#late.get(name);
-      const taking = known?.isOver === false ? known : this.#begin([target], true, applicant);
+      const taking = known?.isOver === false ? known : this.#begin([target], 'late', applicant);
       this.#late.set(name, taking);
       await this.#await(taking, name, applicant);
     }
@@ -152,6 +181,14 @@ export class Admission {
     await this.#claims.close();
   }
 
+  /** Lets the running changes end first, because half a change is worse than a whole one. */
+  async #stop(): Promise<void> {
+    this.#closed.abort();
+    await Promise.allSettled(this.#sending);
+    const { error } = this.holdings;
+    if (error) this.#options.stop?.(error);
+  }
+
   #forgetStamps(): void {
     for (const shared of this.#options.hosts.values()) shared.stamps = undefined;
   }
@@ -159,8 +196,12 @@ export class Admission {
   async #send(target: Target, { send }: Applicant, seen: EntryTerms['seen']): ReturnType<Applicant['send']> {
     const { name } = target.host;
     const sent = await send({ claim: this.#claims.pidOn(name), seen }).catch((thrown: unknown) => {
+      if (codeOf(thrown) === 'locked') throw thrown;
       // The change may have begun.
       this.#leased.set(name, target);
+      this.holdings.noteChange(name);
+      const probed = this.#options.hosts.get(name)?.stamps;
+      if (probed) this.holdings.presume(name, probed);
       throw thrown;
     });
     if (Array.isArray(sent)) return sent;
@@ -170,11 +211,18 @@ export class Admission {
     return sent;
   }
 
-  #begin(targets: readonly Target[], isLate: boolean, applicant?: Applicant): Taking {
+  #begin(targets: readonly Target[], purpose: Taking['purpose'], applicant?: Applicant): Taking {
     const { waitsUntil, isRelayed = false } = applicant ?? {};
-    const taking: Taking = { isOver: false, waitsUntil, isRelayed, blocked: new Map(), followers: new Set() };
+    const taking: Taking = {
+      purpose,
+      isOver: false,
+      waitsUntil,
+      isRelayed,
+      blocked: new Map(),
+      followers: new Set(),
+    };
     const marks = new Claims({ ...this.#options, isWaiting: true });
-    taking.done = this.#take(targets, taking, isLate ? marks : undefined).finally(async () => {
+    taking.done = this.#take(targets, taking, purpose === 'late' ? marks : undefined).finally(async () => {
       await marks.close();
       taking.isOver = true;
     });
@@ -220,6 +268,8 @@ export class Admission {
       );
       const refusal = refusals.find(({ target }) => patienceOn(target.host) === 'refuse') ?? refusals[0];
       if (refusal === undefined) {
+        for (const [{ host }, answer] of taking.purpose === 'look' ? [] : answers)
+          if (answer && 'pid' in answer) this.holdings.take(host.name, answer.since);
         const [changed] = [...answers].flatMap(([{ host }, answer]) => {
           const seen = hosts.get(host.name)?.stamps;
           return seen && answer && 'pid' in answer && hasNewStamp(seen, answer.stamps, authorOn(host).run)
@@ -246,7 +296,7 @@ export class Admission {
       await Promise.all([...taking.followers].map((follow) => follow()));
       taking.blocked = new Map();
       if ((await this.#outlast(target, found, taking, marks && ROUND_SECONDS, shown)) === false)
-        throw stillUnderway(target.host.name, found, this.#hasChanged(target, marks !== undefined));
+        throw this.holdings.refusal(target.host.name, found, !marks && this.#sending.size === 0);
       // Runs that try at the same moment refuse each other.
       await sleep(Math.random() * duration * Math.min(2 ** attempt, MAX_BACKOFF), undefined, {
         signal: this.#signal,
@@ -286,11 +336,6 @@ export class Admission {
   get #held(): readonly Target[] {
     const claimed = this.#targets?.filter(({ host }) => this.#claims.pidOn(host.name) !== undefined) ?? [];
     return [...this.#leased.values(), ...claimed.filter(({ host }) => !this.#leased.has(host.name))];
-  }
-
-  #hasChanged({ host }: Target, isLate: boolean): Parameters<typeof stillUnderway>[2] {
-    if (!isLate) return 'nothing';
-    return this.#leased.has(host.name) ? 'this host' : 'other hosts';
   }
 
   #isYoungerThan({ since, run }: Underway, { host }: Target): boolean {

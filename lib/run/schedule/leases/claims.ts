@@ -10,8 +10,10 @@ import {
   type ClaimTerms,
   claimScript,
   readClaim,
+  readTakeover,
   releaseScript,
 } from '../../../host/lease/claim.ts';
+import type { Holdings } from '../../../host/lease/holdings.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { onAbort, orAborted } from '../../../util/abort.ts';
 import { randomHex } from '../../../util/random-hex.ts';
@@ -35,6 +37,7 @@ export interface Target {
 
 export interface ClaimsOptions extends Pick<ClaimTerms, 'dead' | 'follows' | 'isWaiting'> {
   readonly forks: number;
+  readonly holdings: Holdings;
   readonly signal: AbortSignal | undefined;
   authorOn(host: InventoryHost): Author;
   /** The run's connection to the host, if it is open. @throws if its login has failed */
@@ -179,7 +182,7 @@ export class Claims {
   }
 
   async #claim(target: Target, isDetached: boolean): Promise<ClaimAnswer | undefined> {
-    const { authorOn, signal, dead, follows, isWaiting } = this.#options;
+    const { authorOn, signal, dead, follows, isWaiting, holdings } = this.#options;
     const { host } = target;
     const earlier = this.#claims.get(host.name);
     const id = earlier?.id ?? randomHex(6);
@@ -191,6 +194,7 @@ export class Claims {
       dead,
       follows,
       isWaiting,
+      since: holdings.since(host.name),
     });
     if (signal?.aborted) return undefined;
     const result = await this.visit(target, !isDetached, async (connection, become) => {
@@ -198,7 +202,8 @@ export class Claims {
       const unanswered = new AbortController();
       const forget = onAbort([signal], (reason) => unanswered.abort(reason));
       const held = await new HostCommands(connection, become, unanswered.signal).hold(script).finally(forget);
-      const answer = readClaim(held.line);
+      const [answer, taken] = [readClaim(held.line), readTakeover(held.line)];
+      if (taken !== undefined) holdings.lose(host.name, taken);
       if (answer === undefined || isDetached || 'others' in answer) await end(held);
       // A mock host answers nothing.
       if (answer === undefined && (await Promise.race([held.ended, undefined])) !== undefined)
