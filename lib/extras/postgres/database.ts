@@ -12,6 +12,7 @@ import {
   type WithUndefined,
   type WrittenTaskOptions,
 } from '../../index.ts';
+import { type Access, accessIn, keepingAccess, keptAccess, predictAccess, withOwner } from './administrator-access.ts';
 import { type DatabaseRow, requireExisting, requirePrimary, resourceOf, serverFact } from './catalog.ts';
 import { asOwner, ownersOf } from './database-owner.ts';
 import { membershipSteps, withMembership } from './membership.ts';
@@ -59,6 +60,7 @@ interface State {
   readonly hasTemplate: boolean;
   /** The present or wanted owner whose privileges the administrator can't get. */
   readonly foreignOwner: string | undefined;
+  readonly access: Access | undefined;
   readonly isSuperuser: boolean;
   readonly version: number;
   readonly encodings: readonly string[];
@@ -93,6 +95,10 @@ function requireSameText(database: Database, { name, encoding, locale }: Postgre
       );
 }
 
+function keptAccessOf({ access }: State, { owner }: PostgresDatabaseWant): readonly Change[] {
+  return access && owner !== undefined ? keptAccess(access, withOwner(access, owner)) : [];
+}
+
 function changesOf(state: State, want: PostgresDatabaseWant, pending: readonly Pending[]): readonly Change[] {
   const { database, encodings } = state;
   const { name, owner, encoding, template, server } = want;
@@ -114,6 +120,7 @@ function changesOf(state: State, want: PostgresDatabaseWant, pending: readonly P
     ...(database ? [] : [{ what: 'database', from: 'absent', to: 'present' }]),
     ...differing.map((what) => ({ what, from: database?.[what]?.toString(), to: String(want[what]) })),
     ...initial.map((what) => ({ what, to: want[what] })),
+    ...keptAccessOf(state, want),
   ];
 }
 
@@ -193,7 +200,8 @@ const databaseType: FactTaskType<PostgresDatabaseWant, State> = {
     },
   ],
   fact: ({ name, state, owner, template, server }) =>
-    serverFact(server, ({ databases, roleNames, administrator, encodings, isStandby, version }) => {
+    serverFact(server, (catalog) => {
+      const { databases, roleNames, administrator, encodings, isStandby, version } = catalog;
       const database = databases.find((each) => each.name === name);
       const owners = roleNames.filter(
         (each) => each === database?.owner || (each === owner && state !== 'absent'),
@@ -207,6 +215,7 @@ const databaseType: FactTaskType<PostgresDatabaseWant, State> = {
             !administrator.canActAs.includes(each) &&
             !(each === database?.owner && administrator.actsAs.includes(each)),
         ),
+        access: accessIn(catalog, name),
         isSuperuser: administrator.isSuperuser,
         version,
         encodings,
@@ -216,9 +225,11 @@ const databaseType: FactTaskType<PostgresDatabaseWant, State> = {
   predict(state, { name, server }, pending) {
     const { kind, id } = resourceOf('database', name, server);
     const { exists, ...properties } = predicted(pending, kind, id) ?? {};
-    if (exists === undefined) return state;
+    const access = state.access && predictAccess(state.access, name, server, pending);
+    if (exists === undefined) return { ...state, access };
     return {
       ...state,
+      access,
       database: exists ? { connectionLimit: -1, ...state.database, ...properties } : undefined,
     };
   },
@@ -228,9 +239,11 @@ const databaseType: FactTaskType<PostgresDatabaseWant, State> = {
     const { name, owner, server } = want;
     if (want.state === 'absent') return asOwner(server, name, [`DROP DATABASE ${identifier(name)};`]);
     if (!state.database) return create(want, state);
-    return psql(server, withMembership(ownersOf(name, owner), alter(name, state.database, want)));
+    const sql = withMembership(ownersOf(name, owner), alter(name, state.database, want));
+    return psql(server, keepingAccess(name, sql));
   },
-  undo(want, { database }) {
+  undo(want, state) {
+    const { database, access } = state;
     const { name, owner, server } = want;
     if (!database || want.state === 'absent') return { isPartial: true };
     const isNewOwner = owner !== undefined && owner !== database.owner;
@@ -247,7 +260,8 @@ const databaseType: FactTaskType<PostgresDatabaseWant, State> = {
         sh`{ ${printSql([...grant, ...alter(name, {}, database)])}; cat; ${printSql(revoke)}; } | pg`,
       ),
     };
-    return storedUndo(server, { values: [value] });
+    const isPartial = keptAccessOf(state, want).length > 0 && database.owner !== access?.login;
+    return storedUndo(server, { values: [value], isPartial });
   },
 };
 

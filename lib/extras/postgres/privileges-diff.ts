@@ -1,6 +1,7 @@
 // Compares the privileges of a role with those that a task wants.
 import type { Change, Pending } from '../../index.ts';
 import type { Acl } from './acl.ts';
+import { isShutOut, keptAccess, withPrivileges } from './administrator-access.ts';
 import { requireExisting, requireKnownContents } from './catalog.ts';
 import { fewOf, listText } from './name-lists.ts';
 import { divide, requireNamed, selectionOf } from './privileges-selection.ts';
@@ -85,6 +86,22 @@ function requireRights(
         );
 }
 
+/** Whether the administrator must be able to connect afterwards. Its own task may end that, except for the database of `server`. */
+export function isAccessKept({ role, database, objects, server }: Want): boolean {
+  return objects === 'database' && (role !== server?.user || database === (server.database ?? 'postgres'));
+}
+
+/** @throws Error if the administrator's own task would end all its access to the server */
+export function keptAccessOf({ access }: State, want: Want): readonly Change[] {
+  if (!access || !isAccessKept(want)) return [];
+  const after = withPrivileges(access, targetOf(want).role, privilegesOf(want));
+  if (want.role === access.login && isShutOut(access, after))
+    throw new Error(
+      `the task logs in to ${want.database} as ${want.role}, and would lock itself out: add CONNECT to privileges, or set server.database to another database`,
+    );
+  return keptAccess(access, after);
+}
+
 export function changesOf(state: State, want: Want, pending: readonly Pending[]): readonly Change[] {
   const { role } = targetOf(want);
   const [objects, columns] = [managedOf(state, want), managedOf(state, want, state.columns)];
@@ -115,7 +132,7 @@ export function changesOf(state: State, want: Want, pending: readonly Pending[])
       },
     ];
   };
-  return state.all.flatMap((what) => {
+  const changes = state.all.flatMap((what) => {
     const isExcess = (each: Managed) =>
       !each.wanted.includes(what) && heldBy(role, each).includes(what) && !isOwnedBy(role, each);
     const missing = objects.filter(
@@ -125,6 +142,7 @@ export function changesOf(state: State, want: Want, pending: readonly Pending[])
     requireRights(state, want, what, missing, [...excess, ...excessColumns]);
     return [...change(what, 'granted', missing), ...change(what, 'revoked', excess, excessColumns)];
   });
+  return [...changes, ...keptAccessOf(state, want)];
 }
 
 /** Access that the task seems to end, but can't. */

@@ -1,6 +1,7 @@
 // What postgresPrivileges finds on a server, and what check mode expects there after earlier tasks.
 import { type Fact, type Pending, predicted } from '../../index.ts';
 import { type Acl, aclSummary, IS_BUILT_IN_FUNCTION, SCHEMA_ACLS } from './acl.ts';
+import { type Access, accessIn, predictAccess } from './administrator-access.ts';
 import { type Catalog, databaseFact, resourceOf, rowsOf, serverFact } from './catalog.ts';
 import { type Ownership, ownershipIn, takes } from './ownership.ts';
 import { type Rule, rulesIn } from './privileges-resources.ts';
@@ -22,6 +23,8 @@ export interface State {
   readonly hasSchema: boolean;
   readonly rights: Rights;
   readonly isStandby: boolean;
+  /** Only for the privileges of a database. */
+  readonly access?: Access | undefined;
   /** The names in the role's other tasks of the same list. */
   readonly elsewhere?: readonly string[] | undefined;
   /** Whether the list also sets the privileges of PUBLIC on such objects. */
@@ -102,7 +105,7 @@ export function privilegesFact(want: Want): Fact<State> {
       const acls = hasDatabase
         ? catalog.acls
         : [initial(kind, place, catalog.currentUser, all, ['CONNECT', 'TEMPORARY'])];
-      return stateOf(catalog, want, acls, { hasDatabase, hasSchema: true });
+      return { ...stateOf(catalog, want, acls, { hasDatabase, hasSchema: true }), access: accessIn(catalog, database) };
     });
   return databaseFact(
     server,
@@ -181,5 +184,8 @@ export function predictPrivileges(state: State, want: Want, pending: readonly Pe
     if (everywhere && everywhere !== rule && targetOf({ ...want, schema: undefined }).place === '')
       inAllSchemas = everywhere.privileges.length > 0 ? inAllSchemas : [];
   }
-  return { ...state, objects, columns, inAllSchemas };
+  const access = state.access && predictAccess(state.access, want.database, want.server, pending);
+  if (access?.isKept && role === access.login)
+    objects = objects.map((each) => ({ ...each, grants: [...each.grants, [role, 'CONNECT', each.owner]] }));
+  return { ...state, objects, columns, inAllSchemas, access };
 }

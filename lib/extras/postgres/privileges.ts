@@ -1,8 +1,9 @@
 import { defineTask, type FactTaskType, lines, type Script, sh } from '../../index.ts';
+import { keepingAccess } from './administrator-access.ts';
 import { requirePrimary } from './catalog.ts';
 import { membershipSteps, type Roles, withMembership } from './membership.ts';
 import { fewOf } from './name-lists.ts';
-import { changesOf, managedOf, wantedOf, warningsOf } from './privileges-diff.ts';
+import { changesOf, isAccessKept, keptAccessOf, managedOf, wantedOf, warningsOf } from './privileges-diff.ts';
 import { resourcesOf, rulesIn } from './privileges-resources.ts';
 import { selectionOf, treatedAs } from './privileges-selection.ts';
 import { grant, grantorsOf, printGrants, revoke } from './privileges-sql.ts';
@@ -28,7 +29,7 @@ import {
   storedUndo,
   TEXT,
 } from './server.ts';
-import { literal } from './sql.ts';
+import { literal, type Sql } from './sql.ts';
 
 export type { PostgresPrivilegesWant };
 
@@ -55,6 +56,12 @@ function actorsOf(want: Want, state: State): readonly string[] {
   );
 }
 
+/** Runs the statements of a change with the privileges of these roles. */
+function changeAs(want: Want, roles: Roles, sql: Sql): Sql {
+  const change = withMembership(roles, sql);
+  return isAccessKept(want) ? keepingAccess(want.database, change) : change;
+}
+
 /** Revokes all privileges on the task's objects, except on those that the conditions in the script's arguments select. */
 function removalScript(want: Want): Script {
   const { server, database } = want;
@@ -71,7 +78,7 @@ ${printSql([') AS claimed \\gset'])}`;
     sh`found=$(${printSql([`SELECT 1 FROM pg_database WHERE datname = ${literal(database)};`])} | pg)`,
     sh`[ -n "$found" ] || exit 0`,
     // A REVOKE without the right to make it only warns.
-    sh`left=$(${run([...withMembership(rolesFor(want, condition), revoke(target, condition)), ...printGrants(target, condition)])})
+    sh`left=$(${run([...changeAs(want, rolesFor(want, condition), revoke(target, condition)), ...printGrants(target, condition)])})
 [ -z "$left" ] || { echo "the administrator can't revoke: $left" >&2; exit 1; }`,
   );
 }
@@ -132,7 +139,7 @@ const privilegesType: FactTaskType<Want, State> = {
     ];
     return psql(
       want.server,
-      withMembership(rolesFor(want, 'false', actorsOf(want, state)), sql),
+      changeAs(want, rolesFor(want, 'false', actorsOf(want, state)), sql),
       connectionOf(want),
     );
   },
@@ -153,7 +160,7 @@ const privilegesType: FactTaskType<Want, State> = {
       (each) =>
         isOwnedBy(target.role, each) && each.wanted.some((name) => !heldBy(target.role, each).includes(name)),
     );
-    return storedUndo(want.server, { values: [value], isPartial });
+    return storedUndo(want.server, { values: [value], isPartial: isPartial || keptAccessOf(state, want).length > 0 });
   },
   removal(want) {
     const { server } = want;

@@ -28,7 +28,10 @@ export function ansibleTasks(cluster: Cluster, calls: readonly Call[]): readonly
   );
   const login = { login_unix_socket: cluster.directory, login_user: 'ansible', login_password: 'ansible' };
   return calls.map(([module, args]) => ({
-    [`community.postgresql.postgresql_${module}`]: { ...login, ...args },
+    [`community.postgresql.postgresql_${module}`]: {
+      ...(module === 'pg_hba' ? { dest: join(cluster.data, 'pg_hba.conf') } : login),
+      ...args,
+    },
   }));
 }
 

@@ -3,7 +3,7 @@ import { picker } from '../../undo/generator/random.ts';
 import { eachWorld } from '../../undo/world.ts';
 import { Cluster, withEachRelease } from './cluster.ts';
 import { ansibleTasks, runAnsible } from './community.ts';
-import { history, START } from './history.ts';
+import { history, KINDS, START } from './history.ts';
 import { Pooler } from './pooler.ts';
 import { converge } from './runs.ts';
 
@@ -13,12 +13,12 @@ const STEPS = Number(process.env['TS_PLAY_POSTGRES_STEPS'] ?? 140);
 /** The order of an ACL has no meaning, and a null ACL is the default. */
 const acl = (column: string) => `ARRAY(SELECT unnest(${column})::text ORDER BY 1)`;
 const SCHEMAS = "'app'::regnamespace, 'past'::regnamespace";
-/** One line for each object. It omits Ansible's login, the random salts, what a creator gets to administer a role, and the privilege on future types that only Ansible adds. */
+/** One line for each object. It omits Ansible's login, the random salts, what a creator gets to administer a role, the CONNECT that an administrator keeps, and the privilege on future types that only Ansible adds. */
 const CATALOG = `SELECT line FROM (
   SELECT (to_jsonb(r) - 'oid' - 'rolpassword')::text || (rolpassword LIKE 'SCRAM%' IS TRUE) FROM pg_authid r WHERE rolname <> 'ansible'
   UNION ALL SELECT concat_ws(' ', roleid::regrole, member::regrole, to_jsonb(m) - '{oid,roleid,member,grantor}'::text[]) FROM pg_auth_members m
     WHERE NOT to_jsonb(m) @> '{"inherit_option": false, "set_option": false}'
-  UNION ALL SELECT concat_ws(' ', datname, datdba::regrole, encoding, datcollate, datconnlimit, ${acl("coalesce(datacl, acldefault('d', datdba))")}) FROM pg_database
+  UNION ALL SELECT concat_ws(' ', datname, datdba::regrole, encoding, datcollate, datconnlimit, ${acl("array_remove(coalesce(datacl, acldefault('d', datdba)), makeaclitem('admin'::regrole, datdba, 'CONNECT', false))")}) FROM pg_database
   UNION ALL SELECT concat_ws(' ', extname, extversion, extnamespace::regnamespace) FROM pg_extension
   UNION ALL SELECT concat_ws(' ', nspname, nspowner::regrole, ${acl("coalesce(nspacl, acldefault('n', nspowner))")}) FROM pg_namespace
   UNION ALL SELECT concat_ws(' ', relname, relowner::regrole, ${acl(`coalesce(relacl, acldefault(CASE relkind WHEN 'S' THEN 's' ELSE 'r' END::"char", relowner))`)})
@@ -29,6 +29,9 @@ const CATALOG = `SELECT line FROM (
   UNION ALL SELECT concat_ws(' ', defaclrole::regrole, defaclnamespace::regnamespace, defaclobjtype, ${acl('defaclacl')}) FROM pg_default_acl
     WHERE defaclobjtype <> 'T'
   UNION ALL SELECT name || ' ' || setting FROM pg_settings WHERE name ~ '^log_|_mem$|_cost$'
+  UNION ALL SELECT concat_ws(' ', datname, setrole::regrole, ${acl('setconfig')}) FROM pg_db_role_setting LEFT JOIN pg_database d ON d.oid = setdatabase
+  UNION ALL SELECT (to_jsonb(r) - '{rule_number,file_name,line_number}'::text[])::text FROM pg_hba_file_rules r
+  UNION ALL TABLE public.log
 ) lines (line) ORDER BY 1;\n`;
 
 function tests(_: () => Cluster, programs: () => string): void {
@@ -76,7 +79,7 @@ function tests(_: () => Cluster, programs: () => string): void {
   }
 
   it('give the catalogs of community.postgresql, and no second run changes anything', () =>
-    compare(SEED, 10));
+    compare(SEED, KINDS));
   it('also if they are long @full', () => compare(SEED + 1, STEPS));
   it('also through PgBouncer, for an administrator who is no superuser @full', () =>
     compare(SEED + 2, STEPS, true));

@@ -3,11 +3,13 @@ import {
   type PostgresServer,
   postgresDatabase,
   postgresExtension,
+  postgresHba,
   postgresOwner,
   postgresPrivileges,
   postgresRole,
   postgresSchema,
   postgresSetting,
+  postgresSql,
 } from '../../../lib/extras/postgres/api.ts';
 import type { Task } from '../../../lib/index.ts';
 import type { Pick } from '../../undo/generator/random.ts';
@@ -22,12 +24,11 @@ export interface Step {
 
 type Generator = (pick: Pick, server: PostgresServer) => Step;
 
-/** What both servers have at the start: in all databases, and in `shop`. `admin` is the administrator of a managed server, who can connect whoever owns `shop`. */
+/** What both servers have at the start: in all databases, and in `shop`. `admin` is the administrator of a managed server. */
 export const START = [
   `CREATE ROLE admin LOGIN CREATEROLE CREATEDB PASSWORD 'admin-password';
   GRANT pg_monitor, pg_read_all_stats, pg_signal_backend TO admin WITH ADMIN OPTION; SET ROLE admin;
-  CREATE ROLE ann; CREATE ROLE "Bob-2"; CREATE ROLE staff; CREATE ROLE maker; CREATE ROLE one; CREATE ROLE two; CREATE DATABASE shop;
-  RESET ROLE; CREATE ROLE operators ROLE admin; GRANT CONNECT ON DATABASE shop TO operators`,
+  CREATE ROLE ann; CREATE ROLE "Bob-2"; CREATE ROLE staff; CREATE ROLE maker; CREATE ROLE one; CREATE ROLE two; CREATE DATABASE shop`,
   `CREATE SCHEMA app AUTHORIZATION maker; SET ROLE maker; CREATE TABLE app.orders (id serial) PARTITION BY LIST (id);
   CREATE TABLE app.rest PARTITION OF app.orders DEFAULT; CREATE VIEW app.recent AS TABLE app.orders;
   CREATE MATERIALIZED VIEW app.old AS TABLE app.orders; GRANT DELETE ON app.rest TO ann;
@@ -35,7 +36,8 @@ export const START = [
   CREATE FUNCTION app.total(text) RETURNS int LANGUAGE sql AS 'SELECT 2'; RESET ROLE;
   CREATE SCHEMA past AUTHORIZATION one; SET ROLE one; CREATE TYPE past.mood AS ENUM ('ok');
   CREATE TABLE past.notes (id serial, mood past.mood); CREATE VIEW past.latest AS TABLE past.notes;
-  CREATE PROCEDURE past.tidy() LANGUAGE sql AS ''; GRANT SELECT ON past.notes TO ann, two`,
+  CREATE PROCEDURE past.tidy() LANGUAGE sql AS ''; GRANT SELECT ON past.notes TO ann, two; RESET ROLE;
+  CREATE TABLE public.log (entry text UNIQUE); GRANT SELECT, INSERT ON public.log TO admin`,
 ] as const;
 
 const FLAGS = {
@@ -69,6 +71,22 @@ const OBJECTS = {
 const isManaged = ({ user }: PostgresServer) => user === 'admin';
 const some = <T>(pick: Pick, items: readonly T[]) => items.filter(() => pick([true, false]));
 
+/** The modules keep what a call omits, so they get all privileges and memberships. */
+function roleCalls(
+  name: string,
+  declared: Readonly<Record<string, boolean>>,
+  groups: readonly string[],
+  args: object = {},
+): readonly Call[] {
+  const flags = Object.entries(FLAGS)
+    .filter(([key]) => key !== 'inherit' || key in declared)
+    .map(([key, word]) => (declared[key] ? word : `NO${word}`));
+  return [
+    ['user', { name, role_attr_flags: flags.join(), ...args }],
+    ['membership', { target_roles: [name], groups, state: 'exact' }],
+  ];
+}
+
 const role: Generator = (pick, server) => {
   const name = pick(['ann', 'Bob-2', 'new']);
   if (name === 'new' && pick([true, false]))
@@ -76,30 +94,26 @@ const role: Generator = (pick, server) => {
       task: postgresRole({ name, state: 'absent', server }),
       calls: [['user', { name, state: 'absent' }]],
     };
-  // The tools have different defaults for `login`.
-  const flags = Object.entries(FLAGS)
-    .filter(([key]) => !isManaged(server) || (key !== 'replication' && key !== 'bypassRls'))
-    .filter(([key]) => key === 'login' || pick([true, false]))
-    .map(([key, word]) => [key, word, pick([true, false])] as const);
+  const flags = Object.keys(FLAGS)
+    .filter((key) => !isManaged(server) || (key !== 'replication' && key !== 'bypassRls'))
+    .filter(() => pick([true, false]));
+  const declared = Object.fromEntries(flags.map((key) => [key, pick([true, false])]));
   const [password, connectionLimit] = [pick(["it's", 'a\\b c', 'pä$$']), pick([-1, 5, 20])];
   const expires = pick([undefined, '2090-01-31', '2091-06-01']);
-  const attributes = Object.fromEntries(flags.map(([key, , value]) => [key, value]));
-  const args = {
-    name,
-    password,
-    conn_limit: connectionLimit,
-    expires: expires && `${expires} UTC`,
-    role_attr_flags: flags.map(([, word, value]) => (value ? word : `NO${word}`)).join(),
+  const args = { password, conn_limit: connectionLimit, expires: expires && `${expires} UTC` };
+  return {
+    task: postgresRole({ name, password, connectionLimit, expires, ...declared, server }),
+    calls: roleCalls(name, { login: true, ...declared }, [], args),
+    password: [name, password],
   };
-  const task = postgresRole({ name, password, connectionLimit, expires, ...attributes, server });
-  return { task, calls: [['user', args]], password: [name, password] };
 };
 
 const memberships: Generator = (pick, server) => {
   const [name, memberOf] = [pick(['ann', 'Bob-2']), some(pick, ['staff', 'pg_monitor', 'pg_read_all_stats'])];
+  const login = pick([true, false]);
   return {
-    task: postgresRole({ name, memberOf, server }),
-    calls: [['membership', { target_roles: [name], groups: memberOf, state: 'exact' }]],
+    task: postgresRole({ name, login, memberOf, server }),
+    calls: roleCalls(name, { login }, memberOf),
   };
 };
 
@@ -217,6 +231,80 @@ const setting: Generator = (pick, server) => {
   };
 };
 
+/** Debian 12's collection has no module for these. */
+const scopedSetting: Generator = (pick, server) => {
+  const [name, value] = pick([
+    ['statement_timeout', pick(['90s', '5min'])],
+    [
+      'search_path',
+      pick([
+        ['public', '$user'],
+        ['public', 'New one'],
+      ]),
+    ],
+    ['app.tenant', pick(["it's", 'a, b'])],
+    ['enable_seqscan', pick(['on', 'off'])],
+  ] as const satisfies readonly (readonly [string, unknown])[]);
+  const [scope, target] = pick([
+    [{ role: 'ann' }, 'ROLE ann'],
+    [{ role: 'Bob-2', database: 'shop' }, 'ROLE "Bob-2" IN DATABASE shop'],
+    [{ database: 'shop' }, 'DATABASE shop'],
+  ] as const);
+  // Only a superuser can store a setting that no library has defined.
+  if (isManaged(server) && name.includes('.')) return scopedSetting(pick, server);
+  const isReset = pick([true, false, false, false]);
+  const items = [value].flat();
+  const query = `ALTER ${target} ${isReset ? `RESET ${name}` : `SET ${name} = ${items.map(() => '%s')}`}`;
+  return {
+    task: postgresSetting({ name, ...(isReset ? { state: 'absent' } : { value }), ...scope, server }),
+    calls: [['query', { query, ...(!isReset && { positional_args: items }) }]],
+  };
+};
+
+const sql: Generator = (pick, server) => {
+  const text = pick(["it's", 'a\\b; $1', 'pä']);
+  return {
+    task: postgresSql({
+      database: 'shop',
+      sql: 'INSERT INTO public.log VALUES ($1)',
+      unless: 'SELECT FROM public.log WHERE entry = $1',
+      values: [text],
+      server,
+    }),
+    calls: [
+      [
+        'query',
+        {
+          db: 'shop',
+          query: 'INSERT INTO public.log VALUES (%s) ON CONFLICT DO NOTHING',
+          positional_args: [text],
+        },
+      ],
+    ],
+  };
+};
+
+const hba: Generator = (pick, server) => {
+  const all = (
+    [
+      { type: 'host', database: 'shop', user: 'ann', address: '192.0.2.0/24' },
+      { type: 'hostnossl', database: 'crm', user: '+staff', address: '2001:db8::/32' },
+      { type: 'host', database: 'replication', user: 'maker', address: 'samenet' },
+      { type: 'local', database: 'shop', user: 'one', address: undefined },
+    ] as const
+  ).map((rule) => ({ ...rule, method: pick(['scram-sha-256', 'reject'] as const) }));
+  const rules = some(pick, all);
+  const theirs = all.map((rule) => ({
+    contype: rule.type,
+    databases: rule.database,
+    users: rule.user,
+    address: rule.address,
+    method: rule.method,
+    state: rules.includes(rule) ? 'present' : 'absent',
+  }));
+  return { task: postgresHba({ rules, server }), calls: [['pg_hba', { rules: theirs }]] };
+};
+
 const GENERATORS = [
   role,
   privileges,
@@ -228,10 +316,15 @@ const GENERATORS = [
   singlePrivileges,
   schema,
   owners,
+  scopedSetting,
+  sql,
+  hba,
 ];
 
-/** Every ten steps have all kinds. */
+/** A history of this length has all kinds of steps. */
+export const KINDS = GENERATORS.length;
+
 export function history(pick: Pick, server: PostgresServer, length: number): readonly Step[] {
-  const all = GENERATORS.filter((each) => each !== setting || !isManaged(server));
+  const all = GENERATORS.filter((each) => (each !== setting && each !== hba) || !isManaged(server));
   return Array.from({ length }, (_, n) => (all[n % all.length] as Generator)(pick, server));
 }

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
-import { postgresDatabase, postgresRole } from '../../../lib/extras/postgres/api.ts';
+import { postgresDatabase, postgresPrivileges, postgresRole, postgresSchema } from '../../../lib/extras/postgres/api.ts';
 import { withMembership } from '../../../lib/extras/postgres/membership.ts';
 import { psql } from '../../../lib/extras/postgres/server.ts';
 import type { Sql } from '../../../lib/extras/postgres/sql.ts';
-import { action } from '../../../lib/index.ts';
+import { action, pruned } from '../../../lib/index.ts';
 import { eachWorld } from '../../undo/world.ts';
 import { type Cluster, withEachRelease } from './cluster.ts';
 import { converge, refuses } from './runs.ts';
@@ -75,6 +75,45 @@ function tests(cluster: () => Cluster): void {
     await world().change([database('copy', { state: 'absent' })]);
     assert.deepEqual([facts('copy'), memberships()], ['', before]);
     await refuses(world(), database('new', { owner: 'postgres' }), /can't act as postgres/);
+  });
+
+  describe('without CONNECT for PUBLIC', () => {
+    const KEPT = 'CONNECT of the administrator admin: granted';
+    const access = (database: string, role: string, privileges: readonly string[] = []) =>
+      postgresPrivileges({ role, database, objects: 'database', privileges, server: admin() });
+    const owned = (name: string) => postgresDatabase({ name, owner: 'tenant', server: admin() });
+    const connects = (database: string, user = 'admin') =>
+      cluster().client(user, 'admin word', 'SELECT 1', database) === '1';
+
+    before(() => asAdmin("CREATE ROLE tenant; CREATE ROLE stranger LOGIN PASSWORD 'admin word'"));
+
+    it('are not needed to connect', async () => {
+      const before = memberships();
+      const schema = postgresSchema({ name: 'app', database: 'hard', server: admin() });
+      assert.ok((await converge(world(), [owned('hard'), access('hard', 'PUBLIC'), schema])).includes(KEPT));
+      assert.deepEqual([connects('hard'), connects('hard', 'stranger'), memberships()], [true, false, before]);
+    });
+
+    it('are not needed after it gives its database away, or with its own task @full', async () => {
+      asAdmin('CREATE DATABASE given');
+      assert.equal((await converge(world(), [access('given', 'PUBLIC'), owned('given')])).at(-1), KEPT);
+      const first = [owned('first'), access('first', 'admin', ['CONNECT']), access('first', 'PUBLIC')];
+      assert.ok(!(await converge(world(), first)).includes(KEPT));
+      await converge(world(), [owned('last'), access('last', 'PUBLIC'), access('last', 'admin', ['CONNECT'])]);
+      assert.deepEqual(['given', 'first', 'last'].filter((name) => !connects(name)), []);
+    });
+
+    it('are not needed after a removal, and its own task does not lock it out @full', async () => {
+      writeFileSync(world().at('pgpass'), '*:*:*:admin:admin word\n', { mode: 0o600 });
+      const server = { ...cluster().server, user: 'admin', passwordFile: world().at('pgpass'), database: 'home' };
+      await world().change([owned('home')]);
+      const task = (role: string, privileges: readonly string[]) =>
+        postgresPrivileges({ role, database: 'home', objects: 'database', privileges, server });
+      for (const tasks of [[task('PUBLIC', ['CONNECT'])], []])
+        await world().change(pruned({ name: 'home', adopt: true, tasks }));
+      assert.deepEqual([connects('home'), connects('home', 'stranger')], [true, false]);
+      await refuses(world(), task('admin', []), /would lock itself out: add CONNECT/);
+    });
   });
 }
 

@@ -195,6 +195,7 @@ function tests(cluster: () => Cluster): void {
       await world().change(pruned({ name: 'read', maxRemoved: 1, tasks }), { undo: false });
     assert.equal(tablesWith('SELECT'), '');
     await world().change([grant({ server, role: 'PUBLIC', objects: 'database', privileges: [] })]);
+    await world().change([grant({ server, role: 'admin', objects: 'database', privileges: [] })]);
     await refuses(world(), read, /can't connect .* add postgresPrivileges/);
     await world().change([
       grant({ server, role: 'admin', objects: 'database', privileges: ['CONNECT'] }),
