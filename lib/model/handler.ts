@@ -45,6 +45,7 @@ function withDelegatedHandlers(task: Task): Task {
       ...(handlerTasks(handler) && { oneAtATime: `${handler.name} on ${on}` }),
       ...handler,
       name: `${handler.name} (on ${on})`,
+      ...(handler.before !== undefined && { before: `${handler.before} (on ${on})` }),
       delegate: { name: handler.name, options: { on, ...(become === false && { become }) } },
     }),
   );
@@ -73,7 +74,13 @@ export function byHandlerOrder(tasks: readonly Task[]): (a: Task, b: Task) => nu
 }
 
 function orderOf(tasks: readonly Task[]): ReturnType<typeof mergeOrders> {
-  return mergeOrders(tasks.map((task) => notified(task).map(({ name }) => name)));
+  const all = tasks.flatMap(notified);
+  const declared = all.flatMap(({ name, before }) =>
+    before !== undefined && all.some((each) => each.name === before && each.before !== before)
+      ? [[name, before]]
+      : [],
+  );
+  return mergeOrders([...tasks.map((task) => notified(task).map(({ name }) => name)), ...declared]);
 }
 
 /** Adds a warning to each task whose `notify` list contradicts earlier lists, or the order of earlier tasks. */

@@ -12,7 +12,14 @@ import {
   type WithUndefined,
   type WrittenTaskOptions,
 } from '../../index.ts';
-import { type Access, accessIn, keepingAccess, keptAccess, predictAccess, withOwner } from './administrator-access.ts';
+import {
+  type Access,
+  accessIn,
+  keepingAccess,
+  keptAccess,
+  predictAccess,
+  withOwner,
+} from './administrator-access.ts';
 import { type DatabaseRow, requireExisting, requirePrimary, resourceOf, serverFact } from './catalog.ts';
 import { asOwner, ownersOf } from './database-owner.ts';
 import { membershipSteps, withMembership } from './membership.ts';

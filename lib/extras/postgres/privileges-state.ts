@@ -105,7 +105,10 @@ export function privilegesFact(want: Want): Fact<State> {
       const acls = hasDatabase
         ? catalog.acls
         : [initial(kind, place, catalog.currentUser, all, ['CONNECT', 'TEMPORARY'])];
-      return { ...stateOf(catalog, want, acls, { hasDatabase, hasSchema: true }), access: accessIn(catalog, database) };
+      return {
+        ...stateOf(catalog, want, acls, { hasDatabase, hasSchema: true }),
+        access: accessIn(catalog, database),
+      };
     });
   return databaseFact(
     server,

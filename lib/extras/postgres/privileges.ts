@@ -160,7 +160,10 @@ const privilegesType: FactTaskType<Want, State> = {
       (each) =>
         isOwnedBy(target.role, each) && each.wanted.some((name) => !heldBy(target.role, each).includes(name)),
     );
-    return storedUndo(want.server, { values: [value], isPartial: isPartial || keptAccessOf(state, want).length > 0 });
+    return storedUndo(want.server, {
+      values: [value],
+      isPartial: isPartial || keptAccessOf(state, want).length > 0,
+    });
   },
   removal(want) {
     const { server } = want;

@@ -165,13 +165,15 @@ function reset(name: string): Sql {
   ];
 }
 
-function undoOf(want: Want, state: SettingState): Undo {
+function undoOf(want: Want, state: SettingState, isOtherUser: boolean): Undo {
   const { auto, autoFile } = state;
   const { server } = want;
   const name = `the ${KIND} ${idOf(want)}`;
   if (autoFile !== undefined)
     return {
-      values: [{ name, ...linesOf(autoFile, spellingsOf(state.setting.name)) }],
+      ...(isOtherUser
+        ? { files: [{ kind: 'file', id: autoFile, state: { type: 'file' } }] }
+        : { values: [{ name, ...linesOf(autoFile, spellingsOf(state.setting.name)) }] }),
       repeat: {
         name: `reload PostgreSQL${locationOf(server)}`,
         script: sh`${psql(server, [RELOAD])} || [ $? = ${NO_CONNECTION} ]`,
@@ -193,8 +195,14 @@ function undoOf(want: Want, state: SettingState): Undo {
   };
 }
 
-/** @param hasHandler whether the task notifies a handler that restarts the server */
-export function serverSettingType(hasHandler: boolean): FactTaskType<Want, SettingState> {
+/**
+ * @param hasHandler whether the task notifies a handler that restarts the server
+ * @param isOtherUser whether the task has the option `as`, with which `undo` restores only files
+ */
+export function serverSettingType(
+  hasHandler: boolean,
+  isOtherUser: boolean,
+): FactTaskType<Want, SettingState> {
   return {
     ...COMMON,
     fact: (want) => settingFact(want.server, nameOf(want), wantedText(want)),
@@ -241,7 +249,7 @@ export function serverSettingType(hasHandler: boolean): FactTaskType<Want, Setti
         probe: probeAfterChange(want.server),
       };
     },
-    undo: (want, state) => storedUndo(want.server, undoOf(want, state)),
+    undo: (want, state) => storedUndo(want.server, undoOf(want, state, isOtherUser)),
     removal: (want) => ({
       kind: KIND,
       server: identityOf(want.server, nameOf(want)),

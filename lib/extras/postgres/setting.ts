@@ -13,8 +13,11 @@ import type { PostgresSettingWant } from './setting-want.ts';
 
 export type { PostgresSettingWant };
 
-const withHandler = defineTask(serverSettingType(true));
-const withoutHandler = defineTask(serverSettingType(false));
+const tasksFor = (isOtherUser: boolean) => ({
+  withHandler: defineTask(serverSettingType(true, isOtherUser)),
+  withoutHandler: defineTask(serverSettingType(false, isOtherUser)),
+});
+const [asPlayUser, asOtherUser] = [tasksFor(false), tasksFor(true)];
 const scoped = defineTask(scopedSettingType);
 
 /**
@@ -26,6 +29,7 @@ export function postgresSetting(
   options?: WithUndefined<WrittenTaskOptions>,
 ): Task {
   if ((want?.role ?? want?.database) !== undefined) return scoped(want, options);
+  const { withHandler, withoutHandler } = options?.as === undefined ? asPlayUser : asOtherUser;
   // This validates the arguments, which the handlers need.
   const task = withoutHandler(want, options);
   const notify = [options?.notify]

@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
-import { postgresDatabase, postgresPrivileges, postgresRole, postgresSchema } from '../../../lib/extras/postgres/api.ts';
+import {
+  postgresDatabase,
+  postgresPrivileges,
+  postgresRole,
+  postgresSchema,
+} from '../../../lib/extras/postgres/api.ts';
 import { withMembership } from '../../../lib/extras/postgres/membership.ts';
 import { psql } from '../../../lib/extras/postgres/server.ts';
 import type { Sql } from '../../../lib/extras/postgres/sql.ts';
@@ -91,7 +96,10 @@ function tests(cluster: () => Cluster): void {
       const before = memberships();
       const schema = postgresSchema({ name: 'app', database: 'hard', server: admin() });
       assert.ok((await converge(world(), [owned('hard'), access('hard', 'PUBLIC'), schema])).includes(KEPT));
-      assert.deepEqual([connects('hard'), connects('hard', 'stranger'), memberships()], [true, false, before]);
+      assert.deepEqual(
+        [connects('hard'), connects('hard', 'stranger'), memberships()],
+        [true, false, before],
+      );
     });
 
     it('are not needed after it gives its database away, or with its own task @full', async () => {
@@ -99,13 +107,25 @@ function tests(cluster: () => Cluster): void {
       assert.equal((await converge(world(), [access('given', 'PUBLIC'), owned('given')])).at(-1), KEPT);
       const first = [owned('first'), access('first', 'admin', ['CONNECT']), access('first', 'PUBLIC')];
       assert.ok(!(await converge(world(), first)).includes(KEPT));
-      await converge(world(), [owned('last'), access('last', 'PUBLIC'), access('last', 'admin', ['CONNECT'])]);
-      assert.deepEqual(['given', 'first', 'last'].filter((name) => !connects(name)), []);
+      await converge(world(), [
+        owned('last'),
+        access('last', 'PUBLIC'),
+        access('last', 'admin', ['CONNECT']),
+      ]);
+      assert.deepEqual(
+        ['given', 'first', 'last'].filter((name) => !connects(name)),
+        [],
+      );
     });
 
     it('are not needed after a removal, and its own task does not lock it out @full', async () => {
       writeFileSync(world().at('pgpass'), '*:*:*:admin:admin word\n', { mode: 0o600 });
-      const server = { ...cluster().server, user: 'admin', passwordFile: world().at('pgpass'), database: 'home' };
+      const server = {
+        ...cluster().server,
+        user: 'admin',
+        passwordFile: world().at('pgpass'),
+        database: 'home',
+      };
       await world().change([owned('home')]);
       const task = (role: string, privileges: readonly string[]) =>
         postgresPrivileges({ role, database: 'home', objects: 'database', privileges, server });

@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import {
   type PostgresServer,
   type PostgresSettingWant,
   postgresSetting,
 } from '../../../lib/extras/postgres/api.ts';
-import { action, type Handler, sh, type TaskHandler } from '../../../lib/index.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { action, file, type Handler, sh, type TaskHandler } from '../../../lib/index.ts';
+import { eachWorld, IS_ROOT } from '../../undo/world.ts';
 import { type Cluster, withEachRelease } from './cluster.ts';
 import { changesIn, converge, refuses } from './runs.ts';
 
@@ -77,6 +78,28 @@ function tests(cluster: () => Cluster): void {
       cluster().sql("SELECT current_setting('temp_buffers'), current_setting('listen_addresses')"),
       '8MB|',
     );
+  });
+
+  it('does so if an earlier task notifies the same handler @full', async () => {
+    const other = file({ path: world().at('other'), content: 'new' }, { notify: restart() });
+    const { said } = await world().play([other, setting('listen_addresses', FOREIGN, restart())]);
+    assert.match(said, /runs with the previous listen_addresses/);
+    const started = () => cluster().sql('SELECT pg_postmaster_start_time()');
+    const before = started();
+    await world().change([other]);
+    assert.notEqual(started(), before);
+  });
+
+  it('lets undo restore the file of a task with the option as @full', async () => {
+    const path = join(cluster().data, 'postgresql.auto.conf');
+    const found = () => [readFileSync(path, 'utf8'), statSync(path).uid];
+    const [before, as] = [found(), IS_ROOT ? 'postgres' : userInfo().username];
+    await world().change([
+      postgresSetting({ name: 'work_mem', value: '11MB', server: cluster().server }, { as }),
+    ]);
+    assert.notDeepEqual(found(), before);
+    await world().undo();
+    assert.deepEqual(found(), before);
   });
 
   it('leaves no handler pending after a refusal @full', async () => {
