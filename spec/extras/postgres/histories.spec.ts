@@ -9,6 +9,7 @@ import { converge } from './runs.ts';
 
 const SEED = Number(process.env['SEED'] ?? 1);
 const STEPS = Number(process.env['TS_PLAY_POSTGRES_STEPS'] ?? 140);
+const LONG = `${STEPS}m`;
 
 /** The order of an ACL has no meaning, and a null ACL is the default. */
 const acl = (column: string) => `ARRAY(SELECT unnest(${column})::text ORDER BY 1)`;
@@ -80,9 +81,9 @@ function tests(_: () => Cluster, programs: () => string): void {
 
   it('give the catalogs of community.postgresql, and no second run changes anything', () =>
     compare(SEED, KINDS));
-  it('also if they are long @full', () => compare(SEED + 1, STEPS));
+  it('also if they are long @full', () => compare(SEED + 1, STEPS)).timeout(LONG);
   it('also through PgBouncer, for an administrator who is no superuser @full', () =>
-    compare(SEED + 2, STEPS, true));
+    compare(SEED + 2, STEPS, true)).timeout(LONG);
 }
 
 describe('generated histories of PostgreSQL tasks @ci', () => withEachRelease(tests));
