@@ -45,7 +45,6 @@ function withDelegatedHandlers(task: Task): Task {
       ...(handlerTasks(handler) && { oneAtATime: `${handler.name} on ${on}` }),
       ...handler,
       name: `${handler.name} (on ${on})`,
-      ...(handler.before !== undefined && { before: `${handler.before} (on ${on})` }),
       delegate: { name: handler.name, options: { on, ...(become === false && { become }) } },
     }),
   );
@@ -74,13 +73,7 @@ export function byHandlerOrder(tasks: readonly Task[]): (a: Task, b: Task) => nu
 }
 
 function orderOf(tasks: readonly Task[]): ReturnType<typeof mergeOrders> {
-  const all = tasks.flatMap(notified);
-  const declared = all.flatMap(({ name, before }) =>
-    before !== undefined && all.some((each) => each.name === before && each.before !== before)
-      ? [[name, before]]
-      : [],
-  );
-  return mergeOrders([...tasks.map((task) => notified(task).map(({ name }) => name)), ...declared]);
+  return mergeOrders(tasks.map((task) => notified(task).map(({ name }) => name)));
 }
 
 /** Adds a warning to each task whose `notify` list contradicts earlier lists, or the order of earlier tasks. */

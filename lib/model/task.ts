@@ -362,7 +362,7 @@ export interface TaskOptions {
 type NestedTasks = readonly (Task | false | 0 | '' | NestedTasks)[];
 
 /** A handler that is a list of tasks. It stays pending until all of them have succeeded, so they must be safe to repeat. */
-export interface TaskHandler extends Pick<Handler, 'name' | 'oneAtATime' | 'before'> {
+export interface TaskHandler extends Pick<Handler, 'name' | 'oneAtATime'> {
   readonly tasks: NestedTasks;
 }
 
@@ -556,8 +556,6 @@ export interface Handler {
   readonly script: Script;
   /** What runs instead after its tasks were taken back. Default: its script. */
   readonly afterUndo?: Script;
-  /** The name of a handler that must run after this one, if the step has it. `notify` lists take precedence. */
-  readonly before?: string;
   /** What it does, so that check mode can predict later tasks. */
   readonly resources?: readonly Resource[];
   readonly timeLimit?: number;

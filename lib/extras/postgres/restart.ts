@@ -94,7 +94,6 @@ function guardedTasks(handler: TaskHandler, server: PostgresServer | undefined):
   const takeBack = sh`if returns 0; then echo 'PostgreSQL answers, so its settings stay' >&2; exit 1; fi; take_back`;
   return {
     ...handler,
-    before: handler.name,
     tasks: [
       step('record the running PostgreSQL settings', sh`prepare`, false),
       block({
@@ -113,7 +112,7 @@ function guardedTasks(handler: TaskHandler, server: PostgresServer | undefined):
 /**
  * The handler fails unless the settings are in effect after it. If the server does not return, it gets its previous values, and the
  * handler runs again. A script is skipped if no setting waits, as after another restart, or when `pruned` has removed a setting that
- * needs only a reload. It runs before the plain handler of another task, whose failure would leave the server down.
+ * needs only a reload.
  */
 export function untilInEffect(
   handler: Handler | TaskHandler,
@@ -139,7 +138,6 @@ report`,
     );
   return {
     ...handler,
-    before: handler.name,
     script: guarded(handler.script),
     afterUndo: guarded(handler.afterUndo ?? handler.script),
   };

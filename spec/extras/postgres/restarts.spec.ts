@@ -7,7 +7,7 @@ import {
   type PostgresSettingWant,
   postgresSetting,
 } from '../../../lib/extras/postgres/api.ts';
-import { action, file, type Handler, sh, type TaskHandler } from '../../../lib/index.ts';
+import { action, type Handler, sh, type TaskHandler } from '../../../lib/index.ts';
 import { eachWorld, IS_ROOT } from '../../undo/world.ts';
 import { type Cluster, withEachRelease } from './cluster.ts';
 import { changesIn, converge, refuses } from './runs.ts';
@@ -78,16 +78,6 @@ function tests(cluster: () => Cluster): void {
       cluster().sql("SELECT current_setting('temp_buffers'), current_setting('listen_addresses')"),
       '8MB|',
     );
-  });
-
-  it('does so if an earlier task notifies the same handler @full', async () => {
-    const other = file({ path: world().at('other'), content: 'new' }, { notify: restart() });
-    const { said } = await world().play([other, setting('listen_addresses', FOREIGN, restart())]);
-    assert.match(said, /runs with the previous listen_addresses/);
-    const started = () => cluster().sql('SELECT pg_postmaster_start_time()');
-    const before = started();
-    await world().change([other]);
-    assert.notEqual(started(), before);
   });
 
   it('lets undo restore the file of a task with the option as @full', async () => {
