@@ -154,7 +154,7 @@ function tests(cluster: () => Cluster): void {
     await world().change([setting('ssl', false)]);
   });
 
-  it('writes no TLS setting with which the server would not start', async () => {
+  it('writes no TLS setting with which the server would not start @full', async () => {
     const { data, version } = cluster();
     for (const name of ["a'\\ b", 'next']) {
       const request = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=db'.split(' ');

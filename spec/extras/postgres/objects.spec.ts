@@ -91,7 +91,7 @@ function tests(cluster: () => Cluster): void {
     );
   });
 
-  it('leave an exception to the task that names it, in either order and also if that is not selected', async () => {
+  it('leave an exception to the task that names it, in either order and also if that is not selected @full', async () => {
     const all = grant({ except: ['orders', 'tokens'] }, { tags: ['all'] });
     const one = grant({ names: ['orders'], privileges: ['INSERT'] });
     await converge(world(), [one, all]);

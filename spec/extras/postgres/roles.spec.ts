@@ -127,7 +127,7 @@ function tests(cluster: () => Cluster, programs: () => string): void {
     assert.equal(cluster().sql(facts, database), '7||f');
   });
 
-  it('stays in pruned if the address of its server changes, and goes with a move to another server', async () => {
+  it('stays in pruned if the address of its server changes, and goes with a move to another server @full', async () => {
     const list = (server: PostgresServer, names = ['web']) =>
       pruned({
         name: 'moving',

@@ -94,7 +94,7 @@ function tests(cluster: () => Cluster): void {
     assert.deepEqual([cluster().sql('SHOW max_connections'), restarts()], ['44', 1]);
   });
 
-  it('runs a handler with tasks only for a restart', async () => {
+  it('runs a handler with tasks only for a restart @full', async () => {
     const handler = { name: 'steps', tasks: [action({ title: 'restart', run: restart().script })] };
     await world().change([setting('lock_timeout', '1min', handler)]);
     assert.equal(restarts(), 0);
