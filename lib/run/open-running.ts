@@ -23,7 +23,7 @@ import type { Running } from './schedule/running.ts';
 import { unseenFollowUps } from './schedule/unseen-follow-ups.ts';
 
 /** What an executor adds that runs only a part of a run in this process. */
-export type RunHooks = Pick<PoolOptions, 'onSession' | 'beforeChange' | 'isPart'> & {
+export type RunHooks = Pick<PoolOptions, 'onSession' | 'beforeChange' | 'awaitClaims' | 'isPart'> & {
   readonly mayWaitFor?: (host: string) => boolean;
 } & Partial<Pick<Running, 'author' | 'around' | 'aroundBatch' | 'aroundGate' | 'forks' | 'ids' | 'once'>>;
 
@@ -75,7 +75,7 @@ export function openRunning(
   prepared: PreparedRun,
   listener: Listener,
   signal: AbortSignal,
-  { onSession, beforeChange, mayWaitFor, isPart, ...hooks }: RunHooks = {},
+  { onSession, beforeChange, awaitClaims, mayWaitFor, isPart, ...hooks }: RunHooks = {},
 ): Running {
   const { playbook, connections } = prepared;
   const redactor = runRedactor();
@@ -114,6 +114,7 @@ export function openRunning(
     run: options,
     onSession,
     beforeChange,
+    awaitClaims,
     isPart,
     stop,
   });

@@ -4,12 +4,13 @@ import type { Play } from '../../model/play.ts';
 import type { RecordPlace } from '../../model/resources/undo.ts';
 import type { EventError, RunError, RunEvent } from '../../model/results/events.ts';
 import type { RunRequest } from '../../model/results/run-request.ts';
+import type { ClaimOrder, ClaimResult, Stamps } from './claims.ts';
 import type { Ranges } from './ranges.ts';
 
 /** The version of these formats. */
 export const VERSION = 1;
-/** The version of a part and its result. 2 has added the notes and the work `leftovers`. */
-export const PART_VERSION = 2;
+/** The version of a part and its result. 2 has added the notes and the work `leftovers`, and 3 the claims. */
+export const PART_VERSION = 3;
 export const WORKFLOW = 'tsPlay';
 export const DEFAULT_QUEUE = 'ts-play';
 /** The host variable that names a task queue. */
@@ -213,6 +214,8 @@ export interface Outline {
   readonly queues: readonly string[];
   /** For each host, the position of its queue. */
   readonly zones: readonly number[];
+  /** The queues of the hosts that belong to no play, but to which tasks are delegated. */
+  readonly delegates?: Readonly<Record<string, string>>;
   readonly plays: readonly PlayOutline[];
   readonly forks: number;
   readonly isCheck: boolean;
@@ -313,6 +316,8 @@ export interface Part {
   readonly drifted: readonly string[];
   /** How many parts share the room of the history. */
   readonly share: number;
+  /** Whether the run had the claims of its hosts when the part was scheduled. Missing in check mode, and before version 3. */
+  readonly claims?: 'none' | 'all' | undefined;
   /** The events of the workflow since the last part, for clients. */
   readonly events: readonly RunEvent[];
 }
@@ -340,6 +345,10 @@ export interface PartResult {
   readonly notes?: readonly HostNotes[];
   /** Whether its steps have succeeded. A block that keeps access fails its host only afterwards. */
   readonly isComplete?: boolean;
+  /** Before its first probes, if it has begun before the claims and has changed nothing. */
+  readonly stamps?: Stamps;
+  /** The queues of the hosts that it has changed, and that belong to no play. */
+  readonly delegates?: Outline['delegates'];
   /** What a survey has found. */
   readonly tie?: string | undefined;
   /** The last events. */
@@ -375,6 +384,7 @@ export interface Activities {
   /** Shows that a queue has a worker with the same project. Workers before 0.2.2 return nothing. */
   tsPlayCheck(ticket: string): Promise<{ readonly hasOtherValues: boolean } | undefined>;
   tsPlayPart(part: Part): Promise<PartResult>;
+  tsPlayClaims(order: ClaimOrder): Promise<ClaimResult>;
 }
 
 /** The error for a queue that nobody serves. Clients complete the command. */

@@ -10,7 +10,7 @@ export interface Author {
   readonly run: string;
   /** The user and the controller, for example `ann@desk`. */
   readonly who: string;
-  /** The process id on the controller. */
+  /** The process id on the controller, or `Temporal run ID` for a claim that outlives its worker. */
   readonly process: string;
   readonly playbook: string;
   /** The name of the playbook's lock, if it has one. */

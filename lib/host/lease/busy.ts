@@ -11,7 +11,8 @@ import { listReservations, NO_PROCESS, removeReservations } from './reservation.
 export type Patience = 'refuse' | 'wait' | 'follow';
 
 export function describeAuthor({ who, process, playbook, since }: Author): string {
-  return `${playbook}, run by ${who} (process ${process}), since ${since}`;
+  const where = process.includes(' ') ? process : `process ${process}`;
+  return `${playbook}, run by ${who} (${where}), since ${since}`;
 }
 
 /** Describes what a run has on a host: the task, who runs it, since when, and the process. */

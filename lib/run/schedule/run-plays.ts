@@ -26,6 +26,8 @@ interface OtherPlays {
   readonly restart: Scope['restart'];
   /** Whether the run has started again, and so claims its hosts before it reads them. */
   readonly isRestarted: boolean;
+  /** Whether another process claims the hosts. */
+  readonly isClaimedElsewhere: boolean;
 }
 
 /**
@@ -42,11 +44,12 @@ export async function runPlays(
     later = [],
     restart,
     isRestarted,
+    isClaimedElsewhere,
   }: Partial<OtherPlays> = {},
 ): Promise<boolean> {
   const { admission } = running.pool;
   // An ad hoc command treats each host by itself.
-  if (!plays.some(({ play }) => workOf(play)))
+  if (!isClaimedElsewhere && !plays.some(({ play }) => workOf(play)))
     admission.expect({ targets: (first) => targetsOf(plays, running, first), restart });
   if (isRestarted) await admission.claimNow();
   const holds = await preflight(plays, running);

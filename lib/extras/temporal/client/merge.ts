@@ -1,5 +1,5 @@
 import type { KeyObject } from 'node:crypto';
-import type { Listener, RunEvent } from '../../../model/results/events.ts';
+import { isRestart, type Listener, type RunEvent } from '../../../model/results/events.ts';
 import { Tally } from '../../../run/tally.ts';
 import { counted } from '../../../util/counted.ts';
 import type { Chunk } from '../protocol.ts';
@@ -22,7 +22,8 @@ interface Open {
 export class Merge {
   readonly #key: KeyObject;
   readonly #listener: Listener;
-  readonly #tally = new Tally();
+  #tally = new Tally();
+  #start: RunEvent | undefined;
   readonly #open = new Map<number, Open>();
   readonly #ended = new Set<number>();
   readonly #roundTrips = new Map<string, number>();
@@ -36,6 +37,11 @@ export class Merge {
   }
 
   readonly emit: Listener = (event) => {
+    if (event.type === 'run') this.#start = event;
+    else if (isRestart(event) && this.#start) {
+      this.#tally = new Tally();
+      this.#tally.listen(this.#start);
+    }
     this.#tally.listen(event);
     this.#listener(event);
   };

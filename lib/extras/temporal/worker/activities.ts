@@ -1,4 +1,5 @@
 import type { VaultOptions } from '../../../vault/identities.ts';
+import type { ClaimOrder } from '../claims.ts';
 import {
   type Activities,
   type Part,
@@ -16,10 +17,15 @@ import type { Heartbeats } from './heartbeats.ts';
 import { Snapshot } from './kept/snapshot.ts';
 import type { Ending } from './process/messages.ts';
 import { RunProcesses } from './process/run-processes.ts';
+import { awaitSlot } from './stalled-run.ts';
 import { copyPages, storeOutline, ticketFor } from './stored-outline.ts';
 
 /** Work in a run, without what its ticket adds. */
-type Order = { kind: 'load' } | { kind: 'part'; part: Part } | { kind: 'relay'; request: RelayRequest };
+type Order =
+  | { kind: 'load' }
+  | { kind: 'claims'; order: ClaimOrder }
+  | { kind: 'part'; part: Part }
+  | { kind: 'relay'; request: RelayRequest };
 
 /** The activities of the workflow, and what ends their processes. @param leaving aborts when the worker shuts down */
 export function fleetActivities(
@@ -73,6 +79,12 @@ export function fleetActivities(
       attempted(leaving, Number.POSITIVE_INFINITY, async (beats) => {
         const ending = await inRun(part.ticket, beats, { kind: 'part', part });
         return declined.limit(ending, beats, (beats.context.info.heartbeatTimeoutMs ?? 0) / 1000);
+      }),
+    tsPlayClaims: (order) =>
+      attempted(leaving, Number.POSITIVE_INFINITY, async (beats) => {
+        if (order.kind === 'renew') await awaitSlot(beats);
+        const ending = await inRun(order.ticket, beats, { kind: 'claims', order });
+        return declined.limit(ending, beats, (beats.context.info.heartbeatTimeoutMs ?? 0) / 1000, true);
       }),
     tsPlayPages: (runId, outline) =>
       attempted(leaving, Number.POSITIVE_INFINITY, (beats) => copyPages(runId, outline, beats)),

@@ -16,7 +16,9 @@ import { BuildOutput } from './build-output.ts';
 import { Finished } from './finished.ts';
 import type { KeptFiles } from './kept/files.ts';
 import { atMostOnce } from './once.ts';
+import type { OwnClaims } from './own-claims.ts';
 import { runPart } from './part.ts';
+import type { Permits } from './permits.ts';
 import type { Zone } from './routes.ts';
 import { authorOf, takeOver } from './take-over.ts';
 
@@ -31,6 +33,8 @@ interface Place {
   readonly files: KeptFiles;
   readonly name: Identity['part'];
   readonly zone?: Zone;
+  readonly permits?: Permits | undefined;
+  readonly claims?: OwnClaims | undefined;
   readonly listener: Listener;
   /** The outcomes that an earlier attempt could not store any more. */
   late(attempt: number): Promise<Outcomes | undefined>;
@@ -42,7 +46,7 @@ export async function attemptPart(
   part: Parameters<typeof runPart>[1],
   place: Place,
 ): Promise<PartResult> {
-  const { attempt, zone, listener } = place;
+  const { attempt, zone, permits, listener } = place;
   if (attempt.number > MOST_ATTEMPTS)
     throw failedError(`${MOST_ATTEMPTS} workers were lost with the same hosts`, {
       cause: new Cause('worker'),
@@ -62,6 +66,7 @@ export async function attemptPart(
     const hooks = hooksOf(loaded, place, identity, tasks);
     const result = await runPart(loaded, part, {
       zone,
+      permits,
       owner: attempt.share > 1 ? identity : undefined,
       signal,
       listener,
@@ -79,7 +84,7 @@ export async function attemptPart(
 /** What keeps the attempts of an activity apart. */
 function hooksOf(
   { prepared, ticket }: Parameters<typeof runPart>[0],
-  { attempt, files, late }: Place,
+  { attempt, files, late, claims, permits }: Place,
   identity: Identity,
   tasks: { running: number },
 ): RunHooks {
@@ -124,7 +129,11 @@ function hooksOf(
     around,
     aroundBatch: finished && ((play, branch) => finished.batches.around(play, branch)),
     aroundGate: finished?.verdicts.around,
-    beforeChange: () => finished?.beforeChange() ?? attempt.fence(),
+    awaitClaims: permits?.awaitClaims ?? claims?.beforeLease,
+    async beforeChange() {
+      await claims?.beforeChange();
+      await (finished?.beforeChange() ?? attempt.fence());
+    },
     onSession:
       identity.attempt > 1 && !isCheck ? (session, host) => takeOver(session, host, identity) : undefined,
   };

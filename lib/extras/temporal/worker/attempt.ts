@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { BatchResult } from '../../../run/schedule/batch-loop.ts';
 import type { StoredOnce } from '../../../run/schedule/once-records.ts';
 import { inputError, PlayError } from '../../../util/errors.ts';
+import type { Stamps } from '../claims.ts';
 import {
   checkpointLimit,
   type Fingerprint,
@@ -63,6 +64,8 @@ export interface Checkpoint {
   values?: string;
   /** For `runPlaybook`: the inputs of the first attempt's playbook. */
   inputs?: Inputs;
+  /** For `runPlaybook`, from its first change: the stamps of its hosts at their claim. */
+  stamps?: Stamps;
 }
 
 /** One attempt of an activity, in the process of its run. */

@@ -5,14 +5,18 @@ import type { Context } from '@temporalio/activity';
 import type { WorkflowHandle } from '@temporalio/client';
 import { onAbort } from '../../../util/abort.ts';
 import { attempts } from '../../../util/attempts.ts';
+import { type ChangeRequest, PERMIT, type Permit } from '../claims.ts';
 import { type Chunk, EVENTS, LATE, type Outcomes } from '../protocol.ts';
 import { Mailboxes } from '../relay/mailboxes.ts';
 import { inTime, sdk } from '../sdk.ts';
+import { ageOf, now } from './moment.ts';
 import type { AttemptInfo, AttemptServices } from './process/messages.ts';
 
 /** The time between two heartbeats, and between two tries of one, in milliseconds. A cancellation comes as their answer. */
 const BEAT_MS = 1000;
 const RETRY_MS = 250;
+/** The first pause between two queries for a permit, in milliseconds. */
+const FIRST_POLL_MS = 50;
 /** For this share of the heartbeat timeout, no other attempt can have begun. The rest allows for clocks. */
 const SAFE = 0.8;
 /** How long running changes may take after the SDK has cancelled an activity because its worker shuts down, in milliseconds. */
@@ -37,7 +41,7 @@ export class Heartbeats implements AttemptServices {
   runWorkflow: string;
   #mailboxes: Mailboxes | undefined;
   #packed: string | undefined;
-  /** When the last confirmed heartbeat was sent. One clock stands still while a machine sleeps, and the other can be set. */
+  /** When the last confirmed heartbeat was sent. */
   #confirmed = { steady: Number.NEGATIVE_INFINITY, wall: 0 };
   #toldSdk = performance.now();
   #hasToldSdk = false;
@@ -52,7 +56,8 @@ export class Heartbeats implements AttemptServices {
       context.info;
     const left = typeof heartbeatDetails === 'string' ? heartbeatDetails : undefined;
     this.context = context;
-    this.info = { run: workflowExecution?.runId ?? activityId, activityId, queue: taskQueue, attempt, left };
+    const { runId: run = activityId, workflowId: workflow } = workflowExecution ?? {};
+    this.info = { run, workflow, activityId, queue: taskQueue, attempt, left };
     this.runWorkflow = workflowExecution?.workflowId ?? '';
     this.#packed = left;
     this.#leaving = leaving;
@@ -84,10 +89,21 @@ export class Heartbeats implements AttemptServices {
   async fence(): Promise<boolean> {
     for (;;) {
       if (this.#isOver || Object.values(this.stops).some(({ signal }) => signal.aborted)) return false;
-      const { steady, wall } = this.#confirmed;
-      if (Math.max(performance.now() - steady, Date.now() - wall) < this.#timeoutMs * SAFE) return true;
+      if (ageOf(this.#confirmed) < this.#timeoutMs * SAFE) return true;
       await this.#beat();
     }
+  }
+
+  async permit(request: ChangeRequest): Promise<Permit | false> {
+    if (!(await this.persist(() => this.workflow().signal(PERMIT, request)))) return false;
+    const signals = Object.values(this.stops).map(({ signal }) => signal);
+    const ask = () => this.workflow().query<Permit | undefined, [string]>(PERMIT, request.id);
+    for (let pause = FIRST_POLL_MS; !this.#isOver && !signals.some(({ aborted }) => aborted); pause *= 1.5) {
+      const permit = await this.#once(ask).catch(() => undefined);
+      if (permit) return permit;
+      await sleep(Math.min(pause, BEAT_MS));
+    }
+    return false;
   }
 
   send(chunk: Chunk): Promise<boolean> {
@@ -182,7 +198,7 @@ export class Heartbeats implements AttemptServices {
     const { ActivityCancelledError, ActivityNotFoundError, ActivityPausedError, ActivityResetError } =
       sdk('client');
     await this.#tellSdk();
-    const sent = { steady: performance.now(), wall: Date.now() };
+    const sent = now();
     try {
       await this.context.client.activity.heartbeat(this.context.info.taskToken, this.#packed);
     } catch (thrown) {

@@ -65,12 +65,17 @@ export async function outlineOf(
   const positions = new Map(hosts.map(({ name }, at) => [name, at]));
   const own = hosts.map((host) => (isController(host) ? workflowQueue : queueOf(host, queue)));
   const queues = [...new Set([...own, ...queuesOf([...plays.flatMap(othersOf), ...locked])])];
+  const delegates = plays
+    .flatMap(({ affinities }) => [...affinities.others])
+    .flatMap((name) => options.inventory.hosts.get(name) ?? [])
+    .filter((host) => !positions.has(host.name) && !isController(host));
   const forks = options.forks ?? FORKS;
   return {
     hosts: hosts.map(({ name }) => name),
     queue: workflowQueue,
     queues,
     zones: own.map((name) => queues.indexOf(name)),
+    delegates: Object.fromEntries(delegates.map((host) => [host.name, queueOf(host, queue)])),
     plays: plays.map((play, at) => ({ ...playOutline(play, positions), span: spans.get(at) })),
     forks,
     maxSlice: forks * Math.ceil(MAX_SLICE / forks),

@@ -23,6 +23,7 @@ import type { Identity } from './attempt.ts';
 import { type Contacts, failedBefore } from './batches.ts';
 import { unwatched } from './environment-reads.ts';
 import { EarlyNotices, notesOf, readLeftovers } from './leftovers.ts';
+import type { Permits } from './permits.ts';
 import type { Loaded } from './project.ts';
 import { type Zone, zoneConnections } from './routes.ts';
 import { among, type Found, runSlice } from './slice.ts';
@@ -31,6 +32,8 @@ import { among, type Found, runSlice } from './slice.ts';
 export interface Site {
   /** Without it, all hosts are contacted directly. */
   readonly zone: Zone | undefined;
+  /** Without them, the part claims its own hosts. */
+  readonly permits?: Permits | undefined;
   /** Missing if no other part runs at the same time. */
   readonly owner: Identity | undefined;
   readonly signal: AbortSignal;
@@ -47,7 +50,7 @@ export async function runPart(
     forks,
   }: Pick<Loaded, 'prepared' | 'forks'> & { ticket: Pick<Loaded['ticket'], 'queue' | 'id' | 'code'> },
   { work, drifted }: Pick<Part, 'work' | 'drifted'>,
-  { zone, owner, signal, listener, hooks, contacts: { reached, absent } }: Site,
+  { zone, permits, owner, signal, listener, hooks, contacts: { reached, absent } }: Site,
 ): Promise<PartResult> {
   const tally = new Tally();
   const outcomes = new HostOutcomes();
@@ -95,6 +98,7 @@ export async function runPart(
     work.kind === 'span' ? [...new Set(plays.slice(work.play, work.end).flatMap(namesIn))] : work.hosts;
   let found: Found = {};
   let ending: Pick<PartResult, 'notes' | 'isComplete'> = {};
+  let claimed: Pick<PartResult, 'stamps' | 'delegates'> | undefined;
   const runPlayWork = async (work: SliceWork | SpanWork) => {
     // Diffs must mask the files to which other parts write secrets.
     for (const plannedStep of options.diff ? plays.flatMap((play) => plannedStepsOf(play, running)) : [])
@@ -105,11 +109,16 @@ export async function runPart(
       const sliced = plays
         .slice(work.play, work.play + 1)
         .map((each) => ({ ...each, hosts: among(each, names) }));
-      running.pool.admission.expect({ targets: () => targetsOf(sliced, running) });
+      if (!permits) running.pool.admission.expect({ targets: () => targetsOf(sliced, running) });
       found = await runSlice(work, running, { code: ticket.code ?? {}, owner });
     } else
       await withLock(running, async () => {
-        found = await runSpan(plays, { ...work, reached: [...work.reached, ...reached] }, running);
+        found = await runSpan(
+          plays,
+          { ...work, reached: [...work.reached, ...reached] },
+          running,
+          permits !== undefined,
+        );
       });
   };
   try {
@@ -121,6 +130,10 @@ export async function runPart(
     const isComplete =
       work.kind === 'leftovers' ? work.isComplete : tally.exitCode === 0 || work.kind === 'survey';
     if (work.kind !== 'leftovers' && !isWhole) ending = { notes: notesOf(work, running, early), isComplete };
+    // These changes have only waited for the claims.
+    if (permits?.hasPermitted === false)
+      for (const ref of tally.inProgress) counted({ type: 'applied', ...ref });
+    claimed = await permits?.handOver(running.pool.admission);
     await closeRunning(running, ending.notes ? 'part' : isComplete && !isAborted);
   }
   const stop = stopOf(running.options.signal);
@@ -132,6 +145,7 @@ export async function runPart(
     ...{ failed: [], unfinished: [], ...found, tie: found.tie ?? peerAffinity },
     unreached: names.filter((host) => pool.roundTrips(host) === 0 && !reached.has(host)),
     ...ending,
+    ...claimed,
     drifted: options.check ? tally.drifted : [],
     exitCode: work.kind === 'survey' ? 0 : tally.exitCode,
     tags: { known: tags.known, hasSeenTasks: tags.hasSeenTasks },
@@ -146,13 +160,19 @@ function isInOtherSlice(host: string, { play, hosts }: SliceWork, plays: readonl
   return planned !== undefined && hostsByName(planned).has(host) && !hosts.includes(host);
 }
 
-async function runSpan(plays: readonly PlannedPlay[], work: SpanWork, running: Running): Promise<Found> {
+async function runSpan(
+  plays: readonly PlannedPlay[],
+  work: SpanWork,
+  running: Running,
+  isClaimedElsewhere: boolean,
+): Promise<Found> {
   const removed = new Set(work.removed);
   const others = {
     removed,
     isOver: work.isOver,
     reached: new Set(work.reached),
     later: plays.slice(work.end),
+    isClaimedElsewhere,
   };
   const isOver = await runPlays(plays.slice(work.play, work.end), running, others);
   return { failed: [...removed], isOver };

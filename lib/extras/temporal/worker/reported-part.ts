@@ -7,6 +7,7 @@ import { Relays } from '../relay/relays.ts';
 import { type Attempt, handedOver } from './attempt.ts';
 import { attemptPart } from './attempt-part.ts';
 import { Outbox } from './outbox.ts';
+import { Permits } from './permits.ts';
 import type { Loaded, OwnRun } from './project.ts';
 
 /** How many hosts a warning names. */
@@ -49,7 +50,8 @@ export async function reported(
   });
   try {
     const zone = { queue: attempt.info.queue, defaultQueue: loaded.ticket.queue, relays };
-    const place = { attempt, files, name: part.number, zone, listener, late };
+    const permits = part.claims && new Permits(loaded, part, attempt);
+    const place = { attempt, files, name: part.number, zone, permits, listener, late };
     const result = await run
       .withInputs(loaded.ticket.inputs, () => attemptPart(loaded, part, place))
       .finally(() => relays.close());

@@ -24,7 +24,8 @@ export function authorOf(prepared: PreparedRun, { run, part, attempt }: Identity
   return { ...makeAuthor(name, prepared.playbook.lock?.name), run: runOnHosts(run) };
 }
 
-function runOnHosts(run: string): string {
+/** The id of a run on its hosts. */
+export function runOnHosts(run: string): string {
   return digest(run).slice(0, 12);
 }
 

@@ -23,6 +23,7 @@ import type { Attempt } from './attempt.ts';
 import { attemptPart } from './attempt-part.ts';
 import { traitsOf } from './code/traits.ts';
 import { snapshotOfActivity } from './kept/snapshot.ts';
+import { OwnClaims } from './own-claims.ts';
 import type { OwnRun } from './project.ts';
 
 /** How many characters of each text a summary has. */
@@ -80,12 +81,13 @@ async function emitRun(
   };
   const work = { kind: 'span', play: 0, end: plays.length, removed: [], reached: [], isOver: false } as const;
   const name = attempt.info.activityId.replaceAll(/\W/g, '-');
+  const claims = options.check ? undefined : new OwnClaims({ prepared, ticket: { key: '' } }, attempt);
   const result = await run.withInputs(attempt.checkpoint.inputs, () =>
     attemptPart(
       { prepared, forks: new PQueue(), ticket: { queue: '', code } },
       { work, drifted: [] },
-      { attempt, files: run.files, name, listener, late: async () => undefined },
-    ),
+      { attempt, files: run.files, name, claims, listener, late: async () => undefined },
+    ).finally(() => claims?.close()),
   );
   const tags = new TagBook(options);
   tags.merge(result.tags);

@@ -6,6 +6,7 @@ import {
   workflowInfo,
 } from '@temporalio/workflow';
 import { exitCodeOf } from '../../../model/results/exit-code.ts';
+import type { ClaimOrder, ClaimResult } from '../claims.ts';
 import {
   type Activities,
   controlQueue,
@@ -76,6 +77,22 @@ export function copyPages(
     heartbeatTimeout: workerTimeout * 2000,
     retry,
   }).tsPlayPages(continuedFromExecutionRunId, outline);
+}
+
+/** Has a worker of a zone work on the claims of some hosts. It waits for one without a time limit. */
+export function orderClaims(
+  { workerTimeout = WORKER_TIMEOUT }: Submission,
+  queue: string,
+  order: ClaimOrder,
+): Promise<ClaimResult> {
+  return proxyActivities<Activities>({
+    taskQueue: controlQueue(queue),
+    startToCloseTimeout: '30 days',
+    heartbeatTimeout: workerTimeout * 1000,
+    cancellationType: 'WAIT_CANCELLATION_COMPLETED',
+    summary: order.kind,
+    retry,
+  }).tsPlayClaims(order);
 }
 
 /** Runs a part, as soon as a worker has room for it. */

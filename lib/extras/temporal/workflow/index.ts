@@ -3,6 +3,7 @@
 import {
   ActivityFailure,
   ApplicationFailure,
+  ContinueAsNew,
   defineQuery,
   defineSignal,
   setHandler,
@@ -32,6 +33,7 @@ import {
 import { expandHosts } from '../ranges.ts';
 import { storedSummary } from '../summary.ts';
 import { control, copyPages, stopped } from './calls.ts';
+import { RunClaims } from './claims.ts';
 import { runPlays } from './plays.ts';
 import { judgeLeftovers } from './slices.ts';
 import { type Progress, type StoredProgress, Waves } from './waves.ts';
@@ -61,15 +63,10 @@ export async function tsPlay(submission: Submission, progress?: StoredProgress):
   const pages = new Pages();
   setHandler(defineSignal<[Page]>(PAGE), pages.add);
   if (progress && 'pages' in progress.outline) await copyPages(submission, progress.outline);
-  const waves = new Waves(
+  const waves = await runAll(
     submission,
     progress ? restored(progress, pages) : await planned(submission, pages),
   );
-  await runPlays(waves)
-    .then(() => judgeLeftovers(waves))
-    .catch((thrown: unknown) => {
-      throw withUnfinishedHosts(thrown, waves);
-    });
   const { drifted, failed, mistake } = waves;
   const hasDrift = submission.request.drift === true && drifted.size > 0;
   const exitCode = conclude({ exitCode: waves.exitCode, hasDrift, tags: waves.tags, mistake }, waves.emit);
@@ -81,6 +78,24 @@ export async function tsPlay(submission: Submission, progress?: StoredProgress):
     ...named('drift', hasDrift ? drifted : []),
   ];
   throw ApplicationFailure.nonRetryable(parts.join('; '), FAILURE, ending);
+}
+
+/** Runs the plays, with the claims of their hosts from before the first change until the end. */
+async function runAll(submission: Submission, from: Progress): Promise<Waves> {
+  const claims = from.outline.isCheck ? undefined : new RunClaims(submission, from.outline, from.claims);
+  let waves = new Waves(submission, from, claims);
+  const work = () => runPlays(waves).then(() => judgeLeftovers(waves));
+  try {
+    if (claims === undefined) await work();
+    else
+      for (let host = await claims.during(work); host; host = await claims.during(work))
+        waves = waves.again(host);
+  } catch (thrown) {
+    if (!(thrown instanceof ContinueAsNew)) await claims?.release();
+    throw withUnfinishedHosts(thrown, waves);
+  }
+  await claims?.release();
+  return waves;
 }
 
 /** Adds the hosts to the failure of a run that no worker continues. */

@@ -17,6 +17,7 @@ import {
 import { compactHosts } from '../ranges.ts';
 import { MAX_ERRORS } from '../summary.ts';
 import { runPart } from './calls.ts';
+import type { RunClaims, StoredClaims } from './claims.ts';
 import { Notes } from './notes.ts';
 
 /** The most parts of one queue that are scheduled or running. */
@@ -60,6 +61,7 @@ export interface Progress extends Pick<PartResult, 'outcomes' | 'errors' | 'note
   /** For each host of the outline: 1 if it was reached, and 2 more if it has drifted. */
   readonly marks?: string;
   readonly events?: readonly RunEvent[];
+  readonly claims?: StoredClaims | undefined;
 }
 
 /** The progress as the input of a new history. Its long lists of hosts are compacted. */
@@ -94,13 +96,15 @@ export class Waves {
   jobs: readonly Job[] = [];
   exitCode: number;
   mistake: string | undefined;
+  readonly #claims: RunClaims | undefined;
   readonly #from: Progress;
   readonly #results: Record<number, WaveResult>;
   #events: RunEvent[];
   #wave = 0;
   #parts: number;
 
-  constructor(submission: Submission, from: Progress) {
+  /** @param claims missing in check mode */
+  constructor(submission: Submission, from: Progress, claims?: RunClaims) {
     const { outline, marks = '', tags } = from;
     this.submission = submission;
     this.outline = outline;
@@ -109,12 +113,13 @@ export class Waves {
     if (tags) this.tags.merge(tags);
     this.reached = new Set(outline.hosts.filter((_, at) => Number(marks[at]) & 1));
     this.drifted = new Set(outline.hosts.filter((_, at) => Number(marks[at]) & 2));
-    if (from.parts) this.outcomes.merge(outline.hosts, from.outcomes);
+    if (from.wave !== undefined) this.outcomes.merge(outline.hosts, from.outcomes);
     this.notes.add(from.notes);
     this.isComplete = from.isComplete ?? true;
     this.errors = from.errors ?? [];
     this.exitCode = from.exitCode ?? EXIT.ok;
     this.mistake = from.mistake;
+    this.#claims = claims;
     this.#from = from;
     this.#results = { ...from.results };
     this.#events = [...(from.events ?? [])];
@@ -128,6 +133,14 @@ export class Waves {
     const isLong = event.type === 'warning' && event.text.length > MAX_WARNING;
     this.#events.push(isLong ? { ...event, text: `${event.text.slice(0, MAX_WARNING)}…` } : event);
   };
+
+  /** The waves of the same run from its start, because another run has changed a host before this one has changed any. */
+  again(host: string): Waves {
+    const text = 'another run has changed this host since this run began to read it; starting again';
+    const events = [{ type: 'warning', code: 'host-changed', host, text } as const];
+    const from = { outline: this.outline, tie: this.tie, parts: this.#parts, events };
+    return new Waves(this.submission, from, this.#claims);
+  }
 
   takeEvents(): readonly RunEvent[] {
     return this.#compact(this.#events.splice(0));
@@ -209,19 +222,32 @@ export class Waves {
     return this.outline.paged ? compactHosts(value, this.outline.hosts) : value;
   }
 
-  #start(summary: string, { queue, hosts, work }: Job, share: number, mayFail?: number): Promise<PartResult> {
+  #start(summary: string, job: Job, share: number, mayFail?: number): Promise<PartResult> {
+    const next = (claims?: Part['claims']) => ({
+      ...this.#part(job, share, mayFail),
+      ...(claims && { claims }),
+    });
+    const run = (part: Part) => runPart(this.submission, job.queue, part, summary);
+    return this.#claims ? this.#claims.part(job.hosts, next, run) : run(next());
+  }
+
+  #part({ hosts, work }: Job, share: number, mayFail?: number): Part {
     this.#parts += 1;
     const once = Object.assign({}, ...Object.values(this.#results).map((result) => result.once));
-    const part = {
+    const limited = {
+      ...work,
+      mayFail,
+      ...(work.kind === 'steps' && this.outline.hasOnceBarriers && { once }),
+    };
+    return {
       version: PART_VERSION,
       ticket: ticketName(this.outline),
       number: this.#parts,
-      work: { ...work, mayFail, ...(work.kind === 'steps' && this.outline.hasOnceBarriers && { once }) },
+      work: limited,
       drifted: work.kind === 'span' ? [...this.drifted] : hosts.filter((host) => this.drifted.has(host)),
       share,
       events: this.takeEvents(),
     };
-    return runPart(this.submission, queue, part, summary);
   }
 
   #take(wave: number, { hosts, work }: Job, part: PartResult): void {
@@ -265,6 +291,7 @@ export class Waves {
       notes: this.#compact(this.notes.all),
       isComplete: this.isComplete,
       events: this.#compact(this.#events),
+      claims: this.#claims?.stored,
     };
   }
 }

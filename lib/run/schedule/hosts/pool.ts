@@ -4,7 +4,6 @@ import type { Epoch } from '../../../host/answer-cache.ts';
 import type { BecomeUser } from '../../../host/become/become-user.ts';
 import { newShared, type Shared } from '../../../host/changes.ts';
 import type { Author } from '../../../host/lease/apply-record.ts';
-import type { Patience } from '../../../host/lease/busy.ts';
 import type { OnScript } from '../../../host/payloads.ts';
 import { HostSession } from '../../../host/session.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
@@ -22,7 +21,7 @@ import { isPosixOnly } from '../../prepare/posix-controller.ts';
 import { Admission, type AdmissionOptions } from '../leases/admission.ts';
 import { withoutContent } from './file-content.ts';
 import { firstLogin } from './first-login.ts';
-import { isLocal, projectOn } from './local.ts';
+import { patienceOn, projectOn } from './local.ts';
 import { OrphanedHandlers } from './orphaned-handlers.ts';
 import { PrunedBlocks } from './pruned-blocks.ts';
 
@@ -39,6 +38,8 @@ export interface PoolOptions extends Pick<AdmissionOptions, 'stop' | 'isPart'> {
   readonly onSession?: ((session: HostSession, host: string) => Promise<void>) | undefined;
   /** Awaited before each change on a host. */
   readonly beforeChange?: (() => Promise<void>) | undefined;
+  /** Set if another process claims the hosts of the run. Awaited before a change takes or uses a lease. */
+  readonly awaitClaims?: ((admission: Admission) => Promise<void>) | undefined;
   readonly connect: Connect;
   /** How long to retry the first login to a host. */
   readonly loginWait?: (host: InventoryHost) => Promise<LoginWait | undefined>;
@@ -111,7 +112,7 @@ export class Pool {
       follows: run.follow,
       hosts: this.#used,
       authorOn: (host) => this.#authorOn(host),
-      patienceOn: (host) => this.#patienceOn(host),
+      patienceOn: (host) => patienceOn(host, run),
       // A login that is still pending loses the race.
       loggedIn: async (host) => {
         const connection = await Promise.race([this.#connections.get(loginKey(host)), undefined]);
@@ -273,7 +274,7 @@ export class Pool {
     become: BecomeUser | undefined,
     onOpening?: OnOpening,
   ): Promise<HostSession> {
-    const { emit, redactor, sudoPassword, run, onSession, beforeChange } = this.#options;
+    const { emit, redactor, sudoPassword, run, onSession, beforeChange, awaitClaims } = this.#options;
     const first = !this.#used.has(host.name);
     const shared = this.#used.getOrInsertComputed(host.name, newShared);
     const started = performance.now();
@@ -288,12 +289,15 @@ export class Pool {
       holdings: this.admission.holdings,
       signal: run.signal,
       author: this.#authorOn(host),
-      admit: (applicant) => this.admission.admit({ host, become }, applicant),
+      admit: async (applicant) => {
+        if (awaitClaims) await awaitClaims(this.admission);
+        return this.admission.admit({ host, become }, applicant);
+      },
       onScript: run.scripts ? this.#scriptListener(host.name) : undefined,
       renew: (lost, seconds) => connection.renew(lost, seconds),
       resetConnection: () => this.reset(host.name),
       reconnectSeconds: run.reconnectSeconds ?? RENEW_SECONDS,
-      patience: this.#patienceOn(host),
+      patience: patienceOn(host, run),
       notices: this.orphans.withMarkers(
         host.name,
         this.failedTurns,
@@ -316,12 +320,6 @@ export class Pool {
 
   #authorOn(host: InventoryHost): Author {
     return { ...this.#options.author, project: projectOn(host, this.#options.playbookFolder) };
-  }
-
-  /** Runs on this machine take turns instead of refusing each other. */
-  #patienceOn(host: InventoryHost): Patience {
-    const { follow, wait } = this.#options.run;
-    return follow ? 'follow' : (wait ?? isLocal(host)) ? 'wait' : 'refuse';
   }
 
   #scriptListener(host: string): OnScript {

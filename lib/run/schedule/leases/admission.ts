@@ -175,6 +175,26 @@ export class Admission {
     return this.#claims.detach(leased ?? { host });
   }
 
+  /** The stamps of the hosts before their first probe. */
+  get stamps(): ReadonlyMap<string, readonly string[]> {
+    return new Map(
+      [...this.#options.hosts].flatMap(([host, { stamps }]) => (stamps ? [[host, stamps]] : [])),
+    );
+  }
+
+  /** The hosts that the run has begun to change. */
+  get leased(): readonly InventoryHost[] {
+    return [...this.#leased.values()].map(({ host }) => host);
+  }
+
+  /** For a run that continues in another process: claims these hosts through the connections of this one. */
+  async handOver(
+    hosts: readonly InventoryHost[],
+    terms: Pick<ClaimsOptions, 'lasting' | 'authorOn' | 'signal'>,
+  ): Promise<void> {
+    await new Claims({ ...this.#options, ...terms }).take(hosts.map((host) => ({ host })));
+  }
+
   async close(): Promise<void> {
     this.#closed.abort();
     await Promise.allSettled([this.#first, ...this.#late.values()].map((taking) => taking?.done));

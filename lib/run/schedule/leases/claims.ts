@@ -38,6 +38,8 @@ export interface Target {
 export interface ClaimsOptions extends Pick<ClaimTerms, 'dead' | 'follows' | 'isWaiting'> {
   readonly forks: number;
   readonly holdings: Holdings;
+  /** For claims that outlive this process. They need no connection, and the caller renews and releases them. */
+  readonly lasting?: { readonly id: string; readonly seconds: number } | undefined;
   readonly signal: AbortSignal | undefined;
   authorOn(host: InventoryHost): Author;
   /** The run's connection to the host, if it is open. @throws if its login has failed */
@@ -75,7 +77,7 @@ export class Claims {
 
   /** Claims the hosts, and logs in to no further one after a refusal. @returns the answers of those that it has tried */
   async take(targets: readonly Target[]): Promise<ReadonlyMap<Target, ClaimAnswer | undefined>> {
-    const { loggedIn, forks } = this.#options;
+    const { loggedIn, forks, lasting } = this.#options;
     const answers = new Map<Target, ClaimAnswer | undefined>();
     const others = new Map<InventoryHost, Target>();
     const open: Target[] = [];
@@ -92,7 +94,7 @@ export class Claims {
         if (isOther && isRefused) return;
         attempts.pending += Number(isOther);
         const answer = await this.#inTurn(target, () =>
-          this.#claim(target, isOther && others.size > MAX_OWN),
+          this.#claim(target, lasting !== undefined || (isOther && others.size > MAX_OWN)),
         );
         attempts.pending -= Number(isOther);
         attempts.succeeded += Number(answer !== undefined);
@@ -182,11 +184,11 @@ export class Claims {
   }
 
   async #claim(target: Target, isDetached: boolean): Promise<ClaimAnswer | undefined> {
-    const { authorOn, signal, dead, follows, isWaiting, holdings } = this.#options;
+    const { authorOn, signal, dead, follows, isWaiting, holdings, lasting } = this.#options;
     const { host } = target;
     const earlier = this.#claims.get(host.name);
-    const id = earlier?.id ?? randomHex(6);
-    const seconds = isDetached ? this.#seconds : undefined;
+    const id = lasting?.id ?? earlier?.id ?? randomHex(6);
+    const seconds = isDetached ? (lasting?.seconds ?? this.#seconds) : undefined;
     const script = claimScript(authorOn(host), {
       id,
       claim: earlier?.pid,
@@ -211,6 +213,7 @@ export class Claims {
       return { answer, held, become };
     });
     if (result?.answer === undefined || 'others' in result.answer) return result?.answer;
+    if (lasting) return result.answer;
     const held = isDetached ? undefined : result.held;
     const claim = { host, become: result.become ?? earlier?.become, id, pid: result.answer.pid, held };
     this.#claims.set(host.name, claim);

@@ -2,6 +2,7 @@
 
 import type { RunRequest } from '../../../../model/results/run-request.ts';
 import type { VaultOptions } from '../../../../vault/identities.ts';
+import type { ChangeRequest, ClaimOrder, Permit } from '../../claims.ts';
 import type { Chunk, Failure, Outcomes, Part, Submission } from '../../protocol.ts';
 import type { MailServices, RelayRequest } from '../../relay/messages.ts';
 
@@ -23,6 +24,7 @@ export type Work = { readonly key: string } & (
   | { readonly kind: 'plan'; readonly submission: Submission; readonly queue: string }
   | { readonly kind: 'load'; readonly ticket: string }
   | { readonly kind: 'part'; readonly ticket: string; readonly part: Part }
+  | { readonly kind: 'claims'; readonly ticket: string; readonly order: ClaimOrder }
   | { readonly kind: 'relay'; readonly ticket: string; readonly request: RelayRequest }
   | { readonly kind: 'request'; readonly request: RunRequest }
 );
@@ -30,6 +32,8 @@ export type Work = { readonly key: string } & (
 /** What Temporal says about an attempt. */
 export interface AttemptInfo {
   readonly run: string;
+  /** The id of its workflow. */
+  readonly workflow?: string | undefined;
   readonly activityId: string;
   readonly queue: string;
   readonly attempt: number;
@@ -43,6 +47,8 @@ export interface AttemptServices {
   save(packed: string): Promise<boolean>;
   /** Waits until the attempt may begin a change. */
   fence(): Promise<boolean>;
+  /** Waits until the run has the claims of all its hosts. */
+  permit(request: ChangeRequest): Promise<Permit | false>;
   send(chunk: Chunk): Promise<boolean>;
   /** Leave and read the outcomes of an attempt that could not store them. */
   leaveLate(name: string, outcomes: Outcomes): Promise<unknown>;

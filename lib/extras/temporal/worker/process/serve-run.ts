@@ -10,6 +10,7 @@ import { useVaultPasswords } from '../../../../vault/current.ts';
 import { OtherCode, programPrint } from '../../fingerprint.ts';
 import { serveRelay } from '../../relay/serve.ts';
 import { Attempt, handedOver } from '../attempt.ts';
+import { ZoneClaims } from '../claims.ts';
 import { endingOf } from '../failure.ts';
 import { KeptFiles } from '../kept/files.ts';
 import { redirectReads } from '../kept/redirect.ts';
@@ -123,6 +124,7 @@ class ServedRun {
       const connect = relayConnect(loaded, attempt.info.queue);
       return serveRelay(work.request, { mail: attempt.worker, signal, leaving: attempt.handover, connect });
     }
+    if (work.kind === 'claims') return new ZoneClaims(loaded, work.order, attempt).run();
     const difference = await orAborted(run.differenceFrom(loaded.ticket.values, loaded.prepared), signal);
     if (work.kind === 'load') return { hasOtherValues: difference !== undefined };
     if (difference !== undefined) throw run.otherValues(difference);
@@ -141,6 +143,7 @@ class ServedRun {
     return {
       save: asker('save'),
       fence: asker('fence'),
+      permit: asker('permit'),
       send: asker('send'),
       leaveLate: asker('leaveLate'),
       readLate: asker('readLate'),
