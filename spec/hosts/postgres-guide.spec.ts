@@ -251,7 +251,7 @@ describe('the guide to PostgreSQL @full', function () {
         return ended;
       },
     );
-    assert.deepEqual(codes, [0, 0, 2, 0]);
+    assert.deepEqual(codes, [0, 2, 0]);
     await assertHealthy(DB1, DB2);
     assert.equal(await on(DB2, 'ls -d /var/lib/postgresql/*/main.replaced-*/PG_VERSION | wc -l'), '2');
   });

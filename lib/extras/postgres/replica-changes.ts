@@ -2,7 +2,8 @@
 import { lines, newPath, type Script, sh } from '../../index.ts';
 import { type ClusterState, locate, requireOwnServer, START, STOP } from './instance.ts';
 import { addressOf, conninfoOf, usePasswords, writePasswords } from './peer.ts';
-import { defineAwaitStream, IS_UNUSED, identify, type Link, setConninfo } from './replica-state.ts';
+import { defineAwaitStream, identify, type Link, setConninfo } from './replica-state.ts';
+import { HAS_NO_TABLE, isUnused } from './replica-unused.ts';
 import { printSql } from './server.ts';
 
 /** Files of a plain data directory that belong to its host, and so outlast a new copy. */
@@ -40,11 +41,11 @@ function ownAddress({ server: { host, port } = {} }: Link): readonly string[] {
 }
 
 /** The data directory is replaced only by a complete copy, and stays under another name. */
-export function copy(link: Link, old: Pick<ClusterState, 'role'> | undefined, isUnused: boolean): Script {
+export function copy(link: Link, old: Pick<ClusterState, 'role'> | undefined, wasUnused: boolean): Script {
   const directory = sh`"$copy"`;
   return lines(
     // A former primary must not accept further writes during the copy.
-    old?.role === 'primary' && !isUnused && STOP,
+    old?.role === 'primary' && !wasUnused && STOP,
     sh`copy=$data.ts-play-copy
 if [ -e "$data" ] || [ ! -e "$copy.complete" ]; then
   rm -rf "$copy" "$copy.complete"
@@ -60,9 +61,11 @@ ${newPath(directory)}
 ${configure(link, directory)}
   mv "$copy" "$copy.complete"
 fi`,
+    wasUnused &&
+      sh`${isUnused(link)} || die "the cluster in $data was used during the copy: run the task again"`,
     old && STOP,
-    isUnused &&
-      sh`${IS_UNUSED} || die "the cluster in $data was used during the copy, and is now stopped: run the task again"`,
+    wasUnused &&
+      sh`${HAS_NO_TABLE} || die "the cluster in $data was used during the copy, and is now stopped: run the task again"`,
     old
       ? sh`mv -T "$data" "$data.replaced-$(date -u +%Y%m%dT%H%M%S.%3NZ)"`
       : sh`[ ! -e "$data" ] || rmdir "$data"`,

@@ -22,10 +22,12 @@ import {
   type PostgresPeer,
   usePasswords,
 } from './peer.ts';
+import { isUnused } from './replica-unused.ts';
 import { definePg, printSql } from './server.ts';
 import { literal } from './sql.ts';
 
 export interface Link extends PostgresInstance {
+  readonly demote?: boolean | undefined;
   readonly primary: PostgresPeer;
 }
 
@@ -52,13 +54,6 @@ export interface ReplicaState {
 
 /** Errors of a standby that only a new copy repairs. */
 export const NEEDS_COPY = /WAL segment [0-9A-F]{24}|forked off|not in this server's history/;
-
-/** Succeeds if nothing was ever created in the cluster: each role, database and table takes an OID from 16384 on. */
-export const IS_UNUSED = sh`(
-[ "$(control_value "Latest checkpoint's NextOID")" -lt 16384 ] && [ "$(last_timeline)" = 1 ] || exit 1
-records=$(as_owner "$bin/pg_waldump" --path "$data/pg_wal" --rmgr XLOG --start "$(control_value "Latest checkpoint's REDO location")" 2>/dev/null) || true
-case $records in *NEXTOID*) exit 1 ;; *CHECKPOINT*) ;; *) exit 1 ;; esac
-)`;
 
 /** Sets `$conninfo` to the wanted `primary_conninfo`. */
 export function setConninfo(primary: PostgresPeer): Script {
@@ -126,7 +121,7 @@ if [ "$(control_value 'Database cluster state')" = 'in archive recovery' ] && is
     if await_stream 12; then echo '#streaming'; exit 0; fi
   fi
 fi
-! ${IS_UNUSED} || echo '#unused'
+! ${isUnused(link)} || echo '#unused'
 [ "$timeline" -gt 1 ] || exit 0`,
     section('history', ask(primary, sh`"TIMELINE_HISTORY $timeline;"`)),
   );
@@ -171,7 +166,7 @@ export function replicaFact(link: Link): Fact<ReplicaState> {
         version: Number(/\) (\d+)/.exec(sections.get('version') ?? '')?.[1]),
         hasOtherFiles: !cluster && sections.has('files'),
         isMountPoint: sections.has('mount'),
-        isUnused: sections.has('unused'),
+        isUnused: sections.has('unused') && cluster?.role === 'primary' && !link.demote,
         isInHistory:
           isStreaming ||
           (cluster !== undefined &&

@@ -18,7 +18,7 @@ import { locationOf, PROGRAMS, TEXT } from './server.ts';
 export interface PostgresReplicaWant extends PostgresInstance {
   /** The primary, and the login for replication. */
   readonly primary: PostgresPeer;
-  /** The data that a copy may replace: `'unused'` for a cluster in which nothing was ever created, or the name that the task's error gives. The old directory is renamed. */
+  /** The data that a copy may replace: `'unused'` for a cluster without roles, databases and objects of users, unless it is a standby or `demote` is set; or the name that the task's error gives. The old directory is renamed. */
   readonly replace?: readonly string[] | undefined;
   /** Makes a primary the replica of its own standby, for a switchover. It also lets a former primary follow if its successor has all its data. Default: `false`. */
   readonly demote?: boolean | undefined;
@@ -44,6 +44,8 @@ function obstacleOf(state: ReplicaState, cluster: Cluster, want: Want): string |
   const address = addressOf(want.primary);
   if (typeof primary === 'string') return undefined;
   if (cluster.systemId !== primary.systemId) return `${directory} holds another cluster than ${address}`;
+  // Hosts that are cloned from one image share the identifier.
+  if (state.isUnused && primary.isWritable) return `${directory} holds an unused cluster`;
   if (cluster.timeline > primary.timeline)
     return `this server has a later timeline than ${address}, so that may be the former primary`;
   if (cluster.role === 'standby') {

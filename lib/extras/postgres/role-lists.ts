@@ -24,6 +24,7 @@ export const ACCESS = {
 interface Lists {
   readonly comments: Readonly<Record<string, string | null>>;
   readonly instance: string;
+  readonly isStandby: boolean;
   readonly isReadOnly: boolean;
   readonly roles: readonly {
     readonly name: string;
@@ -42,7 +43,7 @@ export const LISTS_QUERY: Sql = [
   `SELECT system_identifier || '/' || greatest(timeline_id, min_recovery_end_timeline) AS instance
     FROM pg_control_system(), pg_control_checkpoint(), pg_control_recovery() \\gset`,
   '\\endif',
-  `SELECT jsonb_build_object('prunedLists', jsonb_build_object('instance', :'instance',
+  `SELECT jsonb_build_object('prunedLists', jsonb_build_object('instance', :'instance', 'isStandby', pg_is_in_recovery(),
     'comments', (SELECT coalesce(jsonb_object_agg(rolname, comment), '{}') FROM (${LISTS}) lists),
     'isReadOnly', pg_is_in_recovery() OR (SELECT NOT (rolsuper OR rolcreaterole) FROM pg_roles WHERE rolname = current_user),
     'roles', (SELECT jsonb_agg(jsonb_build_object('name', rolname, 'isLocked', ${ACCESS.summary} = '', 'canRemove', NOT EXISTS (${OWNED})))
@@ -52,10 +53,13 @@ export const LISTS_QUERY: Sql = [
 /** @param reply that of the server's catalog @throws Error if the list is damaged */
 export function readList({ stdout }: Reply, key: string): ServerListState {
   const line = stdout.split('\n').find((each) => each.startsWith(LINE)) ?? '';
-  const { comments, instance, isReadOnly, roles }: Lists = JSON.parse(line).prunedLists;
+  const { comments, instance, isStandby, isReadOnly, roles }: Lists = JSON.parse(line).prunedLists;
   const byName = new Map(roles.map((role) => [role.name, role]));
   const entries = entriesIn(comments[PREFIX + key] ?? JSON.stringify(EMPTY));
-  if (entries) return { entries, instance, isReadOnly, statusOf: (name) => byName.get(name) };
+  const [systemId, timeline = 0] = instance.split('/');
+  const length = Number(timeline) - (isStandby ? 0 : 1);
+  const predecessors = Array.from({ length }, (_, i) => `${systemId}/${i + 1}`);
+  if (entries) return { entries, instance, predecessors, isReadOnly, statusOf: (name) => byName.get(name) };
   throw new Error(
     `the comment of the PostgreSQL role "${PREFIX}${key}" is damaged or from a newer ts-play: upgrade ts-play, or drop that role. The roles that have left its block may then stay`,
   );

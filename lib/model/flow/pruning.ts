@@ -49,6 +49,10 @@ export interface BlockOrigin {
   readonly role?: string | undefined;
   /** For a block that `withResult` returns: the title of these follow-up tasks. */
   readonly follows?: string | undefined;
+  /** For a block with lists on servers: its play, and each server's instance by the `serverKey` of its records. */
+  readonly lists?:
+    | { readonly play: string; readonly instances: Readonly<Record<string, string>> }
+    | undefined;
 }
 
 export interface PrunedBlock {
@@ -79,6 +83,8 @@ export interface Kept {
 export interface PruneContext {
   readonly host: string;
   readonly origin: BlockOrigin;
+  /** The play's name. */
+  readonly play: string;
   /** The play's user. */
   readonly user: string | undefined;
   readonly loginUser: string;
@@ -103,6 +109,8 @@ export interface PruneContext {
   keeps(kept: Kept): void;
   /** Adds a record from a server's list, so that the run reports its resource if the block does not remove it. */
   found(file: string, text: string): void;
+  /** Notes the instances of servers whose lists the block has taken over. */
+  succeeds(block: string, instances: readonly string[]): void;
   /** Called if the step has not failed. @param isPruned false if the block may have left a removal undone */
   ended(block: string, isPruned: boolean): void;
 }

@@ -1,6 +1,7 @@
 // The record of a resource of a `pruned` block, as a host stores it.
 
 import { orUndefined } from '../../util/or-undefined.ts';
+import { sha256Of } from '../../util/sha256.ts';
 import { someOf } from '../../util/text/some-of.ts';
 import type { StoredOptions } from '../stored-handler.ts';
 import type { Item } from './items.ts';
@@ -60,6 +61,11 @@ export function isAccess({ type, want }: Pick<Item, 'type' | 'want'>): boolean {
   if (['user', 'key', 'member', 'firewall'].includes(type)) return want['state'] !== 'closed';
   if ('lock' in want) return true;
   return !['directory', 'emptied'].includes(String(want['kind'])) && ACCESS_FILES.test(String(want['path']));
+}
+
+/** Stands for the address of a resource's server. */
+export function serverKey({ want }: PrunedRecord): string {
+  return sha256Of(String(want['identify']), 16);
 }
 
 /** Names the first few resources. */

@@ -7,6 +7,8 @@ export interface ServerListState {
   readonly entries: ReadonlyMap<string, string>;
   /** Identifies the server. It changes when a copy replaces the server, as after a promotion or a restore. */
   readonly instance: string;
+  /** Each `instance` of which the server is a standby or a promoted standby. Their hosts no longer need the block. Default: none. */
+  readonly predecessors?: readonly string[] | undefined;
   /** Whether `write` can't run, as on a standby. */
   readonly isReadOnly: boolean;
   /** Undefined if the resource does not exist. `canRemove` is false if the removal would only lock it. */

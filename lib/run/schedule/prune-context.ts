@@ -32,6 +32,7 @@ export function pruneContext(
       role: plannedStep.use?.name,
       ...(hasPlan && { location: undefined }),
     },
+    play: batch.planned.name,
     user: shells.targetOf(name, { options: {} }).user,
     loginUser: running.connections.route(host).user,
     predicted: options.check
@@ -55,6 +56,7 @@ export function pruneContext(
     warn: (text, code = 'task') => running.emit({ type: 'warning', code, host: name, text }),
     keeps: (kept) => void blocks.kept.push(kept),
     found: (file, text) => void blocks.records.add(`./${file}:${text}`),
+    succeeds: (block, instances) => void blocks.predecessors.set(block, instances),
     ended: (block, isPruned) => void blocks.ended.set(block, isPruned || blocks.ended.get(block) === true),
     otherTasks: () => otherTasks(name, plannedStep, running, reading),
   };

@@ -141,6 +141,7 @@ export class StepPruner implements Pruner {
     const isPartial = this.#tasksOf(end).some(
       (task) => !isOnRequest(task) && this.#hasStatus(task, 'excluded', 'ignored', 'rescued', 'failed'),
     );
+    this.#context.succeeds(block.name, lists.predecessors);
     if (lists.hasServers) this.#lists.push({ end, lists, view });
     if (view.left.length === 0) this.#pruned.add(block);
     const others = view.left.length > 0 && !isPartial && (await this.#context.otherTasks());
@@ -255,7 +256,7 @@ export class StepPruner implements Pruner {
    */
   #view(end: Task, state: Records, isFinal: boolean, lists?: ServerLists): BlockRecords {
     const { directory, files: onHost } = state;
-    const { predicted, host, origin } = this.#context;
+    const { predicted, host, origin, play } = this.#context;
     const block = prunedBlockOf(end) as PrunedBlock;
     const files = new Map([...onHost, ...(predicted ?? []), ...this.#updates]);
     const set: BlockRecords['set'] = (file, text) => {
@@ -276,7 +277,11 @@ export class StepPruner implements Pruner {
     this.#directory = directory;
     const [noted, text] = [
       originFile(block.name, host),
-      JSON.stringify({ ...origin, follows: end.follows?.[0] }),
+      JSON.stringify({
+        ...origin,
+        follows: end.follows?.[0],
+        lists: lists?.hasServers ? { play, instances: lists.instances } : undefined,
+      }),
     ];
     if (listed.size > 0 && onHost.get(noted) !== text) this.#origins.set(noted, text);
     else this.#origins.delete(noted);

@@ -3,7 +3,7 @@
 import { defineTask } from '../../model/define-task.ts';
 import type { AskProbe, PruneContext, PrunedBlock } from '../../model/flow/pruning.ts';
 import { itemsOf, knownItemsOf, removalOf } from '../../model/pruned/items.ts';
-import type { PrunedRecord, RecordFiles } from '../../model/pruned/record.ts';
+import { type PrunedRecord, type RecordFiles, serverKey } from '../../model/pruned/record.ts';
 import type { ServerList, ServerListState } from '../../model/pruned/server-list.ts';
 import type { Task } from '../../model/task.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
@@ -75,6 +75,27 @@ export class ServerLists {
 
   get hasServers(): boolean {
     return this.#servers.length > 0;
+  }
+
+  /** The instance of each server, by the `serverKey` of its records. */
+  get instances(): Readonly<Record<string, string>> {
+    const place = { host: this.#context.host, order: 0 };
+    return Object.fromEntries(
+      this.#servers.flatMap(({ keepers: [{ list, localId }], state }) => {
+        const task = list.task(localId);
+        return (itemsOf(task) ?? []).map((item) => [serverKey(recordOf(task, item, place)), state.instance]);
+      }),
+    );
+  }
+
+  /** The instances whose lists the block takes over. A standby takes them over at its promotion. */
+  get predecessors(): readonly string[] {
+    return this.#servers.flatMap((server) => {
+      const { state, entries } = server;
+      const isShared =
+        !state.isReadOnly && entries.values().some((each) => this.#isOfOtherHost(each, server));
+      return isShared ? [] : (state.predecessors ?? []);
+    });
   }
 
   /**
@@ -212,9 +233,20 @@ export class ServerLists {
       const record = { ...made, ...known, want: made.want, as: keeper.options.as, listedBy };
       const isRemovable = (entry?.isCreated || this.#block.adopt) && status?.canRemove;
       const isTaken = managers.some((each) => each.localId === localId);
-      const isSettled = !isTaken && (!status || (!!entry?.isLocked && status.isLocked && !isRemovable));
+      const isReleased = !entry && this.#hasReturned(server);
+      const isSettled =
+        !isTaken && (!status || isReleased || (!!entry?.isLocked && status.isLocked && !isRemovable));
       return { server, localId, file, record, isSettled };
     });
+  }
+
+  /** Whether another host has kept the list until a promotion. The list is then more recent than the records of this host. */
+  #hasReturned({ state, entries }: Server): boolean {
+    const current = [...entries.values()].filter(({ isLocked }) => !isLocked);
+    return (
+      current.length > 0 &&
+      current.every(({ host, instance }) => host !== this.#context.host && instance !== state.instance)
+    );
   }
 
   /** Each host of a play has its own tasks. A host that is new to the list may replace another one, if a copy has replaced the server. */

@@ -2,11 +2,12 @@
 import assert from 'node:assert/strict';
 import { execSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { type PostgresServer, postgresRole } from '../../../lib/extras/postgres/api.ts';
+import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { type PostgresServer, postgresRole, postgresSetting } from '../../../lib/extras/postgres/api.ts';
 import {
   definePlay,
   definePlaybook,
+  file,
   parseInventory,
   pruned,
   type Task,
@@ -151,6 +152,88 @@ function tests(cluster: () => Cluster, programs: () => string): void {
     } finally {
       standby.remove();
     }
+  });
+
+  describe('of a block that follows the primary', () => {
+    let servers: Cluster[] = [];
+    afterEach(() => {
+      for (const server of servers) server.remove();
+      servers = [];
+    });
+    const started = (server: Cluster) => {
+      servers.push(server);
+      return server;
+    };
+    const logins = (names: readonly string[], { server }: Cluster, ...more: readonly Task[]) =>
+      pruned({
+        name: 'logins',
+        adopt: true,
+        tasks: [
+          names.map((name) => role(name, server)),
+          postgresSetting({ role: 'app', name: 'work_mem', value: '8MB', server }),
+          more,
+        ],
+      });
+    const run = async (primary: string, tasks: readonly Task[], options = {}) => {
+      const other = (name: string) => file({ path: world().at(name), content: '' }, { tags: ['other'] });
+      const plays = [
+        definePlay({ name: 'all', hosts: 'all', tasks: ({ name }) => [other(name)] }),
+        definePlay({ name: 'primary', hosts: primary, tasks }),
+      ];
+      const hosts = await on('db1: { ansible_connection: local }, db2');
+      const { exitCode, said } = await world().run(definePlaybook({ name: 'site', plays }), {
+        ...hosts,
+        ...options,
+      });
+      return `${exitCode} ${said}`.trim();
+    };
+    const LOST = /^2 .*has resources of pruned "logins", including PostgreSQL role/s;
+
+    it('is no leftover on the former primary, and is locked after a switch back', async () => {
+      const first = started(new Cluster(programs()));
+      assert.equal(await run('db1', logins(['app', 'ann', 'bob', 'eve'], first)), '0');
+      const second = started(first.standby());
+      const moved = logins(['app', 'ann', 'bob', 'eve'], second);
+      assert.equal(await run('db2', moved, { check: true }), '0');
+      first.control('stop');
+      second.control('promote');
+      for (const options of [{}, { drift: true }, { tags: ['other'] }, { limit: 'db1' }])
+        assert.equal(await run('db2', moved, options), '0', JSON.stringify(options));
+      assert.match(await run('db2', [], { limit: 'db2' }), LOST);
+      assert.match(await run('db2', []), LOST);
+      const released = [...logins(['app', 'ann'], second), role('eve', second.server)];
+      assert.equal(await run('db2', released), '0');
+      assert.equal(stateOf('bob', second), 'absent');
+
+      // The third server takes the address of the first, for which db1 still has records.
+      const third = started(second.standby());
+      third.control('promote');
+      third.control('stop');
+      rmSync(first.data, { recursive: true });
+      renameSync(third.data, first.data);
+      first.control('start', `-k ${first.directory}`);
+      for (const options of [{}, { drift: true }])
+        assert.equal(await run('db1', logins(['app'], first), options), '0');
+      assert.deepEqual(
+        ['app', 'ann', 'eve'].map((name) => stateOf(name, first)),
+        ['login', 'absent', 'login'],
+      );
+    });
+
+    it('is a leftover if the other host has a clone, or the block has more than roles @full', async () => {
+      const first = started(new Cluster(programs()));
+      const clone = started(first.standby());
+      clone.control('stop');
+      rmSync(`${clone.data}/standby.signal`);
+      clone.control('start');
+      await run('db1', logins(['app'], first));
+      assert.match(await run('db2', logins(['app'], clone)), LOST);
+
+      await run('db1', logins(['app'], first, file({ path: world().at('pgpass'), content: '' })));
+      const second = started(first.standby());
+      second.control('promote');
+      assert.match(await run('db2', logins(['app'], second), { confirmRemoval: 'logins' }), LOST);
+    });
   });
 
   it('finds a role in a restored dump @full', async () => {

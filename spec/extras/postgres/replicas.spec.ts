@@ -98,6 +98,29 @@ function tests(_: () => Cluster, programs: () => string): void {
     assert.deepEqual(replaced(a), []);
   });
 
+  it('takes a clone for unused also after autovacuum, unless it has an object or is to be demoted @full', async () => {
+    b.control('stop');
+    a.control('stop');
+    rmSync(a.data, { recursive: true });
+    execFileSync('cp', ['-a', b.data, a.data]);
+    a.control('start', `-k ${a.directory}`);
+    b.control('start');
+    a.sql('CREATE ROLE copier LOGIN REPLICATION; CREATE TABLE orders (id serial)');
+    setPassword(PASSWORD);
+    // Large statistics take OIDs, as a user's objects do.
+    b.sql('ANALYZE; CHECKPOINT');
+    assert.equal(b.sql('SELECT next_oid >= 16384 FROM pg_control_checkpoint()'), 't');
+    await refuses(world(), replica(b, a, { replace: [] }), /holds an unused cluster.*add 'unused' to/);
+    await refuses(world(), replica(b, a, { demote: true }), /add 'primary-\d+-1' to replace/);
+    for (const [object, database] of [['ROLE'], ['SCHEMA', 'template1']]) {
+      b.sql(`CREATE ${object} precious`, database);
+      assert.match(await nameIn(replica(b, a)), /^primary-/);
+      b.sql(`DROP ${object} precious`, database);
+    }
+    await converge(world(), [replica(b, a)]);
+    await assertReplicates(a, b);
+  });
+
   describe('after faults @full', () => {
     it('keeps a cluster with data, whether it is running, stopped or has crashed', async () => {
       b.sql('CREATE TABLE precious ()');

@@ -4,7 +4,14 @@ import type { Notices } from '../../../host/payloads.ts';
 import type { BlockOrigin, Kept, Postponed } from '../../../model/flow/pruning.ts';
 import { ORIGIN, prunedBlockOf, ROOT_RECORDS, setRecords } from '../../../model/flow/pruning.ts';
 import { continuationTitle } from '../../../model/flow/with-result.ts';
-import { filesIn, isAccess, labelsOf, parseRecords, type Recorded } from '../../../model/pruned/record.ts';
+import {
+  filesIn,
+  isAccess,
+  labelsOf,
+  parseRecords,
+  type Recorded,
+  serverKey,
+} from '../../../model/pruned/record.ts';
 import { usesOf } from '../../../model/pruned/uses.ts';
 import type { Listener } from '../../../model/results/events.ts';
 import type { WarningCode } from '../../../model/results/warning-codes.ts';
@@ -41,6 +48,8 @@ class HostBlocks {
   readonly kept: Kept[] = [];
   /** The blocks of the steps that have not failed, and whether each has made its removals. */
   readonly ended = new Map<string, boolean>();
+  /** For each block that has run to its end: the instances of servers whose lists it has taken over. */
+  readonly predecessors = new Map<string, readonly string[]>();
   /** The tasks of the steps, selected or not, once the host is known to have a block. */
   readonly tasks: Task[] = [];
   /** The tasks that `--role` excludes. */
@@ -97,7 +106,11 @@ export class PrunedBlocks {
       const due = dueBlocks(own);
       for (const block of named) yield [host, 'closed', `orphan ${block}`];
       for (const block of own.ended.keys()) yield [host, 'seen', `ended ${block}`];
+      for (const subject of takeovers(own)) yield [host, 'closedEverywhere', subject];
       for (const { name, origin } of own.found) {
+        const instances = Object.values(origin?.lists?.instances ?? {});
+        for (const instance of instances.length > 0 ? [undefined, ...instances] : [])
+          yield [host, named.has(name) ? 'closed' : 'open', takeover(name, instance)];
         if (origin?.follows && own.continuations.has(origin.follows))
           yield [host, 'seen', `follows ${origin.follows}`];
         if (!named.has(name) && (!origin?.playbook || isOwnOrigin(origin, run)))
@@ -131,6 +144,7 @@ export class PrunedBlocks {
 
   /** Call it at the end of the run. @param isComplete whether all its steps have succeeded */
   reportLeftovers(run: Run, isComplete: boolean): void {
+    const taken = new Set(this.#hosts.values().flatMap(takeovers));
     for (const [host, own] of this.#hosts) {
       for (const block of dueBlocks(own)) {
         const left = own.ended.get(block) ? [] : unlisted(block, host, own, run);
@@ -138,7 +152,7 @@ export class PrunedBlocks {
         if (left.some(([, record]) => own.ended.has(block) || isAccess(record)))
           reportUnpruned(block, host, left, run);
       }
-      if (isComplete && own.isPlayed) reportOrphans(host, own, run);
+      if (isComplete && own.isPlayed) reportOrphans(host, own, run, taken);
     }
   }
 }
@@ -188,8 +202,44 @@ function reportUnpruned(block: string, host: string, left: readonly Recorded[], 
   reportKept(run, host, { block, what, next, isAccess: left.some(([, record]) => isAccess(record)) }, 'task');
 }
 
+/** @param instance undefined if the run has not read the block's lists */
+function takeover(block: string, instance?: string): string {
+  return `takeover ${block} ${instance ?? 'unread'}`;
+}
+
+function takeovers(own: HostBlocks): readonly string[] {
+  return [...own.names, ...excludedBlocks(own)].flatMap(
+    (block) => own.predecessors.get(block)?.map((instance) => takeover(block, instance)) ?? takeover(block),
+  );
+}
+
+/**
+ * Whether all resources of a block are on servers whose promoted standbys have the block on another host. A run that omits the block of
+ * that host can't tell, and leaves the report to a complete run.
+ */
+function hasMoved(
+  block: string,
+  { lists }: BlockOrigin,
+  host: string,
+  own: HostBlocks,
+  run: Run,
+  taken: ReadonlySet<string>,
+): boolean {
+  const instances = recordsOf(block, host, own, run).map(
+    ([, record]) => lists?.instances?.[serverKey(record)],
+  );
+  if (!lists || instances.includes(undefined)) return false;
+  const isTaken = (instance?: string) =>
+    own.hasNote ? !own.hasNote('open', takeover(block, instance)) : taken.has(takeover(block, instance));
+  const isLimited =
+    run.options.limit !== undefined &&
+    run.playbook.plays?.some(({ name }, at) => (name || `play ${at + 1}`) === lists.play) &&
+    !run.plays.some(({ name, hosts }) => name === lists.play && hosts.some((each) => each.name === host));
+  return isLimited || isTaken() || instances.every(isTaken);
+}
+
 /** Tags hide no block, because a step makes all its tasks. `--role` hides the steps of the other roles. */
-function reportOrphans(host: string, own: HostBlocks, run: Run): void {
+function reportOrphans(host: string, own: HostBlocks, run: Run, taken: ReadonlySet<string>): void {
   const reported = new Set([...own.names, ...excludedBlocks(own)]);
   const hasBlocks = own.names.size > 0 || own.hasNote?.('seen', 'blocks');
   const roles = run.plays.flatMap((play) => play.roles.map(({ use }) => use.name));
@@ -204,12 +254,13 @@ function reportOrphans(host: string, own: HostBlocks, run: Run): void {
     const mayBeOwn = !origin?.playbook && hasBlocks && originOf(run).playbook !== '';
     if (own.hasNote && !own.hasNote('open', `orphan ${block}`)) continue;
     if (reported.has(block) || !(isOwn || mayBeOwn)) continue;
+    if (isOwn && hasMoved(block, origin, host, own, run, taken)) continue;
     reported.add(block);
     const access = unlisted(block, host, own, run).filter(([, record]) => isAccess(record));
     const including = access.length > 0 ? `, including ${labelsOf(access)}` : '';
     const what = `the host has resources of pruned "${block}"${including}, but the playbook does not have that block for it`;
     const command = `ts-play pruned-blocks ${quote(host)}${isRoot ? ' -b' : ''}${inventoryOption()}`;
-    const next = `if another playbook has the block, run that one; otherwise list them with ${command}, and add --remove ${block} or --forget ${block}; after a failover, forget the block on the former primary`;
+    const next = `if another playbook has the block, run that one; otherwise list them with ${command}, and add --remove ${block} or --forget ${block}`;
     if (isOwn) reportKept(run, host, { block, what, next, isAccess: access.length > 0 }, 'orphaned-block');
     else run.emit({ type: 'warning', code: 'orphaned-block', host, text: `${what}: ${next}` });
   }
