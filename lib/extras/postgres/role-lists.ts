@@ -18,7 +18,7 @@ const ATTRIBUTES = `ARRAY[CASE WHEN rolcanlogin THEN 'LOGIN' END, CASE WHEN rols
 /** Expressions for what a locked role must not have. They expect its row of `pg_roles` as `r`. */
 export const ACCESS = {
   attributes: ATTRIBUTES,
-  summary: `array_to_string(${ATTRIBUTES} || ARRAY(SELECT 'its membership in ' || name FROM (${MEMBERSHIPS}) each), ', ')`,
+  summary: `array_to_string(${ATTRIBUTES} || ARRAY(SELECT 'its membership in ' || name FROM (${MEMBERSHIPS}) each WHERE "isMember"), ', ')`,
 };
 
 interface Lists {

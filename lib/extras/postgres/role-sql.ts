@@ -46,16 +46,23 @@ export interface Membership {
   /** The clauses of GRANT that repeat it. */
   readonly options: string;
   readonly grantedBy: string;
+  readonly isAdmin: boolean;
+  /** False for a grant that only permits the administration of a role, as its creator gets since PostgreSQL 16. */
+  readonly isMember: boolean;
+  /** The options INHERIT and SET, which are null before PostgreSQL 16. */
+  readonly inherits: boolean | null;
+  readonly canSet: boolean | null;
 }
 
-/** Omits a grant that only permits the administration of a role, as its creator gets since PostgreSQL 16. */
 export const MEMBERSHIPS = `SELECT pg_get_userbyid(roleid) AS name,
     CASE WHEN fields ? 'set_option'
       THEN format('WITH ADMIN %s, INHERIT %s, SET %s', admin_option::text, fields -> 'inherit_option', fields -> 'set_option')
       WHEN admin_option THEN 'WITH ADMIN OPTION' ELSE '' END AS options,
-    CASE WHEN fields ? 'set_option' THEN format('GRANTED BY %I', pg_get_userbyid(grantor)) ELSE '' END AS "grantedBy"
+    CASE WHEN fields ? 'set_option' THEN format('GRANTED BY %I', pg_get_userbyid(grantor)) ELSE '' END AS "grantedBy",
+    admin_option AS "isAdmin", NOT fields @> '{"inherit_option": false, "set_option": false}' AS "isMember",
+    fields -> 'inherit_option' AS inherits, fields -> 'set_option' AS "canSet"
   FROM pg_auth_members m, to_jsonb(m) fields
-  WHERE member = r.oid AND NOT fields @> '{"inherit_option": false, "set_option": false}' ORDER BY 1, 3`;
+  WHERE member = r.oid ORDER BY 1, 3`;
 
 /** What would be lost with the role, in all databases: its objects, its row security policies, and the memberships that it has granted. */
 export const OWNED = `SELECT FROM pg_shdepend WHERE refclassid = 'pg_authid'::regclass AND refobjid = r.oid
@@ -70,11 +77,6 @@ export function clausesOf(attributes: Attributes, names: readonly (keyof Attribu
     return `${value ? '' : 'NO'}${FLAGS[name][0]}`;
   });
   return clauses.join(' ');
-}
-
-/** A grant with the default options. */
-export function membershipIn(name: string): Membership {
-  return { name, options: '', grantedBy: '' };
 }
 
 export function changeMemberships(

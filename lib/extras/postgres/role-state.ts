@@ -30,6 +30,7 @@ export interface RoleState {
   readonly rank: Rank;
   readonly reserved: readonly string[];
   readonly isStandby: boolean;
+  readonly version: number;
   /** Only for an administrator who can't read passwords. */
   readonly systemId: string | undefined;
   /** Whether only the host's record says that the password is the same. */
@@ -63,7 +64,8 @@ function rankOf({ administrator, firstSuperuser, roles }: ServerCatalog, name: s
   if (name === firstSuperuser) return 'first superuser';
   // The loop also visits the groups that it adds.
   for (const member of held)
-    for (const group of roles.find((each) => each.name === member)?.memberships ?? []) held.add(group.name);
+    for (const group of roles.find((each) => each.name === member)?.memberships ?? [])
+      if (group.isMember) held.add(group.name);
   return held.has(name) && !administrator.isSuperuser ? 'group' : undefined;
 }
 
@@ -78,6 +80,7 @@ function stateOf(catalog: ServerCatalog, want: Want, verdict?: Verdict): RoleSta
     rank: rankOf(catalog, want.name),
     reserved: reservedPrivileges(own?.attributes ?? {}, version),
     isStandby,
+    version,
     systemId,
     isJudgedByRecord: role !== undefined && systemId !== undefined && !verdict && password === 'same',
     hasLargeObjects: largeObjects.length > 0 && !isStandby,

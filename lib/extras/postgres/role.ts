@@ -13,6 +13,7 @@ import {
 import { requireExisting, requirePrimary, resourceOf, rowsOf } from './catalog.ts';
 import { isVerifier, isVerifierOf, validatePassword, verifierOf } from './password.ts';
 import { forgetRecord, migrateLargeObjects, withRecord } from './password-records.ts';
+import { compareMemberships, grantOf, membershipChanges } from './role-memberships.ts';
 import { requirePermitted } from './role-refusals.ts';
 import { ownRoleError, removeRole, roleRemoval } from './role-removal.ts';
 import {
@@ -23,7 +24,6 @@ import {
   clausesOf,
   DEFAULTS,
   MEMBERSHIPS,
-  membershipIn,
   PRIVILEGES,
 } from './role-sql.ts';
 import { ownPassword, type Role, type RoleState, roleFact } from './role-state.ts';
@@ -63,7 +63,7 @@ export interface PostgresRoleWant {
   readonly replication?: boolean | undefined;
   /** Whether the role bypasses row security policies. */
   readonly bypassRls?: boolean | undefined;
-  /** Whether the role inherits the privileges of its groups. Since PostgreSQL 16, this affects only new memberships. Default: unchanged, and `true` for a new role. */
+  /** Whether the role inherits the privileges of its groups. Default: unchanged, and `true` for a new role. */
   readonly inherit?: boolean | undefined;
   /** The most concurrent connections, or -1 for no limit. */
   readonly connectionLimit?: number | undefined;
@@ -71,6 +71,8 @@ export interface PostgresRoleWant {
   readonly expires?: string | undefined;
   /** All roles of which it is a member. Other memberships are revoked. Default: `[]`. */
   readonly memberOf?: readonly string[] | undefined;
+  /** The roles of `memberOf` that it can grant to others. Other admin options are revoked, unless the role can create roles. Default: `[]`. */
+  readonly adminOf?: readonly string[] | undefined;
   /** The server and its administrator. Default: the local socket, as `postgres`. */
   readonly server?: PostgresServer | undefined;
 }
@@ -108,14 +110,16 @@ function requireOwnLogin({ name, password, server }: PostgresRoleWant, scramIter
 }
 
 /** What separates a role from the wanted one. */
-function differences({ attributes, memberships, password }: Role, want: PostgresRoleWant) {
-  const [wanted, groups] = [attributesOf(want), memberships.map(({ name }) => name)];
-  const { memberOf = [] } = want;
+function differences({ role = NEW_ROLE, rank, version }: RoleState, want: PostgresRoleWant) {
+  const { attributes, memberships, password } = role;
+  const wanted = attributesOf(want);
+  const { memberOf = [], adminOf = [], inherit } = want;
+  const createsRoles = rank !== undefined || wanted.createRole === true || wanted.superuser === true;
+  const inherits = version < 16 ? undefined : attributes.inherit;
   return {
     wanted,
     names: ATTRIBUTE_NAMES.filter((name) => name in wanted && wanted[name] !== attributes[name]),
-    added: [...new Set(memberOf)].filter((name) => !groups.includes(name)).map(membershipIn),
-    removed: memberships.filter(({ name }) => !memberOf.includes(name)),
+    ...compareMemberships(memberships, { memberOf, adminOf, inherit, createsRoles }, inherits),
     isPasswordNew: want.password !== undefined && password !== 'same',
   };
 }
@@ -132,7 +136,7 @@ function changesOf(state: RoleState, want: PostgresRoleWant, pending: readonly P
   }
   for (const name of want.memberOf ?? [])
     requireExisting('role', name, !state.missingGroups.includes(name), want.server, pending);
-  const { wanted, names, added, removed, isPasswordNew } = differences(role, want);
+  const { wanted, names, added, removed, isPasswordNew } = differences(state, want);
   requirePermitted({
     name: want.name,
     rank,
@@ -152,18 +156,19 @@ function changesOf(state: RoleState, want: PostgresRoleWant, pending: readonly P
     ...(state.role ? [] : [{ what: 'role', from: 'absent', to: 'present' }]),
     ...names.map((name) => ({ what: name, from: from(role.attributes[name]), to: String(wanted[name]) })),
     ...(isPasswordNew ? [{ what: 'password', from: from(role.password), to: 'set' }] : []),
-    ...added.map(({ name }) => ({ what: `membership in ${name}`, to: 'granted' })),
-    ...[...new Set(removed.map(({ name }) => name))].map((name) => ({
-      what: `membership in ${name}`,
-      to: 'revoked',
-    })),
+    ...membershipChanges({ added, removed }, want.memberOf ?? []),
   ];
 }
 
 /** Records only what the change touches. */
-function restorables(role: Role, want: PostgresRoleWant, canReadPasswords: boolean): readonly Restorable[] {
+function restorables(
+  state: RoleState,
+  want: PostgresRoleWant,
+  canReadPasswords: boolean,
+): readonly Restorable[] {
+  const { role = NEW_ROLE } = state;
   const { name, server } = want;
-  const { names, added, removed, isPasswordNew } = differences(role, want);
+  const { names, added, removed, isPasswordNew } = differences(state, want);
   const title = `the PostgreSQL role ${name}${locationOf(server)}`;
   const columns = names.map((each) => `${ATTRIBUTES} -> '${each}'`);
   if (added.length + removed.length > 0) columns.push(rowsOf(MEMBERSHIPS));
@@ -202,6 +207,7 @@ const roleType: FactTaskType<PostgresRoleWant, RoleState> = {
       connectionLimit: { type: 'integer', minimum: -1, maximum: 2 ** 31 - 1 },
       expires: TEXT,
       memberOf: { type: 'array', items: TEXT },
+      adminOf: { type: 'array', items: TEXT },
       server: SERVER,
     },
   },
@@ -209,6 +215,8 @@ const roleType: FactTaskType<PostgresRoleWant, RoleState> = {
     const { name, memberOf, password, expires = 'never', server } = want;
     validateServer(server);
     validateNames({ name, memberOf });
+    const foreign = want.adminOf?.find((group) => !memberOf?.includes(group));
+    if (foreign !== undefined) throw new Error(`adminOf has ${foreign}, but memberOf does not: add it there`);
     if (name === 'public' || name === 'PUBLIC')
       throw new Error(`${name} stands for all roles: choose another name`);
     if (password !== undefined) validatePassword(secret(password));
@@ -221,12 +229,13 @@ const roleType: FactTaskType<PostgresRoleWant, RoleState> = {
     `PostgreSQL role ${name}${locationOf(server)}${state === 'absent' ? ' absent' : ''}`,
   programs: () => PROGRAMS,
   resources(want) {
-    const { name, server, password, memberOf = [] } = want;
+    const { name, server, password, memberOf = [], adminOf = [] } = want;
     const present = {
       exists: true,
       ...attributesOf(want),
       password: password && secret(password),
       memberOf: [...new Set(memberOf)].toSorted(),
+      adminOf: [...new Set(adminOf)].toSorted(),
     };
     return [{ ...resourceOf('role', name, server), state: want.state === 'absent' ? 'absent' : present }];
   },
@@ -237,14 +246,17 @@ const roleType: FactTaskType<PostgresRoleWant, RoleState> = {
     const objects = largeObjectsOf(want);
     const state = predicted(pending, objects.kind, objects.id) ? { ...found, hasLargeObjects: false } : found;
     const { kind, id } = resourceOf('role', want.name, want.server);
-    const { exists, password, memberOf, ...attributes } = predicted(pending, kind, id) ?? {};
+    const { exists, password, memberOf, adminOf, ...attributes } = predicted(pending, kind, id) ?? {};
     if (exists !== true) return exists === false ? { ...state, role: undefined } : state;
     const role = state.role ?? NEW_ROLE;
     const isSame = password instanceof Secret && password.reveal() === secret(want.password ?? '').reveal();
     const after: Role = {
       ...role,
       attributes: { ...role.attributes, ...attributes },
-      memberships: Array.isArray(memberOf) ? memberOf.map(membershipIn) : role.memberships,
+      memberships:
+        Array.isArray(memberOf) && Array.isArray(adminOf)
+          ? memberOf.map((group) => grantOf(group, { adminOf, inherit: undefined }, undefined))
+          : role.memberships,
       ...(password !== undefined && { password: isSame ? 'same' : 'another' }),
     };
     return { ...state, role: after };
@@ -260,12 +272,13 @@ const roleType: FactTaskType<PostgresRoleWant, RoleState> = {
           `a login can't test some passwords of PostgreSQL${locationOf(server)}, so they are compared with the ones that this host has last set: to find a change by others, connect without a pooler, and with the passwords in plain text, or as a superuser`,
         ]
       : [],
-  apply(want, _, { role, hasLargeObjects, systemId, scramIterations }) {
+  apply(want, _, state) {
+    const { role, hasLargeObjects, systemId, scramIterations } = state;
     const { name, password, server } = want;
     const migration = hasLargeObjects && migrateLargeObjects(server, systemId);
     if (want.state === 'absent')
       return lines(migration, removeRole(server, name), forgetRecord(server, name));
-    const { wanted, names, added, removed, isPasswordNew } = differences(role ?? NEW_ROLE, want);
+    const { wanted, names, added, removed, isPasswordNew } = differences(state, want);
     const change = (...setPassword: Sql) =>
       psqlWithEither(server, ownPassword(want), [
         (!role || names.length > 0) &&
@@ -289,14 +302,15 @@ const roleType: FactTaskType<PostgresRoleWant, RoleState> = {
     };
     return { script: scriptWith(), identity: scriptWith(Buffer.alloc(16)) };
   },
-  undo(want, { role, systemId }) {
+  undo(want, state) {
+    const { role, systemId } = state;
     const canReadPasswords = systemId === undefined;
     if (!role || want.state === 'absent') return { isPartial: true };
-    const { isPasswordNew } = differences(role, want);
+    const { isPasswordNew } = differences(state, want);
     // The stored scripts would log in with the old password.
     if (isPasswordNew && ownPassword(want)) return { isPartial: true };
     const isPartial = isPasswordNew && !canReadPasswords;
-    return storedUndo(want.server, { values: restorables(role, want, canReadPasswords), isPartial });
+    return storedUndo(want.server, { values: restorables(state, want, canReadPasswords), isPartial });
   },
   removal: (want) => roleRemoval(want, postgresRole),
 };

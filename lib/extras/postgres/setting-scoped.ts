@@ -4,10 +4,10 @@ import { catalogFact, requireExisting, requirePrimary, resourceOf, rowsOf } from
 import { CAN_ACT_AS, withMembership } from './membership.ts';
 import { identityOf, psql, storedRemoval, storedUndo } from './server.ts';
 import { findSetting, printSettings, type Setting } from './setting-definitions.ts';
-import { requireStartable } from './setting-trial.ts';
+import { trialFact } from './setting-trial.ts';
 import { assignment, isSame, itemsOf, keyOf, textOf, type Value, validateValue } from './setting-values.ts';
 import { COMMON, idOf, KIND, localIdOf, nameOf, type PostgresSettingWant as Want } from './setting-want.ts';
-import { identifier, literal, roleOid, type Sql } from './sql.ts';
+import { identifier, literal, outsideTransaction, roleOid, type Sql } from './sql.ts';
 
 /** A role or database, and whether the administrator can change its settings. */
 interface Target {
@@ -141,10 +141,22 @@ function write(want: Want, value: Value | undefined, isQuoted = false): Sql {
   ];
 }
 
-/** With a missing library, no session could start. */
-function trialOf({ value }: Want, { setting, isSuperuser }: State): Sql {
-  if (setting.name !== 'session_preload_libraries' || value === undefined || !isSuperuser) return [];
-  return requireStartable([{ [setting.name]: textOf(value, true) }], "install the library's package");
+/** With a library that the server can't load, no session could start. So one starts with the value first. */
+function trialOf({ value }: Want, { setting: { name } }: State): Sql {
+  const text = value === undefined ? '' : textOf(value, true);
+  if (!name.endsWith('_preload_libraries') || text === '') return [];
+  const fail = `BEGIN RAISE 'a session does not start with this %, so correct the value, install the library, or connect without a pooler (%)',
+    ${literal(name)}, current_setting('ts_play.fault'); END`;
+  return [
+    `SELECT ${literal(`-c ${name}=${text.replaceAll(/[\\\s]/g, '\\$&')}`)} AS options \\gset`,
+    '\\setenv PGOPTIONS :options',
+    ...outsideTransaction(`\\set said \`psql -XwqAtc 'SHOW ${name}' 2>&1 </dev/null || true\``),
+    `SELECT set_config('ts_play.fault', :'said', true) NOT LIKE '%' || ${literal(text.replaceAll(/[\\%_]/g, '\\$&'))} AS failed \\gset`,
+    '\\if :failed',
+    '\\set VERBOSITY terse',
+    `DO ${literal(fail)};`,
+    '\\endif',
+  ];
 }
 
 export const scopedSettingType: FactTaskType<Want, State> = {
@@ -152,6 +164,11 @@ export const scopedSettingType: FactTaskType<Want, State> = {
   fact: (want) =>
     catalogFact(want.server, psql(want.server, QUERY), (catalog: Catalog) => stateOf(catalog, want)),
   diff: (state, want, pending) => requirePrimary(state.isStandby, changesOf(state, want, pending)),
+  // In check mode, the library's package may be missing.
+  consequences(want, _, state, pending) {
+    const trial = pending.every(({ type }) => type?.startsWith('postgres')) ? trialOf(want, state) : [];
+    return trial.length > 0 ? trialFact(want.server, trial) : undefined;
+  },
   apply: (want, _, state) =>
     psql(want.server, [...trialOf(want, state), ...write(want, want.value, state.setting.list === 'quoted')]),
   undo(want, { setting, stored }) {

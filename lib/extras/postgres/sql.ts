@@ -4,15 +4,22 @@ import type { Secret } from '../../index.ts';
 /** Statements and commands of psql, each on its own line. `false` and `undefined` are left out. */
 export type Sql = readonly (string | Secret | false | undefined)[];
 
+export const START = 'BEGIN ISOLATION LEVEL READ COMMITTED';
+
 /**
- * Starts a transaction, with settings that end with it, because a pooler passes the session on to other clients. A fixed search
- * path keeps the objects of a database's users out of the administrator's statements. A default role is dropped unless it is the
+ * Settings that end with the transaction, because a pooler passes the session on to other clients. A fixed search path keeps the
+ * objects of a database's users out of the administrator's statements. A default role is dropped unless it is the
  * administrator's own setting.
  */
-export const BEGIN = String.raw`BEGIN ISOLATION LEVEL READ COMMITTED;
-SET LOCAL search_path = pg_catalog, pg_temp; SET LOCAL client_min_messages = warning;
+export const LOCAL_SETTINGS = String.raw`SET LOCAL search_path = pg_catalog, pg_temp; SET LOCAL client_min_messages = warning;
 SELECT 'SET LOCAL ROLE NONE' WHERE current_user <> session_user AND NOT EXISTS (
   SELECT FROM pg_db_role_setting, unnest(setconfig) each WHERE pg_get_userbyid(setrole) = session_user AND each = 'role=' || current_user) \gexec`;
+
+/** Starts a transaction, which can write despite `default_transaction_read_only`. A standby rejects `READ WRITE`. */
+export const BEGIN = String.raw`${START};
+SELECT 'COMMIT', '${START} READ WRITE'
+  WHERE pg_catalog.current_setting('transaction_read_only')::pg_catalog.bool AND NOT pg_catalog.pg_is_in_recovery() \gexec
+${LOCAL_SETTINGS}`;
 
 /** Commits, runs statements that must stand alone, and starts the next transaction. */
 export function outsideTransaction(...statements: Sql): Sql {

@@ -1,7 +1,8 @@
 // Runs a user's statements with the usual search path, and leaves no state in the session, which a pooler may share.
 import { lines, type Script, secret, sh } from '../../index.ts';
+import { membershipSteps } from './membership.ts';
 import { definePg, type PostgresServer, printSql } from './server.ts';
-import { BEGIN, identifier, literal, type Sql } from './sql.ts';
+import { BEGIN, identifier, LOCAL_SETTINGS, literal, type Sql, START } from './sql.ts';
 import { type PostgresValue, type Statement, statementsOf } from './statements.ts';
 
 /** Where and as whom SQL runs. */
@@ -84,13 +85,28 @@ SET LOCAL ROLE ${identifier(role)};`,
   ];
 }
 
+/** An administrator who is no superuser must be a member of the role. */
+function lending({ role }: Session): { readonly grant: Sql; readonly revoke: Sql } {
+  if (role === undefined) return { grant: [], revoke: [] };
+  const { grant, revoke } = membershipSteps([role]);
+  return {
+    grant: ['SELECT current_user AS administrator \\gset', ...grant],
+    revoke: ['SET LOCAL ROLE :"administrator";', ...revoke],
+  };
+}
+
 function script({ server, database }: Session, sql: Sql): Script {
   return lines(definePg(server), sh`${printSql(sql)} | pg_alone ${database}`);
 }
 
 /** Runs a query in a read-only transaction. The rollback also takes back its settings. */
 export function reading(session: Session, query: Pick<Statement, 'text' | 'hasSecret'>): Script {
-  const start = [BEGIN, 'SET TRANSACTION READ ONLY;', ...actAs(session, query.hasSecret)];
+  const start = [
+    BEGIN,
+    ...lending(session).grant,
+    'SET TRANSACTION READ ONLY;',
+    ...actAs(session, query.hasSecret),
+  ];
   return script(session, [...start, ...send(query), 'ROLLBACK;']);
 }
 
@@ -108,12 +124,14 @@ export function inTransaction(
   const settings = `SELECT name, pg_catalog.current_setting(name, true) AS value FROM (
   SELECT pg_catalog.unnest(ARRAY[${names}]) UNION SELECT name FROM pg_catalog.pg_settings
     WHERE source OPERATOR(pg_catalog.=) 'session' AND name OPERATOR(pg_catalog.!~) '^transaction_(iso|read|def)') AS names (name)`;
-  const [begin, ...localSettings] = BEGIN.split('\n');
+  const { grant, revoke } = lending(session);
   const hasSecret = [...statements, check].some((each) => each?.hasSecret);
   return script(session, [
-    begin,
+    // Unlike the other tasks, users' SQL respects a read-only default.
+    `${START};`,
     `SELECT pg_catalog.jsonb_object_agg(name, value) AS before FROM (${settings}) settings \\gset`,
-    ...localSettings,
+    LOCAL_SETTINGS,
+    ...grant,
     ...actAs(session, hasSecret),
     '\\o /dev/null',
     // A later statement may quote the secret of an earlier one, as may a deferred constraint.
@@ -125,6 +143,7 @@ export function inTransaction(
     'SET LOCAL search_path = pg_catalog, pg_temp;',
     TEMPORARY.test(all) && 'DISCARD TEMP;',
     "SELECT set_config('session_authorization', :'before'::jsonb ->> 'session_authorization', false), set_config('role', 'none', false);",
+    ...revoke,
     `SELECT set_config(name, :'before'::jsonb ->> name, false) FROM (${settings}) settings
   WHERE name <> 'session_authorization' AND value IS NOT NULL ORDER BY name = 'role';`,
     'COMMIT;',

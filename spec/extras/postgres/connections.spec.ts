@@ -7,6 +7,7 @@ import {
   postgresPrivileges,
   postgresRole,
   postgresSetting,
+  postgresSql,
 } from '../../../lib/extras/postgres/api.ts';
 import { eachWorld } from '../../undo/world.ts';
 import { type Cluster, withEachRelease } from './cluster.ts';
@@ -71,6 +72,17 @@ function tests(cluster: () => Cluster): void {
     const env = { PGSERVICE: 'other', PGSERVICEFILE: file, PGOPTIONS: '-c transaction_read_only=on' };
     await converge(world(), [postgresRole({ name: 'staging', server: cluster().server }, { env })]);
     assert.equal(cluster().sql("SELECT to_regrole('staging')"), 'staging');
+  });
+
+  it("change a database that is read-only by default, except with users' SQL", async () => {
+    cluster().sql('CREATE DATABASE frozen; ALTER DATABASE frozen SET default_transaction_read_only = on');
+    const where = { database: 'frozen', server: cluster().server };
+    await converge(world(), [
+      postgresPrivileges({ role: 'PUBLIC', objects: 'schema', privileges: [], ...where }),
+    ]);
+    assert.equal(cluster().sql("SELECT has_schema_privilege('public', 'public', 'USAGE')", 'frozen'), 'f');
+    const { said } = await world().play([postgresSql({ sql: 'CREATE TABLE t ()', always: true, ...where })]);
+    assert.match(said, /read-only transaction/);
   });
 
   it("act as the administrator despite a database's default role", async () => {

@@ -5,6 +5,7 @@ import {
   postgresPrivileges,
   postgresRole,
   postgresSchema,
+  postgresSql,
 } from '../../../lib/extras/postgres/api.ts';
 import { withMembership } from '../../../lib/extras/postgres/membership.ts';
 import { psql } from '../../../lib/extras/postgres/server.ts';
@@ -25,6 +26,18 @@ function tests(cluster: () => Cluster): void {
 
   before(() => {
     cluster().sql("CREATE ROLE admin LOGIN CREATEROLE CREATEDB PASSWORD 'admin word'");
+  });
+
+  it("lets users' SQL act as a role that it has created", async () => {
+    assert.equal(asAdmin('CREATE ROLE author'), '');
+    cluster().sql('GRANT CREATE ON SCHEMA public TO author');
+    const before = memberships();
+    const [sql, unless] = ['CREATE TABLE notes ()', "SELECT to_regclass('notes') IS NOT NULL"];
+    await converge(world(), [
+      postgresSql({ database: 'postgres', role: 'author', sql, unless, server: admin() }),
+    ]);
+    assert.equal(cluster().sql("SELECT tableowner FROM pg_tables WHERE tablename = 'notes'"), 'author');
+    assert.equal(memberships(), before);
   });
 
   it('lends the privileges of roles, and leaves the memberships as they were', async () => {

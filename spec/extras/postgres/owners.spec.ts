@@ -169,7 +169,9 @@ function tests(cluster: () => Cluster): void {
   it('predict the privileges of the new owner, and refuse two owners @full', async () => {
     sql('CREATE SCHEMA app; CREATE TABLE app.t (); GRANT SELECT ON app.t TO ann');
     const all = { database, schema: 'app', objects: 'tables', server: cluster().server } as const;
-    await assert.rejects(world().play([schema({ owner: 'ann' }), owner()]), (error) => /limit postgresOwner with schema or from/.test(formatError(error as PlayError)));
+    await assert.rejects(world().play([schema({ owner: 'ann' }), owner()]), (error) =>
+      /limit postgresOwner with schema or from/.test(formatError(error as PlayError)),
+    );
     const tasks = [
       owner(),
       schema({ owner: 'shop' }),

@@ -39,6 +39,42 @@ function tests(cluster: () => Cluster): void {
     await assert.rejects(world().play(twice), /two tasks want different states/);
   });
 
+  it('loses an admin option that its task omits, which undo restores', async () => {
+    cluster().sql(
+      "CREATE ROLE team; CREATE ROLE eve; CREATE ROLE lead LOGIN PASSWORD 'word'; GRANT team TO lead WITH ADMIN OPTION",
+    );
+    const grants = () => cluster().client('lead', 'word', 'GRANT team TO eve; REVOKE team FROM eve') === '';
+    const lead = { name: 'lead', login: true, memberOf: ['team'] };
+    assert.deepEqual(await converge(world(), [role({ ...lead, adminOf: ['team'] })]), []);
+    assert.deepEqual(changesIn(await world().change([role(lead)])), [
+      'membership in team: granted with ADMIN OPTION → granted',
+    ]);
+    assert.deepEqual([grants(), cluster().client('lead', 'word', 'SET ROLE team')], [false, '']);
+    assert.equal((await world().undo()).exitCode, 0);
+    assert.ok(grants());
+    await converge(world(), [role(lead), role({ name: 'deputy', memberOf: ['team'], adminOf: ['team'] })]);
+    assert.equal(cluster().sql("SELECT pg_has_role('deputy', 'team', 'MEMBER WITH ADMIN OPTION')"), 't');
+  });
+
+  it('gets the privileges of its groups, whatever options their grants had @full', async () => {
+    cluster().sql(
+      'CREATE ROLE readers; CREATE ROLE a NOINHERIT IN ROLE readers; CREATE ROLE b; CREATE ROLE c',
+    );
+    if (cluster().version >= 16)
+      cluster().sql(
+        'GRANT readers TO b WITH INHERIT FALSE, SET FALSE; GRANT readers TO c WITH ADMIN TRUE, INHERIT FALSE, SET FALSE',
+      );
+    const memberOf = ['readers'];
+    await converge(world(), [
+      role({ name: 'a', inherit: true, memberOf }),
+      role({ name: 'b', memberOf }),
+      role({ name: 'c' }),
+    ]);
+    const query =
+      "SELECT pg_has_role('a', 'readers', 'USAGE'), pg_has_role('b', 'readers', 'USAGE'), pg_has_role('c', 'readers', 'MEMBER')";
+    assert.equal(cluster().sql(query), 't|t|f');
+  });
+
   it('is never demoted or locked out if it is an administrator', async () => {
     const own = { name: 'admin', login: true, createDatabase: true, createRole: true, memberOf: ['ops'] };
     cluster().sql("CREATE ROLE standby REPLICATION; CREATE ROLE other PASSWORD 'other word'");

@@ -72,7 +72,13 @@ function tests(cluster: () => Cluster): void {
     await refuses(world(), setting({ name: 'max_connections', value: 9, role }), /remove role and database/);
     const library = setting({ name: 'session_preload_libraries', value: ['auto_explian'], role });
     assert.match((await world().play([library])).said, /auto_explian/);
+    const plugin = setting({ name: 'local_preload_libraries', value: 'auto_explain', database: 'shop' });
+    for (const check of [true, false])
+      assert.match((await world().play([plugin], { check })).said, /plugins\/auto_explain/);
     assert.equal(shown('work_mem'), '4MB');
+    await converge(world(), [
+      setting({ name: 'session_preload_libraries', value: ['auto_explain', 'pg_trgm'], role }),
+    ]);
   });
 
   it('needs no superuser, where PostgreSQL permits the change', async () => {
