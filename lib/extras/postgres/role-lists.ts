@@ -2,6 +2,7 @@
 // needs no superuser, and the listed roles can't change it.
 import type { Reply, ServerListState } from '../../index.ts';
 import { MEMBERSHIPS, OWNED } from './role-sql.ts';
+import { KIND as SETTING } from './setting-want.ts';
 import { literal, type Sql } from './sql.ts';
 
 const PREFIX = 'ts-play:pruned:';
@@ -59,10 +60,23 @@ export function readList({ stdout }: Reply, key: string): ServerListState {
   const [systemId, timeline = 0] = instance.split('/');
   const length = Number(timeline) - (isStandby ? 0 : 1);
   const predecessors = Array.from({ length }, (_, i) => `${systemId}/${i + 1}`);
-  if (entries) return { entries, instance, predecessors, isReadOnly, statusOf: (name) => byName.get(name) };
+  if (entries)
+    return {
+      entries,
+      instance,
+      predecessors,
+      isReplicated,
+      isReadOnly,
+      statusOf: (name) => byName.get(name),
+    };
   throw new Error(
     `the comment of the PostgreSQL role "${PREFIX}${key}" is damaged or from a newer ts-play: upgrade ts-play, or drop that role. The roles that have left its block may then stay`,
   );
+}
+
+/** Each server has its own client rules and settings, except for those of a role or database, whose ids have several words. */
+function isReplicated(kind: string | undefined, localId: string): boolean {
+  return kind === SETTING ? localId.includes(' ') : /^PostgreSQL (?:role$|privileges )/.test(kind ?? '');
 }
 
 function entriesIn(comment: string): ReadonlyMap<string, string> | undefined {

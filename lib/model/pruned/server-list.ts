@@ -9,6 +9,8 @@ export interface ServerListState {
   readonly instance: string;
   /** Each `instance` of which the server is a standby or a promoted standby. Their hosts no longer need the block. Default: none. */
   readonly predecessors?: readonly string[] | undefined;
+  /** Whether the server's standbys get a resource. Default: they get none. */
+  isReplicated?(kind: string | undefined, localId: string): boolean;
   /** Whether `write` can't run, as on a standby. */
   readonly isReadOnly: boolean;
   /** Undefined if the resource does not exist. `canRemove` is false if the removal would only lock it. */

@@ -77,8 +77,13 @@ export class ServerLists {
     return this.#servers.length > 0;
   }
 
-  /** The instance of each server, by the `serverKey` of its records. */
+  /** The instance of each server, by the `serverKey` of its records. Empty if standbys lack a resource of the block. */
   get instances(): Readonly<Record<string, string>> {
+    const isReplicated = (task: Task) => {
+      const { kind, server } = orUndefined(() => removalOf(task)) ?? {};
+      return !server || this.#servers.some(({ state }) => state.isReplicated?.(kind, server.localId));
+    };
+    if (!this.#members.values().every(isReplicated)) return {};
     const place = { host: this.#context.host, order: 0 };
     return Object.fromEntries(
       this.#servers.flatMap(({ keepers: [{ list, localId }], state }) => {

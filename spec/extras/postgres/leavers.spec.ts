@@ -220,6 +220,15 @@ function tests(cluster: () => Cluster, programs: () => string): void {
       );
     });
 
+    it('is a leftover if it has a setting that each server keeps for itself @full', async () => {
+      const first = started(new Cluster(programs()));
+      const own = ({ server }: Cluster) => postgresSetting({ name: 'work_mem', value: '9MB', server });
+      assert.equal(await run('db1', logins(['app'], first, own(first))), '0');
+      const second = started(first.standby());
+      second.control('promote');
+      assert.match(await run('db2', logins(['app'], second, own(second))), LOST);
+    });
+
     it('is a leftover if the other host has a clone, or the block has more than roles @full', async () => {
       const first = started(new Cluster(programs()));
       const clone = started(first.standby());
