@@ -109,6 +109,13 @@ export function withDistinctHandlers(
   earlier: readonly Handler[] = [],
 ): readonly Task[] {
   const scripts = new Map(earlier.map(({ name, script }) => [name, script.reveal()]));
+  const wrappers = tasks.flatMap(notified).filter(({ replaces }) => replaces);
+  const wrapped = (handler: Handler): Handler => {
+    const script = wrappers.find(
+      ({ name, replaces }) => name === handler.name && replaces?.script.reveal() === handler.script.reveal(),
+    )?.replaces?.by;
+    return script ? { ...handler, script, afterUndo: handler.afterUndo ?? handler.script } : handler;
+  };
   const distinct = (handler: Handler): Handler => {
     const code = handler.script.reveal();
     let { name } = handler;
@@ -119,7 +126,7 @@ export function withDistinctHandlers(
   };
   return tasks.map((task) => {
     const given = notified(task);
-    const notify = given.map(distinct);
+    const notify = given.map(wrapped).map(distinct);
     return notify.every((each, i) => each === given[i])
       ? task
       : { ...task, options: { ...task.options, notify } };

@@ -1,6 +1,6 @@
 import type { Handler } from './task.ts';
 
-type Options = Omit<Handler, 'name' | 'script' | 'afterUndo' | 'resources'>;
+type Options = Omit<Handler, 'name' | 'script' | 'afterUndo' | 'resources' | 'replaces'>;
 
 /** The options of a handler that hosts store, so that a later run can repeat it without its playbook. */
 export type StoredOptions = { readonly [Key in keyof Options]?: Options[Key] | undefined };

@@ -556,6 +556,8 @@ export interface Handler {
   readonly script: Script;
   /** What runs instead after its tasks were taken back. Default: its script. */
   readonly afterUndo?: Script;
+  /** For a task type that wraps its handler: where other tasks of the step notify the original `script` under this name, `by` runs instead. */
+  readonly replaces?: { readonly script: Script; readonly by: Script };
   /** What it does, so that check mode can predict later tasks. */
   readonly resources?: readonly Resource[];
   readonly timeLimit?: number;

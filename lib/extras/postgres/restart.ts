@@ -121,10 +121,15 @@ export function untilInEffect(
   if ('tasks' in handler) return guardedTasks(handler, server);
   // Hosts store the script of a handler, so it must not contain the password.
   const canLogIn = server?.password === undefined;
-  const guarded = (script: Script) =>
+  const guarded = (script: Script, ifNoneWaits?: Script) =>
     lines(
       defineSteps(server, canLogIn),
-      canLogIn && sh`if waiting=$(${WAITING} | pg 2>/dev/null) && [ -z "$waiting" ]; then forget; exit 0; fi`,
+      canLogIn &&
+        lines(
+          sh`if waiting=$(${WAITING} | pg 2>/dev/null) && [ -z "$waiting" ]; then forget`,
+          ifNoneWaits,
+          sh`exit 0; fi`,
+        ),
       sh`start() {`,
       attempt(script),
       sh`}
@@ -139,6 +144,8 @@ report`,
   return {
     ...handler,
     script: guarded(handler.script),
+    // Another task's restart may come first, and so be the one that applies the settings.
+    replaces: { script: handler.script, by: guarded(handler.script, handler.script) },
     afterUndo: guarded(handler.afterUndo ?? handler.script),
   };
 }

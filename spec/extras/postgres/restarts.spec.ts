@@ -7,7 +7,7 @@ import {
   type PostgresSettingWant,
   postgresSetting,
 } from '../../../lib/extras/postgres/api.ts';
-import { action, type Handler, sh, type TaskHandler } from '../../../lib/index.ts';
+import { action, file, type Handler, sh, type TaskHandler } from '../../../lib/index.ts';
 import { eachWorld, IS_ROOT } from '../../undo/world.ts';
 import { type Cluster, withEachRelease } from './cluster.ts';
 import { changesIn, converge, refuses } from './runs.ts';
@@ -53,6 +53,18 @@ function tests(cluster: () => Cluster): void {
   }
 
   it('restores all settings of a failed restart, and starts the server', () => takesBack(restart()));
+
+  it('does so if an earlier task notifies the same handler @full', async () => {
+    const other = (content: string) => file({ path: world().at('other'), content }, { notify: restart() });
+    const before = running();
+    const { said } = await world().play([other('1'), setting('listen_addresses', FOREIGN, restart())]);
+    assert.match(said, /runs with the previous listen_addresses/);
+    assert.equal(running(), before);
+    const started = () => cluster().sql('SELECT pg_postmaster_start_time()');
+    const first = started();
+    await world().change([other('2'), setting('listen_addresses', undefined, restart())]);
+    assert.notEqual(started(), first);
+  });
 
   it('does so if the handler hides the failure @full', () =>
     takesBack({ name: 'restart', script: sh`${restart().script} || true` }));

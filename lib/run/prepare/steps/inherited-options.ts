@@ -48,12 +48,13 @@ function handlerWith(handler: Handler, env: Environment): Handler {
   // A removal in `pruned` notifies the handlers of tasks that already have the variables.
   if (handlerTasks(handler) || HAS_ENV in handler) return handler;
   const setup = setupOf(Object.fromEntries(Object.entries(env).filter(([, value]) => !isSecret(value))));
-  const { script, afterUndo } = handler;
+  const { script, afterUndo, replaces } = handler;
   return {
     ...handler,
     ...{ [HAS_ENV]: true },
     script: lines(setup, script),
     ...(afterUndo && { afterUndo: lines(setup, afterUndo) }),
+    ...(replaces && { replaces: { script: lines(setup, replaces.script), by: lines(setup, replaces.by) } }),
   };
 }
 
