@@ -27,8 +27,20 @@ export function isInExtension(classOid: string, oid: string): string {
   return `(${classOid}, ${oid}) IN (SELECT classid, objid FROM pg_depend WHERE deptype = 'e' OR deptype = 'i' AND classid = 'pg_proc'::regclass)`;
 }
 
-const ANCESTORS = `WITH RECURSIVE tree (child, parent) AS (
-    SELECT inhrelid, inhparent FROM pg_inherits UNION SELECT child, inhparent FROM tree JOIN pg_inherits ON inhrelid = parent)
+const TREE = `WITH RECURSIVE tree (child, parent) AS (
+    SELECT inhrelid, inhparent FROM pg_inherits UNION SELECT child, inhparent FROM tree JOIN pg_inherits ON inhrelid = parent)`;
+
+/** A grant on a partition that lies in another schema than its ancestor. */
+export type RemoteGrant = Readonly<Record<'place' | 'ancestor' | 'schema' | 'name' | 'role', string>>;
+
+export const REMOTE_GRANTS = `${TREE}
+  SELECT DISTINCT pn.nspname AS place, p.relname AS ancestor, cn.nspname AS schema, c.relname AS name,
+    CASE grantee WHEN 0 THEN 'public' ELSE pg_get_userbyid(grantee) END AS role
+  FROM tree JOIN pg_class p ON p.oid = parent JOIN pg_class c ON c.oid = child AND c.relnamespace <> p.relnamespace
+  JOIN pg_namespace pn ON pn.oid = p.relnamespace JOIN pg_namespace cn ON cn.oid = c.relnamespace,
+  aclexplode(nullif(c.relacl, '{}')) WHERE grantee <> c.relowner ORDER BY 1, 2, 3, 4, 5`;
+
+const ANCESTORS = `${TREE}
   SELECT child, array_agg(p.relname ORDER BY p.relname) AS ancestors FROM tree JOIN pg_class p ON p.oid = parent
   JOIN pg_class c ON c.oid = child AND c.relnamespace = p.relnamespace GROUP BY child`;
 

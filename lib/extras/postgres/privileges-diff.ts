@@ -142,6 +142,13 @@ export function changesOf(state: State, want: Want, pending: readonly Pending[])
     requireRights(state, want, what, missing, [...excess, ...excessColumns]);
     return [...change(what, 'granted', missing), ...change(what, 'revoked', excess, excessColumns)];
   });
+  // The own changes come first, because an extension may pass them on to its partitions.
+  if (state.exposed && changes.length === 0) {
+    const { ancestor, schema, name } = state.exposed;
+    throw new Error(
+      `${want.role} has privileges on ${schema}.${name}, a partition of the exception ${ancestor}: revoke them in an earlier task, with schema: ${JSON.stringify(schema)}, names: [${JSON.stringify(name)}] and privileges: []`,
+    );
+  }
   return [...changes, ...keptAccessOf(state, want)];
 }
 

@@ -1,8 +1,22 @@
 // What postgresPrivileges finds on a server, and what check mode expects there after earlier tasks.
 import { type Fact, type Pending, predicted } from '../../index.ts';
-import { type Acl, aclSummary, IS_BUILT_IN_FUNCTION, SCHEMA_ACLS } from './acl.ts';
+import {
+  type Acl,
+  aclSummary,
+  IS_BUILT_IN_FUNCTION,
+  REMOTE_GRANTS,
+  type RemoteGrant,
+  SCHEMA_ACLS,
+} from './acl.ts';
 import { type Access, accessIn, predictAccess } from './administrator-access.ts';
-import { type Catalog, databaseFact, resourceOf, rowsOf, serverFact } from './catalog.ts';
+import {
+  type Catalog,
+  type DatabaseCatalog,
+  databaseFact,
+  resourceOf,
+  rowsOf,
+  serverFact,
+} from './catalog.ts';
 import { type Ownership, ownershipIn, takes } from './ownership.ts';
 import { type Rule, rulesIn } from './privileges-resources.ts';
 import { divide } from './privileges-selection.ts';
@@ -23,6 +37,8 @@ export interface State {
   readonly hasSchema: boolean;
   readonly rights: Rights;
   readonly isStandby: boolean;
+  /** A grant to the role on a partition of an exception, which a task for another schema must revoke. */
+  readonly exposed?: RemoteGrant | undefined;
   /** Only for the privileges of a database. */
   readonly access?: Access | undefined;
   /** The names in the role's other tasks of the same list. */
@@ -95,9 +111,11 @@ function stateOf(
 
 const BUILT_IN_FUNCTIONS = `SELECT jsonb_build_object('acls', ${rowsOf(aclSummary(SCHEMA_ACLS, IS_BUILT_IN_FUNCTION))});`;
 
+const PARTITIONS = `SELECT jsonb_build_object('remoteGrants', ${rowsOf(REMOTE_GRANTS)});`;
+
 export function privilegesFact(want: Want): Fact<State> {
-  const { server, database } = want;
-  const { kind, place } = targetOf(want);
+  const { server, database, except = [] } = want;
+  const { kind, place, role } = targetOf(want);
   if (kind === 'database')
     return serverFact(server, (catalog) => {
       const hasDatabase = catalog.databases.some(({ name }) => name === database);
@@ -113,8 +131,8 @@ export function privilegesFact(want: Want): Fact<State> {
   return databaseFact(
     server,
     database,
-    (catalog) => {
-      const { isConnected, version } = catalog;
+    (catalog: DatabaseCatalog & { readonly remoteGrants?: readonly RemoteGrant[] }) => {
+      const { isConnected, version, remoteGrants } = catalog;
       const schema = schemaIn(catalog, place);
       const all = catalog.allPrivileges['n'] ?? [];
       const inNewDatabase = [
@@ -123,9 +141,15 @@ export function privilegesFact(want: Want): Fact<State> {
           : []),
       ];
       const exists = { hasDatabase: isConnected, hasSchema: place === '' || schema !== undefined };
-      return stateOf(catalog, want, isConnected ? catalog.acls : inNewDatabase, exists);
+      const exposed = remoteGrants?.find(
+        (each) => isConnected && each.place === place && each.role === role && except.includes(each.ancestor),
+      );
+      return { ...stateOf(catalog, want, isConnected ? catalog.acls : inNewDatabase, exists), exposed };
     },
-    kind === 'functions' && place === 'pg_catalog' ? [BUILT_IN_FUNCTIONS] : [],
+    [
+      ...(kind === 'functions' && place === 'pg_catalog' ? [BUILT_IN_FUNCTIONS] : []),
+      ...(kind === 'tables' && except.length > 0 ? [PARTITIONS] : []),
+    ],
   );
 }
 

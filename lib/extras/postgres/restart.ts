@@ -12,6 +12,7 @@ import {
 import { defineRecord } from './restart-record.ts';
 import { definePg, NO_CONNECTION, type PostgresServer, printSql } from './server.ts';
 import { IS_PENDING, READ_FILES } from './setting-definitions.ts';
+import { BROKEN_RULE } from './setting-trial.ts';
 import { RELOAD } from './setting-write.ts';
 import { outsideTransaction } from './sql.ts';
 
@@ -35,7 +36,7 @@ export const NO_ANSWER = sh`{ echo 'PostgreSQL does not answer: start it with sy
 
 /**
  * Defines these shell functions:
- * - `prepare` runs before a restart.
+ * - `prepare` runs before a restart, and fails if `pg_hba.conf` would prevent the start.
  * - `returns` waits for the server. The exit code of a restart does not tell, as Debian's unit ignores a failed start.
  * - `take_back` restores the record, or fails if there is none or the server is still recovering.
  * - `report` fails with the server's reason, after the second start.
@@ -44,6 +45,10 @@ export const NO_ANSWER = sh`{ echo 'PostgreSQL does not answer: start it with sy
  */
 function defineSteps(server: PostgresServer | undefined, canLogIn: boolean): Script {
   const withLogin = sh`${definePg(server)}
+require_rules() {
+  fault=$(${printSql([BROKEN_RULE])} | pg 2>/dev/null) || true
+  [ -z "$fault" ] || { echo "$fault" >&2; exit 1; }
+}
 answers() { pg </dev/null >/dev/null 2>&1 || [ $? != ${NO_CONNECTION} ]; }
 verify() {
   waiting=$(${WAITING} | pg) || ${NO_ANSWER}
@@ -52,12 +57,14 @@ verify() {
   [ -z "$rejected" ] || { echo "PostgreSQL rejects the value of $rejected, which is reset: see its log, and correct the value" >&2; exit 1; }
 }`;
   const withoutLogin = sh`record() { false; }
+require_rules() { :; }
 answers() { [ ! -e "$kept" ] || { is_alive && case $(pid_line 8) in ready* | standby*) ;; *) false ;; esac; }; }
 verify() { [ ! -e "$kept" ] || [ "$(pid_line 3)" = "$(field 2)" ] || forget; }`;
   return sh`${defineRecord(server)}
 ${canLogIn ? withLogin : withoutLogin}
 is_recovering() { [ -e "$kept" ] && is_alive && case $(pid_line 8) in starting* | '') ;; *) false ;; esac; }
 prepare() {
+  require_rules
   rm -f "$kept.reason"
   record 2>/dev/null || if [ -e "$kept" ] && is_alive && [ "$(pid_line 3)" != "$(field 2)" ]; then forget; fi
   [ ! -e "$kept" ] || watch_logs

@@ -1,5 +1,6 @@
 // The SQL for a role's attributes and memberships. The queries expect the role's row of `pg_roles` as `r`.
-import { identifier, literal, type Sql } from './sql.ts';
+import { type Secret, secret } from '../../index.ts';
+import { identifier, literal, NO_LOG, type Sql } from './sql.ts';
 
 /** By argument: the keyword, and the column of `pg_roles`. */
 const FLAGS = {
@@ -77,6 +78,18 @@ export function clausesOf(attributes: Attributes, names: readonly (keyof Attribu
     return `${value ? '' : 'NO'}${FLAGS[name][0]}`;
   });
   return clauses.join(' ');
+}
+
+/** The verifier is a constant of a query, which `pg_stat_statements` and `log_statement = ddl` omit for any administrator. */
+export function setPassword(role: string, verifier: Secret): Sql {
+  const alter = `BEGIN EXECUTE format('ALTER ROLE %I PASSWORD %L', ${literal(role)}, current_setting('ts_play.verifier')); END`;
+  return [
+    NO_LOG,
+    '\\set VERBOSITY terse',
+    secret(`SELECT set_config('ts_play.verifier', ${literal(verifier.reveal())}, true) \\gset`),
+    `DO ${literal(alter)};`,
+    '\\set VERBOSITY default',
+  ];
 }
 
 export function changeMemberships(

@@ -25,6 +25,7 @@ import {
   DEFAULTS,
   MEMBERSHIPS,
   PRIVILEGES,
+  setPassword,
 } from './role-sql.ts';
 import { ownPassword, type Role, type RoleState, roleFact } from './role-state.ts';
 import {
@@ -33,6 +34,7 @@ import {
   locationOf,
   type PostgresServer,
   PROGRAMS,
+  printSql,
   psql,
   psqlWithEither,
   SERVER,
@@ -41,7 +43,7 @@ import {
   TEXT,
   validateServer,
 } from './server.ts';
-import { identifier, literal, type Sql, validateNames } from './sql.ts';
+import { identifier, literal, NO_LOG, type Sql, validateNames } from './sql.ts';
 
 /** A role of a PostgreSQL server. It loses the privileges and memberships that the task omits, and keeps an omitted password or restriction. */
 export interface PostgresRoleWant {
@@ -186,7 +188,7 @@ function restorables(
     read: psql(server, [
       `SELECT format('ALTER ROLE %I PASSWORD %L;', rolname, rolpassword) FROM pg_authid WHERE rolname = ${literal(name)};`,
     ]),
-    restore: lines(definePg(server), sh`pg`),
+    restore: lines(definePg(server), sh`{ ${printSql([NO_LOG])}; cat; } | pg`),
   };
   return [
     ...(columns.length > 0 ? [attributes] : []),
@@ -279,22 +281,18 @@ const roleType: FactTaskType<PostgresRoleWant, RoleState> = {
     if (want.state === 'absent')
       return lines(migration, removeRole(server, name), forgetRecord(server, name));
     const { wanted, names, added, removed, isPasswordNew } = differences(state, want);
-    const change = (...setPassword: Sql) =>
+    const change = (...ofPassword: Sql) =>
       psqlWithEither(server, ownPassword(want), [
         (!role || names.length > 0) &&
           `${role ? 'ALTER' : 'CREATE'} ROLE ${identifier(name)} ${clausesOf(wanted, names)};`,
-        ...setPassword,
+        ...ofPassword,
         ...changeMemberships(name, added, removed),
       ]);
     if (password === undefined || !isPasswordNew) return lines(migration, change());
     const scriptWith = (salt?: Buffer) => {
       const given = secret(password);
       const verifier = isVerifier(given) ? given : secret(verifierOf(given, scramIterations, salt));
-      const script = change(
-        `ALTER ROLE ${identifier(name)} PASSWORD`,
-        secret(literal(verifier.reveal())),
-        ';',
-      );
+      const script = change(...setPassword(name, verifier));
       return lines(
         migration,
         systemId === undefined ? script : withRecord(server, { systemId, role: name, verifier }, script),

@@ -23,7 +23,13 @@ interface Catalog {
   readonly granted?: readonly string[];
   readonly roles: readonly Target[];
   readonly databases: readonly Target[];
-  readonly entries: readonly { role: string | null; database: string | null; name: string; text: string }[];
+  readonly entries: readonly {
+    role: string | null;
+    database: string | null;
+    name: string;
+    text: string;
+    isDenied: boolean | null;
+  }[];
 }
 
 interface State extends Pick<Catalog, 'isStandby' | 'isSuperuser'> {
@@ -32,9 +38,13 @@ interface State extends Pick<Catalog, 'isStandby' | 'isSuperuser'> {
   readonly role: Target | undefined;
   readonly database: Target | undefined;
   readonly stored: string | undefined;
+  /** For the setting `role`: whether the wanted role exists, and whether the stored one is no group of the task's role. */
+  readonly hasValueRole: boolean;
+  readonly isDenied: boolean;
 }
 
-const ENTRIES = `SELECT rolname AS role, datname AS database, lower(split_part(entry, '=', 1)) AS name, substr(entry, strpos(entry, '=') + 1) AS text
+const ENTRIES = `SELECT rolname AS role, datname AS database, lower(split_part(entry, '=', 1)) AS name, substr(entry, strpos(entry, '=') + 1) AS text,
+    (SELECT NOT pg_has_role(r.oid, g.oid, 'MEMBER') FROM pg_roles g WHERE entry = 'role=' || g.rolname) AS "isDenied"
   FROM pg_db_role_setting LEFT JOIN pg_roles r ON r.oid = setrole LEFT JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) entry`;
 
 const QUERY = [
@@ -62,6 +72,10 @@ function stateOf(catalog: Catalog, want: Want): State {
     isSuperuser,
   );
   const { name } = setting;
+  const entry = catalog.entries.find(
+    (each) =>
+      each.name === name && each.role === (want.role ?? null) && each.database === (want.database ?? null),
+  );
   return {
     setting,
     isStandby,
@@ -69,10 +83,9 @@ function stateOf(catalog: Catalog, want: Want): State {
     isGranted: catalog.granted?.includes(name) ?? false,
     role: catalog.roles.find((each) => each.name === want.role),
     database: catalog.databases.find((each) => each.name === want.database),
-    stored: catalog.entries.find(
-      (each) =>
-        each.name === name && each.role === (want.role ?? null) && each.database === (want.database ?? null),
-    )?.text,
+    stored: entry?.text,
+    hasValueRole: name === 'role' && catalog.roles.some((each) => each.name === want.value),
+    isDenied: entry?.isDenied === true,
   };
 }
 
@@ -102,6 +115,12 @@ function changesOf(state: State, want: Want, pending: readonly Pending[]): reado
     const { kind, id } = resourceOf(what, name, server);
     if (value !== undefined) requireExisting(what, name, state[what] !== undefined, server, pending);
     else if (predicted(pending, kind, id)?.['exists'] === false) return [];
+  }
+  // The server accepts any role here, and at a login only warns.
+  if (setting.name === 'role' && value !== undefined && value !== 'none') {
+    requireExisting('role', String(value), state.hasValueRole, server, pending);
+    if (state.isDenied && value === stored)
+      throw new Error(`${want.role} can't act as ${value}: add ${value} to its memberOf`);
   }
   if (value === undefined ? stored === undefined : isSame(setting, value, stored)) return [];
   requirePossible(state, want);

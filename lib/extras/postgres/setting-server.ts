@@ -17,7 +17,7 @@ import { linesOf } from './setting-auto-file.ts';
 import { probeAfterChange, type SettingState, settingFact } from './setting-catalog.ts';
 import { spellingsOf } from './setting-definitions.ts';
 import { requireKnownToOpenSsl, type Values } from './setting-files.ts';
-import { requireReplayable, requireStartable, trialFact } from './setting-trial.ts';
+import { REQUIRE_RULES, requireReplayable, requireStartable, trialFact } from './setting-trial.ts';
 import { isSame, itemsOf, textOf, type Value, validateValue } from './setting-values.ts';
 import { COMMON, idOf, KIND, nameOf, type PostgresSettingWant as Want } from './setting-want.ts';
 import { RELOAD, write, writeVerified } from './setting-write.ts';
@@ -122,7 +122,7 @@ function trialOf(want: Want, state: SettingState, pending: readonly Pending[] = 
     context === 'postmaster' || context === 'sighup' || name === 'session_preload_libraries';
   if (!isReadAtStart || !needsOf(state, want).write) return [];
   const own = { [name]: want.value === undefined ? null : textOf(want.value, list === 'quoted') };
-  return requireStartable(
+  const trial = requireStartable(
     Object.keys(later).length > 0 ? [own, { ...own, ...later }] : [own],
     'correct the value; if it needs a package or a file, provide that first; if it needs another setting, put both tasks into one list',
     valuesOf(
@@ -130,6 +130,7 @@ function trialOf(want: Want, state: SettingState, pending: readonly Pending[] = 
       want,
     ),
   );
+  return context === 'postmaster' ? [...REQUIRE_RULES, ...trial] : trial;
 }
 
 function changesOf(state: SettingState, want: Want, hasHandler: boolean): readonly Change[] {

@@ -96,6 +96,15 @@ export function requireReplayable(name: string, values: Values): Sql {
   return ['\\set VERBOSITY terse', `DO ${literal(check)};`];
 }
 
+/** A running server keeps its old rules, but can't start with these. A line that only can't match has a type. */
+export const BROKEN_RULE = `SELECT format('line %s of pg_hba.conf (%s) would keep PostgreSQL from starting: correct it before the restart', line_number, error)
+  FROM pg_hba_file_rules WHERE type IS NULL LIMIT 1`;
+
+export const REQUIRE_RULES: Sql = [
+  '\\set VERBOSITY terse',
+  `DO ${literal(`DECLARE fault text = (${BROKEN_RULE}); BEGIN IF fault IS NOT NULL THEN RAISE '%', fault; END IF; END`)};`,
+];
+
 /** Makes check mode fail if the SQL does. */
 export function trialFact(server: PostgresServer | undefined, trial: Sql): Fact<readonly never[]> {
   return {

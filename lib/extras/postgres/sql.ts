@@ -15,11 +15,22 @@ export const LOCAL_SETTINGS = String.raw`SET LOCAL search_path = pg_catalog, pg_
 SELECT 'SET LOCAL ROLE NONE' WHERE current_user <> session_user AND NOT EXISTS (
   SELECT FROM pg_db_role_setting, unnest(setconfig) each WHERE pg_get_userbyid(setrole) = session_user AND each = 'role=' || current_user) \gexec`;
 
-/** Starts a transaction, which can write despite `default_transaction_read_only`. A standby rejects `READ WRITE`. */
-export const BEGIN = String.raw`${START};
-SELECT 'COMMIT', '${START} READ WRITE'
+const NO_TIMEOUTS = 'SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0';
+
+/**
+ * Starts a transaction that works despite short timeouts and `default_transaction_read_only`, so that a task can correct them. A
+ * standby rejects `READ WRITE`.
+ */
+export const BEGIN = String.raw`${START}; ${NO_TIMEOUTS};
+SELECT 'COMMIT', '${START} READ WRITE; ${NO_TIMEOUTS}'
   WHERE pg_catalog.current_setting('transaction_read_only')::pg_catalog.bool AND NOT pg_catalog.pg_is_in_recovery() \gexec
 ${LOCAL_SETTINGS}`;
+
+/** Keeps the transaction's further statements out of the server's log and statistics, which needs a superuser. */
+export const NO_LOG = `SELECT count(set_config(name, value, true)) FROM (VALUES ('log_statement', 'none'), ('log_min_messages', 'panic'),
+  ('log_min_error_statement', 'panic'), ('log_min_duration_statement', '-1'), ('log_min_duration_sample', '-1'),
+  ('track_activities', 'off'), ('pg_stat_statements.track', 'none')) AS each (name, value)
+  WHERE current_setting('is_superuser')::bool AND current_setting(name, true) IS NOT NULL \\gset`;
 
 /** Commits, runs statements that must stand alone, and starts the next transaction. */
 export function outsideTransaction(...statements: Sql): Sql {

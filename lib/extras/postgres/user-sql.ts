@@ -2,7 +2,7 @@
 import { lines, type Script, secret, sh } from '../../index.ts';
 import { membershipSteps } from './membership.ts';
 import { definePg, type PostgresServer, printSql } from './server.ts';
-import { BEGIN, identifier, LOCAL_SETTINGS, literal, type Sql, START } from './sql.ts';
+import { BEGIN, identifier, LOCAL_SETTINGS, literal, NO_LOG, type Sql, START } from './sql.ts';
 import { type PostgresValue, type Statement, statementsOf } from './statements.ts';
 
 /** Where and as whom SQL runs. */
@@ -26,12 +26,6 @@ const REFUSED: readonly (readonly [RegExp, string])[] = [
 ];
 const TEMPORARY = /\b(?:temp|temporary|pg_temp)\b/i;
 const CUSTOM_SETTING = /(?<=\bset_config\s*\(\s*E?'|\b(?:re)?set\s+(?:session\s+)?)\w+(?:\.\w+)+/gi;
-
-/** The server would log a statement with its secret. */
-const NO_LOG = `SELECT count(set_config(name, value, true)) FROM (VALUES ('log_statement', 'none'), ('log_min_messages', 'panic'),
-  ('log_min_error_statement', 'panic'), ('log_min_duration_statement', '-1'), ('log_min_duration_sample', '-1'),
-  ('track_activities', 'off'), ('pg_stat_statements.track', 'none')) AS each (name, value)
-  WHERE current_setting('is_superuser')::bool AND current_setting(name, true) IS NOT NULL \\gset`;
 
 /** @throws Error for a statement that would end the transaction, or leave something in the session */
 export function validateStatements(

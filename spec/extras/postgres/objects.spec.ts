@@ -66,6 +66,15 @@ function tests(cluster: () => Cluster): void {
     assert.equal(task?.diff?.match(/\bt\d{3}\b/g)?.length, 400);
   });
 
+  it("fail for a grant on an exception's partition in another schema, until a task revokes it @full", async () => {
+    sql(`CREATE SCHEMA archive; CREATE TABLE archive.old PARTITION OF tokens FOR VALUES IN (1);
+      GRANT USAGE ON SCHEMA archive TO reader; GRANT SELECT ON archive.old TO reader`);
+    const task = grant({ except: ['tokens'] });
+    assert.match((await world().play([task])).said, /archive.old, a partition of the exception tokens/);
+    await world().change([grant({ schema: 'archive', names: ['old'], privileges: [] }), task]);
+    assert.match(client('TABLE archive.old'), /permission denied/);
+  });
+
   it('revoke all privileges on an exception, its columns and its partitions, and undo restores them', async () => {
     sql('GRANT SELECT ON tokens_b TO reader; GRANT SELECT (id) ON tokens TO reader');
     assert.deepEqual(changesIn(await world().change([grant({ except: ['tokens'] })])), [

@@ -54,6 +54,25 @@ function tests(cluster: () => Cluster): void {
 
   it('restores all settings of a failed restart, and starts the server', () => takesBack(restart()));
 
+  it('restarts no server whose pg_hba.conf is broken', async () => {
+    const path = join(cluster().data, 'pg_hba.conf');
+    const [rules, before] = [readFileSync(path), running()];
+    appendFileSync(path, 'local all all scarm\n');
+    const said = [];
+    for (const check of [true, false])
+      said.push((await world().play([setting('max_connections', 71, restart())], { check })).said);
+    writeFileSync(path, rules);
+    for (const each of said) assert.match(each, /line 4 of pg_hba.conf \(.*scarm/);
+    assert.equal(running(), before);
+  });
+
+  it('corrects a timeout that cancels all other queries @full', async () => {
+    await world().change([setting('statement_timeout', 20)]);
+    assert.throws(() => cluster().sql('SELECT pg_sleep(0.1)'), /statement timeout/);
+    await converge(world(), [setting('statement_timeout', undefined)]);
+    assert.equal(cluster().sql('SHOW statement_timeout'), '0');
+  });
+
   it('does so if an earlier task notifies the same handler @full', async () => {
     const other = (content: string) => file({ path: world().at('other'), content }, { notify: restart() });
     const before = running();

@@ -98,6 +98,19 @@ function tests(cluster: () => Cluster): void {
     assert.deepEqual(changesIn(await world().change(declared)), []);
   });
 
+  it('keeps its verifier out of the log, with any administrator', async () => {
+    cluster().sql("ALTER ROLE admin SET log_statement = 'ddl'");
+    await world().change([
+      role({ name: 'quiet', password: 'word' }),
+      managed({ name: 'silent', password: 'word' }),
+    ]);
+    cluster().sql('ALTER ROLE admin RESET log_statement');
+    for (const name of ['quiet', 'silent']) {
+      assert.equal(cluster().client(name, 'word'), name);
+      assert.ok(!cluster().log.includes(verifierOf(name)));
+    }
+  });
+
   it('takes a SCRAM verifier as its password', async () => {
     cluster().sql(
       "SET password_encryption = 'scram-sha-256'; CREATE ROLE source LOGIN PASSWORD 'from a vault'",

@@ -70,6 +70,10 @@ function tests(cluster: () => Cluster): void {
     await refuses(world(), setting({ name: 'work_men', value: '1MB', role }), /did you mean "work_mem"/);
     await refuses(world(), setting({ name: 'work_mem', value: '1mb', role }), /write a number/);
     await refuses(world(), setting({ name: 'max_connections', value: 9, role }), /remove role and database/);
+    await refuses(world(), setting({ name: 'role', value: 'shpo', role }), /has no role shpo/);
+    const { said } = await world().play([setting({ name: 'role', value: 'pg_monitor', role })]);
+    assert.match(said, /add pg_monitor to its memberOf/);
+    await world().change([setting({ name: 'role', state: 'absent', role })]);
     const library = setting({ name: 'session_preload_libraries', value: ['auto_explian'], role });
     assert.match((await world().play([library])).said, /auto_explian/);
     const plugin = setting({ name: 'local_preload_libraries', value: 'auto_explain', database: 'shop' });
