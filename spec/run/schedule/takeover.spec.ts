@@ -62,7 +62,8 @@ describe('a run that has lost a host @ci', () => {
 
   const appliesOn = (host: string) => `${APPLIES}-takeover-${cases}-${host}`;
   function connectTo(host: string) {
-    const places = /\/dev\/shm\/ts-play-stamp|\/var\/tmp\/|\/proc\/sys\/kernel\/random/g;
+    const places =
+      /\/dev\/shm\/ts-play-stamp|\/var\/lib\/ts-play\/owed|\/var\/tmp\/|\/proc\/sys\/kernel\/random/g;
     const local = rebasedLocal(places, `${folder}$&`, appliesOn(host));
     return rebasedLocal('stat -f -c %T', `echo ${fileSystem}; :`, APPLIES, local);
   }
