@@ -37,7 +37,8 @@ export const NO_ANSWER = sh`{ echo 'PostgreSQL does not answer: start it with sy
 /**
  * Defines these shell functions:
  * - `prepare` runs before a restart, and fails if `pg_hba.conf` would prevent the start.
- * - `returns` waits for the server. The exit code of a restart does not tell, as Debian's unit ignores a failed start.
+ * - `returns SECONDS` waits for the server, whose process may be missing for that time.
+ *   The exit code of a restart does not tell, as Debian's unit ignores a failed start.
  * - `take_back` restores the record, or fails if there is none or the server is still recovering.
  * - `report` fails with the server's reason, after the second start.
  * - `verify` fails unless the settings are in effect.
@@ -74,7 +75,7 @@ returns() {
   until answers; do
     if [ ! -e "$kept" ] || is_alive; then gone=0; else gone=$((gone + 1)); fi
     limit=${START_SECONDS}; if is_recovering; then limit=${RECOVERY_SECONDS}; fi
-    [ $((seconds += 1)) -lt "$limit" ] && [ "$gone" -le "\${1-${LAUNCH_SECONDS}}" ] || return 1
+    [ $((seconds += 1)) -lt "$limit" ] && [ "$gone" -le "$1" ] || return 1
     sleep 1
   done
 }
@@ -84,7 +85,7 @@ take_back() {
 }
 report() {
   names=$(field 4 | sed 's/|/, /g')
-  returns || { cat "$kept.reason" >&2; echo "PostgreSQL has the previous $names again, but still does not start: see its log" >&2; exit 1; }
+  returns ${LAUNCH_SECONDS} || { cat "$kept.reason" >&2; echo "PostgreSQL has the previous $names again, but still does not start: see its log" >&2; exit 1; }
   cat "$kept.reason" >&2; forget; ${reverted}
   echo "PostgreSQL did not return from its restart, so it runs with the previous $names again: correct the value" >&2; exit 1
 }`;
@@ -104,7 +105,10 @@ function guardedTasks(handler: TaskHandler, server: PostgresServer | undefined):
     tasks: [
       step('record the running PostgreSQL settings', sh`prepare`, false),
       block({
-        tasks: [handler.tasks, step('PostgreSQL answers', sh`returns || ${NO_ANSWER}`, false)],
+        tasks: [
+          handler.tasks,
+          step('PostgreSQL answers', sh`returns ${LAUNCH_SECONDS} || ${NO_ANSWER}`, false),
+        ],
         rescue: [
           step('restore the previous PostgreSQL settings', takeBack),
           handler.tasks,
@@ -141,7 +145,7 @@ export function untilInEffect(
       attempt(script),
       sh`}
 prepare; start
-if [ "$status" = 0 ]; then if returns; then verify; exit; fi
+if [ "$status" = 0 ]; then if returns ${LAUNCH_SECONDS}; then verify; exit; fi
 elif [ ! -e "$kept" ] || returns 0; then exit "$status"; fi
 take_back; start
 # systemd limits the starts of a unit within ten seconds.

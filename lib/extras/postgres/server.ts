@@ -61,7 +61,7 @@ export const NO_CONNECTION = 2;
 /** After a failed login, as to a database that does not exist yet, PgBouncer makes clients wait for 15 seconds. */
 const CONNECT_SECONDS = 20;
 /** libpq ranks a service file above the variables that name the server. */
-export const UNSET_VARIABLES = sh`unset PGSERVICE $(env | sed -n 's/^\(PG[A-Z_]*\)=.*/\1/p')`;
+export const UNSET_VARIABLES = sh`eval "$(env | sed -n 's/^\(PG[A-Z_]*\)=.*/unset \1/p')"`;
 const PSQL = sh`exec psql --no-psqlrc --no-password --quiet --no-align --tuples-only --set ON_ERROR_STOP=1`;
 
 /** @throws Error for arguments that contradict each other */

@@ -16,6 +16,8 @@ const TRIAL = sh`export TS_PLAY_DATA="$PWD"
 trial=$(mktemp -d); trap 'rm -rf "$trial"' EXIT
 mkdir "$trial/global" "$trial/pg_notify" "$trial/pg_dynshmem" "$trial/pg_stat_tmp"
 cat >"$trial/postgresql.conf"; cp PG_VERSION "$trial"; cp global/pg_control "$trial/global"
+# dash, bash and BusyBox have this limit.
+# shellcheck disable=SC3045
 said=$(ulimit -v 2000000; "$bin/postgres" -D "$trial" -h '' -k "$trial" -B 1MB -c huge_pages=off -c logging_collector=off \
   -c log_destination=stderr -c log_line_prefix= -c lc_messages=C -c log_min_messages=warning 2>&1 </dev/null) || :
 said=$(printf '%s\n' "$said" | sed "s|$trial/||g; /^LOG: *\(starting\|skipping\|database system\|ending\)/d")
