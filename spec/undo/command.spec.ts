@@ -82,7 +82,9 @@ describe('ts-play undo @full', () => {
 
   it('ends with the trash and the counts @ci', async () => {
     await write('new');
-    const [, trash] = /files are in (.*)\nundo: 1 restored, 0 remaining\n$/.exec(command('--yes')) ?? [];
+    const output = command('--yes');
+    const [, trash] =
+      /files are in (.*)\nundo: 1 restored, 0 remaining\n$/.exec(output) ?? assert.fail(output);
     assert.equal(world().sh(`cat ${trash}/files$PWD/f`), 'new');
   });
 

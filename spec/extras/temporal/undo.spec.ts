@@ -133,7 +133,8 @@ describe('undo of a run on Temporal @full', function () {
       assert.equal(contents(), 'new,new');
       await attachRun(client.id);
       fleet().write({ 'hosts.yml': INVENTORY });
-      const { code, output } = await undo(['--yes']);
+      // A terminated run can't release its hosts, so its leases must expire.
+      const { code, output } = await undo(stop === 'terminate' ? ['--yes', '--wait'] : ['--yes']);
       assert.deepEqual([code, contents()], [0, 'old,old'], output);
     });
 
