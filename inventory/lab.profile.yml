@@ -1,4 +1,4 @@
-# The software on the hosts of inventory/lab.yml, in addition to what the lab itself needs. docs/guide/lab.md explains the keys.
+# The software on the hosts of inventory/lab.yml, in addition to what the lab itself needs. docs/guide/testing.md explains the keys.
 packages:
   - less
   - curl

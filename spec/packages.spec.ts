@@ -178,7 +178,7 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', roles: [motd(
 
   it('has the sources of the shipped roles, which work as a changed copy', async () => {
     const [, recipe = 'false'] =
-      /```sh\n(.*?)```/s.exec(manual('reference/roles.md', 'Change a shipped role')) ?? [];
+      /```sh\n(.*?)```/s.exec(manual('guide/roles.md', 'Change a shipped role')) ?? [];
     const copied = await command(['sh', '-ec', recipe], project);
     assert.equal(copied.code, 0, copied.stderr);
     const edit = async (path: string, change: (text: string) => string) =>

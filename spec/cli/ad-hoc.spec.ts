@@ -136,7 +136,7 @@ describe('ad hoc commands on the command line @ci', () => {
   });
 
   it('list the hosts without contacting them, also in each example of the documentation', async () => {
-    const text = manual('guide/ad-hoc.md');
+    const text = manual('guide/running.md', 'Ad hoc commands');
     const examples = [...text.matchAll(/^npx ts-play .*$/gm)].map(([line]) => line);
     assert.ok(examples.length >= 10);
     mkdirSync(place.path('docs/site'), { recursive: true });

@@ -49,7 +49,10 @@ describe('the page about templates', () => {
     );
   });
 
-  const { inventory, rows } = page(manual('guide/templates.md'), /^\| `(\{[{%].*[%}]\})` \| `(.*)` \|$/);
+  const { inventory, rows } = page(
+    manual('guide/inventory.md', 'Jinja templates'),
+    /^\| `(\{[{%].*[%}]\})` \| `(.*)` \|$/,
+  );
 
   it('has the value of each template', () => {
     assert.ok(rows.length >= 11);

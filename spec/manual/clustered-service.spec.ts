@@ -24,7 +24,10 @@ describe("the manual's playbooks for a clustered service @ci", () => {
   beforeEach(() => {
     place = new Workplace({ inProcess: true, typeCheck: false });
     const env = `env: ({ name }) => ({ MEMBER: name, PATH: '${place.folder}:$PATH' })`;
-    const pages = (manual('guide/clustered-service.md') + manual('guide/choosing.md'))
+    const pages = (
+      manual('guide/rolling-deployment.md', 'Restart a clustered service') +
+      manual('guide/commands.md', 'Run, wait or pass a value')
+    )
       .replaceAll('become: true', env)
       .replaceAll('within: 60', 'within: 1')
       .replace('app_dir: /etc/app', `app_dir: "${place.folder}/{{ inventory_hostname }}"`)

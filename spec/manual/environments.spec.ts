@@ -20,7 +20,7 @@ describe("the manual's CI jobs, with an sshd on loopback @ci", () => {
     for (const name of ['host', 'user'])
       execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', host.path(name)]);
     sshd = await startSshd([read('host')], read('user.pub'));
-    const page = manual('guide/environments.md')
+    const page = manual('guide/dry-runs.md', 'Staging and production', 'Plan and apply in CI')
       .replaceAll('ansible_user: deploy', 'ansible_user: root')
       .replaceAll('.example.org:', `: { ansible_host: 127.0.0.1, ansible_port: ${sshd.port} }`)
       .replaceAll('/etc/shop', host.path('shop'))

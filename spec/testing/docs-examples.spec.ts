@@ -17,7 +17,7 @@ describe('the examples of specs in docs/guide/testing.md @full', () => {
   });
   after(() => rmSync(folder, { recursive: true, force: true }));
 
-  const text = manual('guide/testing.md');
+  const [text = ''] = manual('guide/testing.md').split('## The lab\n');
   const parts = text.split(/^## /m).slice(1);
   for (const part of parts) {
     const [title = ''] = part.split('\n');

@@ -11,7 +11,7 @@ import { type FileOptions, file, fileRemoval, fileType, renderedFile } from './f
 import { CONTENT_LIMIT } from './support/content.ts';
 
 /**
- * The template is rendered for each host; see [template files](../../../docs/guide/templates.md#template-files). If the
+ * The template is rendered for each host; see [template files](../../../docs/guide/inventory.md#template-files). If the
  * template uses a secret, the diff hides the values that depend on it.
  */
 export interface TemplateWant extends FileOptions {

@@ -1,4 +1,4 @@
-// Decides whether a variable that is not encrypted holds a credential. docs/reference/masking.md states the rule.
+// Decides whether a variable that is not encrypted holds a credential. docs/guide/secrets.md states the rule.
 import { hasPrivateKey } from './private-key.ts';
 
 /** The end of a credential's name, whose words are joined with `_`. */

@@ -1,4 +1,4 @@
-// The programs that run a part of their arguments or their input. docs/reference/shell-commands.md lists them.
+// The programs that run a part of their arguments or their input. docs/guide/commands.md lists them.
 import { type Arguments, parseArguments, type Syntax } from './arguments.ts';
 
 /** What one call of a program runs. */

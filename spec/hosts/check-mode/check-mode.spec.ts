@@ -71,8 +71,8 @@ describe('check mode on real hosts @ci', function () {
 });
 
 describe("the deviations that check mode can't avoid @ci", () => {
-  it('are in docs/reference/plans.md, with the reasons', () => {
-    const page = readFileSync(join(packageRoot, 'docs/reference/plans.md'), 'utf8');
+  it('are in docs/guide/dry-runs.md, with the reasons', () => {
+    const page = readFileSync(join(packageRoot, 'docs/guide/dry-runs.md'), 'utf8');
     const [, table = ''] = /\| deviation \| reason \|\n\| --- \| --- \|\n((?:\|.*\n)+)/.exec(page) ?? [];
     assert.deepEqual(
       table.trimEnd().split('\n'),

@@ -9,7 +9,7 @@ const GUARDED = /^(?:command|check that|wait until) /;
 const apartFromContents = ({ task, changes, diff }: TaskEvent) =>
   JSON.stringify([task, diff, changes.filter(({ what }) => what !== 'contents')]);
 
-/** A deviation that no check mode can avoid. docs/reference/plans.md has the same list. */
+/** A deviation that no check mode can avoid. docs/guide/dry-runs.md has the same list. */
 interface Inherent {
   readonly title: string;
   readonly reason: string;

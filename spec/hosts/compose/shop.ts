@@ -15,7 +15,7 @@ export type Declare = (title: string, work: () => Promise<void>) => void;
 
 /** The first block of the guide in this language. */
 export const recipe = (language: string) =>
-  manual('guide/compose-rolling.md').split(`\`\`\`${language}\n`)[1]?.split('```')[0] ?? '';
+  manual('guide/compose.md', 'Set up the proxy').split(`\`\`\`${language}\n`)[1]?.split('```')[0] ?? '';
 
 export interface Shape {
   readonly app?: object;

@@ -3,7 +3,7 @@ import { isNetwork, rangeOf, type Traffic } from './rules.ts';
 
 /**
  * Rules take effect immediately and persist across reboots. If two rules in the same
- * [step](../../../../docs/start/concepts.md#glossary) match the same traffic, the more specific rule wins, regardless
+ * [step](../../../../docs/start/first-playbook.md#glossary) match the same traffic, the more specific rule wins, regardless
  * of task order. Tasks that contradict each other, such as opening and closing the same port, are rejected before any
  * change.
  */
