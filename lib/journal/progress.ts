@@ -155,7 +155,7 @@ export class Progress {
     const key = keyOf(play, host, role);
     const hasOnce = this.#withOnce.delete(key);
     if (event.made) this.#made.set(key, new Set([...(this.#made.get(key) ?? []), ...event.made]));
-    this.#begun.set(play, (this.#begun.get(play) ?? new Set()).add(host));
+    this.#begun.getOrInsertComputed(play, () => new Set()).add(host);
     if (!ok) this.#failed.add(host);
     else if (!this.#cleanupHosts.get(play)?.has(host)) {
       if (hasOnce) this.#finishOnce(event);

@@ -60,7 +60,7 @@ export function trackScalar(value: string | number): void {
 /** Call it when a template sets a variable. */
 export function trackAssignment(locals: object, name: string): void {
   if (tracking.level === TAINT.none) taintedLocals.get(locals)?.delete(name);
-  else taintedLocals.set(locals, (taintedLocals.get(locals) ?? new Map()).set(name, tracking.level));
+  else taintedLocals.getOrInsertComputed(locals, () => new Map()).set(name, tracking.level);
 }
 
 /** Call it when a template reads a variable that it has set. */

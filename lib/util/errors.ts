@@ -1,4 +1,3 @@
-import { types } from 'node:util';
 import { brandClass } from './brand.ts';
 import { Cause } from './cause.ts';
 import { ownPlace } from './stack.ts';
@@ -171,9 +170,9 @@ export function errorsIn(error: PlayError): readonly PlayError[] {
   return others ? [new PlayError({ ...error.toTrouble(), others: undefined }), ...others] : [error];
 }
 
-/** Unlike `instanceof`, also true for an error of another realm: in Jest, every error of Node.js is one. */
+/** `instanceof` misses errors of another realm, as in Jest. `Error.isError` misses the errors that older libraries build from a prototype. */
 export function isError(value: unknown): value is Error {
-  return value instanceof Error || types.isNativeError(value);
+  return value instanceof Error || Error.isError(value);
 }
 
 /** The message of any thrown value. */

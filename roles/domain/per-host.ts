@@ -20,8 +20,8 @@ export async function layoutByHost<H extends Pick<HostView, 'name'>>(
 
 /** One line for each text, with the hosts that it is about. */
 export function withHosts(texts: Iterable<readonly [host: string, text: string]>): readonly string[] {
-  const found = new Map<string, readonly string[]>();
-  for (const [host, text] of texts) found.set(text, [...(found.get(text) ?? []), host]);
+  const found = new Map<string, string[]>();
+  for (const [host, text] of texts) found.getOrInsert(text, []).push(host);
   return [...found].map(([text, hosts]) => `${hosts.join(', ')}: ${text}`);
 }
 

@@ -99,12 +99,12 @@ function missing({ hosts, brokers, fronts }: Seen, cluster: Cluster): readonly s
 }
 
 function settings({ installations }: Seen, { hosts }: Cluster): readonly string[] {
-  const found = new Map<string, readonly string[]>();
+  const found = new Map<string, string[]>();
   for (const host of hosts) {
     for (const [file, names] of installations.get(host)?.settings ?? []) {
       if (names.length === 0 && file.endsWith('.conf')) continue;
       const text = names.length === 0 ? `${file} (${termsAdvice(file)})` : `${file}: ${names.join(', ')}`;
-      found.set(text, [...(found.get(text) ?? []), host]);
+      found.getOrInsert(text, []).push(host);
     }
   }
   return [...found].map(([text, on]) => `settings on ${on.join(', ')} in ${text}`);

@@ -19,7 +19,7 @@ export function bindingsToQueues<T extends HasItem>(leftovers: readonly T[]): Re
     if (item.what !== 'binding') continue;
     const destination = entityName(item.destination_type, item.vhost, item.destination);
     const source = entityName('exchange', item.vhost, item.source);
-    incoming.set(destination, [...(incoming.get(destination) ?? []), { binding: each, source }]);
+    incoming.getOrInsert(destination, []).push({ binding: each, source });
   }
   const kept = new Set<T>();
   // The loop also visits the exchanges that it adds.

@@ -58,10 +58,10 @@ export function causesOf(problems: readonly Problem[]): readonly Cause[] {
 }
 
 function summarize(problems: readonly Problem[]): readonly string[] {
-  const lines = new Map<string, readonly string[]>();
+  const lines = new Map<string, string[]>();
   for (const { text, brief } of problems) {
     if (brief === undefined) lines.set(text, []);
-    else if (brief !== 'omitted') lines.set(brief.label, [...(lines.get(brief.label) ?? []), brief.item]);
+    else if (brief !== 'omitted') lines.getOrInsert(brief.label, []).push(brief.item);
   }
   return [...lines].map(([label, items]) => `${label} ${few(items)}`.trimEnd());
 }

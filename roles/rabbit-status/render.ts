@@ -72,11 +72,11 @@ export function renderStatus(status: Status): string {
 function portLines(ports: Status['ports']): readonly string[] {
   const logins = ports.filter(({ isLoggedIn }) => isLoggedIn);
   const protocols = [...new Set(logins.map(({ protocol }) => PROTOCOLS[protocol]))].join(', ');
-  const places = new Map<string, readonly string[]>();
+  const places = new Map<string, string[]>();
   for (const { place, certificates } of ports)
     for (const { subject, ends } of certificates) {
       const title = `${subject} until ${ends}`;
-      places.set(title, [...(places.get(title) ?? []), place]);
+      places.getOrInsert(title, []).push(place);
     }
   return [
     ...(logins.length > 0 ? [`login    at ${logins.length} of ${ports.length} ports: ${protocols}`] : []),

@@ -16,7 +16,7 @@ export function readTyped(program: Command, words: readonly string[]): Typed {
   let command = program;
   let open: Option | undefined;
   const own: string[] = [];
-  const values = new Map<string, readonly string[]>();
+  const values = new Map<string, string[]>();
   for (const word of words) {
     if (open !== undefined && (open.required || !word.startsWith('-'))) {
       add(open, word);
@@ -37,7 +37,7 @@ export function readTyped(program: Command, words: readonly string[]): Typed {
 
   function add(option: Option, value: string): void {
     const name = option.attributeName();
-    values.set(name, [...(values.get(name) ?? []), value]);
+    values.getOrInsert(name, []).push(value);
   }
 }
 

@@ -109,8 +109,7 @@ export class FrameReader {
       this.#marker(stream, reader, line.slice(this.#mark.length + 1).split(' '));
       return;
     }
-    const held = reader.texts.get(reader.id) ?? [];
-    reader.texts.set(reader.id, held);
+    const held = reader.texts.getOrInsert(reader.id, []);
     held.push(line);
     if (held.length > 2 * KEPT_LINES && this.#endOnly.has(reader.id)) held.splice(0, KEPT_LINES);
     if (reader.isSwitching) return;

@@ -190,7 +190,7 @@ class IniReader {
     }
     const entry = { parent: this.#group, place: this.#place() };
     if (this.#draft.groups.has(child)) this.#add(child, entry);
-    else this.#pending.set(child, [...(this.#pending.get(child) ?? []), entry]);
+    else this.#pending.getOrInsert(child, []).push(entry);
   }
 
   #definition(name: string, text: string, column?: number): Definition {

@@ -50,7 +50,7 @@ export async function parseExtraVars(
 ): Promise<ExtraVars> {
   const vars = new Map<string, Assignment>();
   const loose = new Set<string>();
-  const definitions = new Map<string, readonly VarDefinition[]>();
+  const definitions = new Map<string, VarDefinition[]>();
   const reading = args.map(async (arg) => {
     const text = arg.trim();
     const isLoose = !/^[@{[]/.test(text);
@@ -61,7 +61,7 @@ export async function parseExtraVars(
       const { key: name, value } = entry;
       vars.set(name, hashBehaviour === 'merge' ? mergeMaps(vars.get(name), entry) : entry);
       const place = text.startsWith('@') && entry.place !== undefined ? entry.place : { file: '-e' };
-      definitions.set(name, [...(definitions.get(name) ?? []), { value, place, from: '-e' }]);
+      definitions.getOrInsert(name, []).push({ value, place, from: '-e' });
       if (isLoose) loose.add(name);
       else loose.delete(name);
     }

@@ -100,7 +100,7 @@ async function readKind(
   draft: Draft,
 ): Promise<{ entries: ReadonlySet<string>; found: ReadonlyMap<string, readonly Layer[]> }> {
   const entries = new Set(await entriesOf(join(folder, kind)));
-  const found = new Map<string, readonly Layer[]>();
+  const found = new Map<string, Layer[]>();
   if (entries.size === 0) return { entries, found };
   const files = await Promise.all(
     [...names].map(async (name) => {
@@ -121,7 +121,7 @@ async function readKind(
       .slice(start, start + AT_ONCE)
       .map(async ({ name, path }) => ({ name, layer: await readLayer(folder, path, draft) }));
     for (const { name, layer } of await readAll(layers)) {
-      found.set(name, [...(found.get(name) ?? []), layer]);
+      found.getOrInsert(name, []).push(layer);
     }
   }
   return { entries, found };

@@ -27,8 +27,7 @@ const DEPTH: Readonly<Record<string, number>> = { '(': 1, '[': 1, '{': 1, ')': -
 export function sites(): (where: Place) => Site {
   const files = new Map<string, { readonly source: string; readonly code: string }>();
   return ({ file = '', line = 1, column = 1 }) => {
-    const known = files.get(file) ?? read(file);
-    files.set(file, known);
+    const known = files.getOrInsertComputed(file, () => read(file));
     const { source, code } = known;
     const at = source.split('\n', line - 1).reduce((sum, each) => sum + each.length + 1, column - 1);
     const end = endOfValue(code, at);

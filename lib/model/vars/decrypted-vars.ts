@@ -19,8 +19,7 @@ const copies = perRun(() => new WeakMap<object, unknown>());
 export function varsForCode(vars: CheckedVars): CheckedVars {
   if (!hasDecryptedSecrets()) return vars;
   plainValues().beforeUse?.();
-  const view = views.get(vars) ?? mappedVars(vars as Vars, hasDecrypted, valueForCode);
-  views.set(vars, view);
+  const view = views.getOrInsertComputed(vars, () => mappedVars(vars as Vars, hasDecrypted, valueForCode));
   originals.set(view, vars);
   return view;
 }

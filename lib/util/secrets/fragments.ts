@@ -32,7 +32,7 @@ export class Fragments {
     for (let at = 0; at <= value.length - SHORTEST; at += 1) rests.push(value.slice(at));
     for (const rest of rests) {
       const part = rest.slice(0, SHORTEST);
-      this.#rests.set(part, [...(this.#rests.get(part) ?? []), rest]);
+      this.#rests.getOrInsert(part, []).push(rest);
       this.#starts[((part.charCodeAt(0) << 7) ^ part.charCodeAt(1)) & 0x3fff] = 1;
     }
     const forms = [value];

@@ -120,8 +120,7 @@ export class Holes {
     const outlines = all();
     const key = outlines.join('\0');
     if (this.#variants.size > MAX_VARIANTS) this.#variants.clear();
-    const variant = this.#variants.get(key) ?? [];
-    this.#variants.set(key, variant);
+    const variant = this.#variants.getOrInsert(key, []);
     variant[at] ??= { hole: this.#hole(at, outlines) };
     return variant[at];
   }

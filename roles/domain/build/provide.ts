@@ -44,8 +44,7 @@ export function provide<V>(
   // A recipe contains functions, so a run reuses the tasks of a step only if it gets the identical recipe.
   const origins = new WeakMap<object, ProgramOrigin>();
   const recipeOf = (vars: V) => {
-    const origin = origins.get(Object(vars)) ?? originOf(vars);
-    origins.set(Object(vars), origin);
+    const origin = origins.getOrInsertComputed(Object(vars), () => originOf(vars));
     return origin.kind === 'source' ? origin.recipe : undefined;
   };
   const built = sharedBuild(program, recipeOf, place);

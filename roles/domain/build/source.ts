@@ -78,9 +78,9 @@ function localSha256(path: string, variable: string): string {
   try {
     const { size, ctimeMs } = statSync(path);
     const key = `${path}\0${size}\0${ctimeMs}`;
-    const sha256 = hashes.get(key) ?? createHash('sha256').update(readFileSync(path)).digest('hex');
-    hashes.set(key, sha256);
-    return sha256;
+    return hashes.getOrInsertComputed(key, () =>
+      createHash('sha256').update(readFileSync(path)).digest('hex'),
+    );
   } catch (cause) {
     throw inputError(`${variable} names a file that the controller can't read: ${path}`, {
       why: messageOf(cause),

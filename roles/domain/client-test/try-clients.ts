@@ -166,11 +166,11 @@ function asDoubts(verdict: Verdict): Verdict {
 
 /** The texts of one kind. Those that differ only in their place become one. */
 export function findingsOf(ports: readonly Verdict[], kind: Finding['kind']): readonly string[] {
-  const places = new Map<string, readonly string[]>();
+  const places = new Map<string, string[]>();
   for (const { place, findings } of ports)
     for (const { text } of findings.filter((each) => each.kind === kind)) {
       const form = text.replace(` ${place}`, ' \n');
-      places.set(form, [...(places.get(form) ?? []), place]);
+      places.getOrInsert(form, []).push(place);
     }
   return [...places].map(([form, all]) => form.replace('\n', () => few(all)));
 }

@@ -125,8 +125,7 @@ export class Merge {
   #showOfTask(event: Extract<RunEvent, { id: string }>, part: number, open: Open): void {
     const name = [event.play, event.role, event.host, event.task].join('\n');
     const key = `${name}\n${event.type === 'task' ? counted(open.counts, name) : (open.counts.get(name) ?? 0) + 1}`;
-    const id = open.ids.get(key) ?? `${event.id}.${part}.${open.attempt}`;
-    open.ids.set(key, id);
+    const id = open.ids.getOrInsertComputed(key, () => `${event.id}.${part}.${open.attempt}`);
     const earlier = open.shown.get(key);
     if (event.type === 'task' && earlier?.type === 'task') {
       const isNew = event.status !== earlier.status || (event.status === 'changed' && open.again.has(key));

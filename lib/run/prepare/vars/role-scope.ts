@@ -318,8 +318,7 @@ function givenTo({ kind, name, given, schema, source }: RoleUse): Slots {
 
 function slotsOfFile(file: VarsFile | undefined): Slots {
   if (file === undefined) return new Map();
-  const slots = ofFiles.get(file) ?? slotsOf(varsOf(file.entries));
-  ofFiles.set(file, slots);
+  const slots = ofFiles.getOrInsertComputed(file, () => slotsOf(varsOf(file.entries)));
   for (const [name, entry] of file.entries) entries.set(slots.get(name) ?? {}, entry);
   return slots;
 }

@@ -37,8 +37,7 @@ export function inspectFile(path: string, stats?: Stats): LocalFile & Digest {
   try {
     const { size, ctimeMs, ino } = stats ?? statSync(whole);
     const key = `${whole}\0${size}\0${ctimeMs}\0${ino}`;
-    const digest = seen.get(key) ?? hashFile(whole, size);
-    seen.set(key, digest);
+    const digest = seen.getOrInsertComputed(key, () => hashFile(whole, size));
     return { path: whole, size, ...digest };
   } catch (error) {
     throw new Error(`can't read ${whole} on the controller: ${(error as Error).message}`, { cause: error });

@@ -26,7 +26,7 @@ export function lostDeadLetters(
       for (const source of sources.filter((each) =>
         canSend(each, queues.get(idOf(vhost, each.name)), target),
       ))
-        senders.set(target, (senders.get(target) ?? new Set<string>()).add(source.name));
+        senders.getOrInsertComputed(target, () => new Set<string>()).add(source.name);
     }
   }
   return [...senders].map(

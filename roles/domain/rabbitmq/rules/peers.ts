@@ -39,12 +39,12 @@ export function peerFaults(
   peers: readonly Peer[],
   matters: (one: string, other: string) => boolean = () => true,
 ): readonly string[] {
-  const found = new Map<string, readonly string[]>();
+  const found = new Map<string, string[]>();
   for (const [host, view] of views) {
     for (const peer of peers) {
       if (peer.host === host || !matters(host, peer.host)) continue;
       const fault = nameFault(peer, view, host, views) ?? portFault(peer, view);
-      if (fault !== undefined) found.set(fault, [...(found.get(fault) ?? []), host]);
+      if (fault !== undefined) found.getOrInsert(fault, []).push(host);
     }
   }
   return [...found].map(([fault, hosts]) => `${hosts.join(', ')} ${fault}`);
