@@ -10,7 +10,7 @@ import { defaultCacheDir } from '../lib/run/options.ts';
 import { makePlaybook } from '../lib/run/prepare/make.ts';
 import { type PlannedPlay, plan } from '../lib/run/prepare/plan.ts';
 import { packageRoot } from '../lib/util/package.ts';
-import { oneCluster } from '../roles/domain/rabbitmq/gates/one-cluster.ts';
+import { oneCluster } from '../roles/domain/rabbitmq/membership/one-cluster.ts';
 import { keepalivedSettings } from '../roles/domain/settings/keepalived.ts';
 import { shipped } from '../roles/program/main.ts';
 

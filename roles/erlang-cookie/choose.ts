@@ -1,10 +1,15 @@
 import { randomBytes } from 'node:crypto';
 import { type HostView, type PlayError, Secret } from '../../lib/index.ts';
 import { failedError } from '../domain/errors.ts';
-import { isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { type Cluster, clustersOf, foundingCluster, undecided } from '../domain/rabbitmq/rules/clusters.ts';
-import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
-import { ordered, preferred } from '../domain/rabbitmq/rules/founding-node.ts';
+import {
+  type Cluster,
+  clustersOf,
+  foundingCluster,
+  undecided,
+} from '../domain/rabbitmq/membership/clusters.ts';
+import { foundingOf } from '../domain/rabbitmq/membership/founding.ts';
+import { ordered, preferred } from '../domain/rabbitmq/membership/founding-node.ts';
+import { isRunning, type Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
 
 /** A host and its cookie. */
 export interface HostCookie {

@@ -11,17 +11,17 @@ import {
   type Secret,
   sh,
 } from '../../lib/index.ts';
+import { bootOver, defineBootChecks, defineLone } from '../domain/rabbitmq/boot/boot.ts';
 import { brokerWord } from '../domain/rabbitmq/erlang/call.ts';
-import { privateAccess, type Unpackaged } from '../domain/rabbitmq/facts/unpackaged.ts';
-import { bootOver, defineBootChecks, defineLone } from '../domain/rabbitmq/scripts/boot.ts';
 import {
   BROKER_HOME,
   BROKER_SERVICE,
   BROKER_USER,
   setNode,
   underLock,
-} from '../domain/rabbitmq/scripts/commands.ts';
-import { cookieFile, findBroker, refuseUnpackaged } from '../domain/rabbitmq/scripts/process.ts';
+} from '../domain/rabbitmq/node/commands.ts';
+import { cookieFile, findBroker, refuseUnpackaged } from '../domain/rabbitmq/node/process.ts';
+import { privateAccess, type Unpackaged } from '../domain/rabbitmq/node/unpackaged.ts';
 import { written } from '../domain/resources.ts';
 
 /** The cookie of the broker's account. */

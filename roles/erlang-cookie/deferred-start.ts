@@ -1,5 +1,5 @@
 import { type Apply, type Assessment, type HostView, sh, type Task } from '../../lib/index.ts';
-import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
+import { BROKER_SERVICE } from '../domain/rabbitmq/node/commands.ts';
 import { JOIN, statusOf } from '../domain/role-parts.ts';
 import { configSettings } from '../domain/settings/rabbitmq/config.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';

@@ -1,5 +1,5 @@
 import type { Finding, LintUse } from '../../lib/index.ts';
-import { WEAK_COOKIE, WEAK_COOKIE_RISK } from '../domain/rabbitmq/rules/weak-cookie.ts';
+import { WEAK_COOKIE, WEAK_COOKIE_RISK } from '../domain/rabbitmq/membership/weak-cookie.ts';
 import type { Vars } from '../domain/settings/rabbitmq/cookie.ts';
 
 /** Finds a configured cookie that is weak. */

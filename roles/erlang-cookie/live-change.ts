@@ -1,12 +1,12 @@
 import { type Gate, type GateContext, type Secret, sh } from '../../lib/index.ts';
-import { readCookie } from '../domain/rabbitmq/facts/cookie.ts';
+import { readCookie } from '../domain/rabbitmq/membership/cookie.ts';
 import {
   askBroker,
   isActive,
   isAlone,
   knownMembers,
   type Snapshot,
-} from '../domain/rabbitmq/facts/snapshot.ts';
+} from '../domain/rabbitmq/node/snapshot.ts';
 import { cookieSettings } from '../domain/settings/rabbitmq/cookie.ts';
 import { candidateCookies, chooseCookie } from './choose.ts';
 import { accepts, WAYS_OUT } from './cookie.ts';

@@ -1,14 +1,14 @@
 import type { StepContext, Task } from '../../lib/index.ts';
+import { hostsWithKeptDisk, withPlannedNames } from '../domain/rabbitmq/location/index.ts';
+import { forgotten } from '../domain/rabbitmq/membership/forgotten.ts';
 import {
   askBroker,
   hasLostMembership,
   isAlone,
   isRunning,
   type Snapshot,
-} from '../domain/rabbitmq/facts/snapshot.ts';
-import { hostsWithKeptDisk, withPlannedNames } from '../domain/rabbitmq/location/index.ts';
-import { forgotten } from '../domain/rabbitmq/tasks/forgotten.ts';
-import { withoutMembers } from '../domain/rabbitmq/tasks/without-members.ts';
+} from '../domain/rabbitmq/node/snapshot.ts';
+import { withoutMembers } from '../domain/rabbitmq/queues/without-members.ts';
 
 /** The tasks of {@link forgetReplaced} by host. A new server with the old data disk stays a member. */
 export async function replacementTasks(

@@ -1,13 +1,13 @@
 import { defineFact, type Secret, type StepContext, sh } from '../../lib/index.ts';
+import { WEAK_COOKIE, WEAK_COOKIE_NOTE } from '../domain/rabbitmq/membership/weak-cookie.ts';
+import { BROKER_SERVICE } from '../domain/rabbitmq/node/commands.ts';
 import {
   askBootedBroker,
   askBroker,
   isActive,
   knownMembers,
   type Snapshot,
-} from '../domain/rabbitmq/facts/snapshot.ts';
-import { WEAK_COOKIE, WEAK_COOKIE_NOTE } from '../domain/rabbitmq/rules/weak-cookie.ts';
-import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
+} from '../domain/rabbitmq/node/snapshot.ts';
 import type { Vars } from '../domain/settings/rabbitmq/cookie.ts';
 import { isGenerated, newCookie } from './choose.ts';
 import { chosenCookie } from './live-change.ts';

@@ -1,6 +1,6 @@
 import type { Report } from '../../lib/index.ts';
-import type { Policy } from '../domain/rabbitmq/facts/snapshot.ts';
-import { exactly } from '../domain/rabbitmq/tasks/queue-members.ts';
+import type { Policy } from '../domain/rabbitmq/node/snapshot.ts';
+import { exactly } from '../domain/rabbitmq/queues/members.ts';
 import type { Compiled } from './definition.ts';
 import type { UnreplicatedQueue, UnreplicatedQueues } from './queues.ts';
 

@@ -1,6 +1,6 @@
 import type { HostView } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
-import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
+import type { Live, Policy } from '../domain/rabbitmq/node/snapshot.ts';
 import { entitiesSettings } from '../domain/settings/rabbitmq/entities.ts';
 import { type Compiled, copyOf } from './definition.ts';
 

@@ -1,8 +1,8 @@
 import { defineFact, defineTask, type Fact } from '../../lib/index.ts';
+import { defaultTypeResources, queueType } from '../domain/rabbitmq/entities/entities.ts';
 import { type Held, keptFor } from '../domain/rabbitmq/erlang/default-queue-type.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
-import { defaultTypeResources, queueType } from '../domain/rabbitmq/facts/entities.ts';
-import { writer } from '../domain/rabbitmq/writer/writer.ts';
+import { writer } from '../domain/rabbitmq/erlang/writer.ts';
 
 export interface DefaultQueueTypeWant {
   readonly vhost: string;

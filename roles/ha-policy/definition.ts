@@ -1,9 +1,9 @@
-import { can, reaches } from '../domain/rabbitmq/capabilities.ts';
 import { CONFIRMED, companionName } from '../domain/rabbitmq/dead-letters/strategy.ts';
-import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
-import { DELIVERY_LIMIT } from '../domain/rabbitmq/rules/delivery-limit.ts';
-import { copyPriority, mirrorCopies, priorityOf, quorumMembers } from '../domain/rabbitmq/rules/intent.ts';
-import { queueKeys, unasked } from '../domain/rabbitmq/rules/queue-keys.ts';
+import type { Live, Policy } from '../domain/rabbitmq/node/snapshot.ts';
+import { DELIVERY_LIMIT } from '../domain/rabbitmq/policies/delivery-limit.ts';
+import { copyPriority, mirrorCopies, priorityOf, quorumMembers } from '../domain/rabbitmq/policies/intent.ts';
+import { queueKeys, unasked } from '../domain/rabbitmq/policies/queue-keys.ts';
+import { can, reaches } from '../domain/rabbitmq/versions/capabilities.ts';
 import { copyName, type Vars } from '../domain/settings/rabbitmq/policy.ts';
 
 /** The policies and settings that the variables result in on one version of RabbitMQ. */

@@ -1,10 +1,10 @@
 import { defineRole, step } from '../../lib/index.ts';
 import { noMigrationInPlace } from '../domain/migration/progress/unfinished.ts';
-import { brokersOf } from '../domain/rabbitmq/brokers.ts';
-import { clusterStep, firstHostOr } from '../domain/rabbitmq/cluster-step.ts';
-import { askProtectionEarly } from '../domain/rabbitmq/facts/protection.ts';
-import { completeCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
-import { keepsAll } from '../domain/rabbitmq/rules/intent.ts';
+import { brokersOf } from '../domain/rabbitmq/membership/brokers.ts';
+import { clusterStep, firstHostOr } from '../domain/rabbitmq/membership/cluster-step.ts';
+import { completeCluster } from '../domain/rabbitmq/membership/one-cluster.ts';
+import { keepsAll } from '../domain/rabbitmq/policies/intent.ts';
+import { askProtectionEarly } from '../domain/rabbitmq/policies/protection.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { policySettings } from '../domain/settings/rabbitmq/policy.ts';
 import { lintPolicies } from './lint.ts';

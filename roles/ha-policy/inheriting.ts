@@ -1,8 +1,8 @@
 import type { RoleHost, Task } from '../../lib/index.ts';
-import type { Named } from '../domain/rabbitmq/facts/entities.ts';
-import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
-import { derivedFrom } from '../domain/rabbitmq/rules/policy-copies.ts';
-import { queueKeys } from '../domain/rabbitmq/rules/queue-keys.ts';
+import type { Named } from '../domain/rabbitmq/entities/entities.ts';
+import type { Live } from '../domain/rabbitmq/node/snapshot.ts';
+import { derivedFrom } from '../domain/rabbitmq/policies/copies.ts';
+import { queueKeys } from '../domain/rabbitmq/policies/queue-keys.ts';
 import { ENTITIES, statusOf } from '../domain/role-parts.ts';
 import { entitiesSettings } from '../domain/settings/rabbitmq/entities.ts';
 import type { Vars } from '../domain/settings/rabbitmq/policy.ts';

@@ -1,8 +1,8 @@
 import type { Finding, LintUse, RoleHost } from '../../lib/index.ts';
 import { hasConfirms } from '../domain/rabbitmq/dead-letters/strategy.ts';
-import { covers } from '../domain/rabbitmq/policy-pattern.ts';
-import { keepsAll } from '../domain/rabbitmq/rules/intent.ts';
-import { MIRRORED, selectedVersion, unconfirmedDeadLetters } from '../domain/rabbitmq/rules/promise.ts';
+import { keepsAll } from '../domain/rabbitmq/policies/intent.ts';
+import { covers } from '../domain/rabbitmq/policies/pattern.ts';
+import { MIRRORED, selectedVersion, unconfirmedDeadLetters } from '../domain/rabbitmq/policies/promise.ts';
 import type { Vars } from '../domain/settings/rabbitmq/policy.ts';
 import { isQuorum } from './definition.ts';
 

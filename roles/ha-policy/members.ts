@@ -1,9 +1,9 @@
-import type { ClusterBody } from '../domain/rabbitmq/cluster-step.ts';
-import { askReplicated, type Health } from '../domain/rabbitmq/facts/health.ts';
-import { knownMembers, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { keepsAll } from '../domain/rabbitmq/rules/intent.ts';
-import { afterJoining, missingMembers } from '../domain/rabbitmq/rules/queue-members.ts';
-import { memberFaults } from '../domain/rabbitmq/rules/raft.ts';
+import { askReplicated, type Health } from '../domain/rabbitmq/health/health.ts';
+import type { ClusterBody } from '../domain/rabbitmq/membership/cluster-step.ts';
+import { knownMembers, type Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
+import { keepsAll } from '../domain/rabbitmq/policies/intent.ts';
+import { afterJoining, missingMembers } from '../domain/rabbitmq/queues/placement.ts';
+import { memberFaults } from '../domain/rabbitmq/queues/raft.ts';
 import type { Vars } from '../domain/settings/rabbitmq/policy.ts';
 import { asMigrated, type Compiled, compile } from './definition.ts';
 import { inheritedSizes } from './inheriting.ts';
@@ -33,8 +33,8 @@ export const completeMembers: ClusterBody<Vars> = async ({ host, live, nodes }, 
   const faults = memberFaults(health);
   if (missing.length + faults.length === 0) return;
   const onNodes = new Set([...missing, ...faults].map(({ node }) => node));
-  const { membersComplete, membersReady } = await import('../domain/rabbitmq/tasks/members-complete.ts');
-  const { membersRunning } = await import('../domain/rabbitmq/tasks/members-running.ts');
+  const { membersComplete, membersReady } = await import('../domain/rabbitmq/queues/members-complete.ts');
+  const { membersRunning } = await import('../domain/rabbitmq/queues/members-running.ts');
   return [
     ...(faults.length > 0 ? [membersRunning({}, { timeLimit: 1800 })] : []),
     membersComplete({ predicted }, { timeLimit: 1800 }),

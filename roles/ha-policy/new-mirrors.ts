@@ -3,11 +3,11 @@ import { type Gate, type GateContext, PlayError, type RoleHost } from '../../lib
 import { entriesIn } from '../domain/ownership/in-cluster.ts';
 import { entryOf, ownerOf } from '../domain/ownership/recording.ts';
 import { withLines } from '../domain/platforms/lines.ts';
-import { can, NEWEST_TESTED } from '../domain/rabbitmq/capabilities.ts';
-import type { ClusterBody } from '../domain/rabbitmq/cluster-step.ts';
-import { askBroker, isAlone, type Live, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { keepsAll } from '../domain/rabbitmq/rules/intent.ts';
-import { selectedVersion } from '../domain/rabbitmq/rules/promise.ts';
+import type { ClusterBody } from '../domain/rabbitmq/membership/cluster-step.ts';
+import { askBroker, isAlone, type Live, type Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
+import { keepsAll } from '../domain/rabbitmq/policies/intent.ts';
+import { selectedVersion } from '../domain/rabbitmq/policies/promise.ts';
+import { can, NEWEST_TESTED } from '../domain/rabbitmq/versions/capabilities.ts';
 import { haproxySettings } from '../domain/settings/haproxy.ts';
 import { policySettings, type Vars } from '../domain/settings/rabbitmq/policy.ts';
 import { varsOf } from '../domain/vars-of.ts';

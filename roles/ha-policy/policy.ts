@@ -1,9 +1,9 @@
 import { defineTask, type TaskType } from '../../lib/index.ts';
 import { partsThatDiffer } from '../domain/rabbitmq/entities/compare.ts';
 import { entityName } from '../domain/rabbitmq/entities/entity-name.ts';
-import { askBroker, type Policy, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { liveOf } from '../domain/rabbitmq/tasks/running.ts';
-import { type PolicyKind, writer } from '../domain/rabbitmq/writer/writer.ts';
+import { type PolicyKind, writer } from '../domain/rabbitmq/erlang/writer.ts';
+import { liveOf } from '../domain/rabbitmq/node/running.ts';
+import { askBroker, type Policy, type Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
 import { hasResource, resource } from '../domain/resources.ts';
 
 export type PolicyWant = Policy | { readonly vhost: string; readonly name: string; readonly absent: true };

@@ -1,6 +1,6 @@
 import type { Fact } from '../../lib/index.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
-import type { Policy } from '../domain/rabbitmq/facts/snapshot.ts';
+import type { Policy } from '../domain/rabbitmq/node/snapshot.ts';
 import type { Compiled } from './definition.ts';
 
 /** A queue that matches the pattern but is not replicated as wanted, with the properties that can cause this. */

@@ -1,10 +1,10 @@
 import { type Gate, type HostView, PlayError, type Trouble } from '../../lib/index.ts';
-import { can, reaches, takesKey, takesOperatorKey } from '../domain/rabbitmq/capabilities.ts';
-import { clusterOf } from '../domain/rabbitmq/cluster-step.ts';
 import { hasConfirms } from '../domain/rabbitmq/dead-letters/strategy.ts';
-import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
-import { kindsOf } from '../domain/rabbitmq/rules/apply-to.ts';
-import { keepsAll } from '../domain/rabbitmq/rules/intent.ts';
+import { clusterOf } from '../domain/rabbitmq/membership/cluster-step.ts';
+import type { Live } from '../domain/rabbitmq/node/snapshot.ts';
+import { kindsOf } from '../domain/rabbitmq/policies/apply-to.ts';
+import { keepsAll } from '../domain/rabbitmq/policies/intent.ts';
+import { can, reaches, takesKey, takesOperatorKey } from '../domain/rabbitmq/versions/capabilities.ts';
 import { entitiesSettings } from '../domain/settings/rabbitmq/entities.ts';
 import { policySettings, type Vars } from '../domain/settings/rabbitmq/policy.ts';
 import { varsOf } from '../domain/vars-of.ts';

@@ -1,11 +1,11 @@
 // What keeps the quorum queues of a virtual host from dropping messages, besides the keys of the replication policy.
 import type { HostView } from '../../lib/index.ts';
-import { can, takesKey } from '../domain/rabbitmq/capabilities.ts';
-import type { Policy } from '../domain/rabbitmq/facts/entities.ts';
-import type { Protection, SpecialQueue } from '../domain/rabbitmq/facts/protection.ts';
-import { patternMatches } from '../domain/rabbitmq/policy-pattern.ts';
-import { UNREACHABLE_LIMIT } from '../domain/rabbitmq/rules/delivery-limit.ts';
-import { namedBy, without } from '../domain/rabbitmq/rules/exemptions.ts';
+import type { Policy } from '../domain/rabbitmq/entities/entities.ts';
+import { UNREACHABLE_LIMIT } from '../domain/rabbitmq/policies/delivery-limit.ts';
+import { namedBy, without } from '../domain/rabbitmq/policies/exemptions.ts';
+import { patternMatches } from '../domain/rabbitmq/policies/pattern.ts';
+import type { Protection, SpecialQueue } from '../domain/rabbitmq/policies/protection.ts';
+import { can, takesKey } from '../domain/rabbitmq/versions/capabilities.ts';
 import { entitiesSettings } from '../domain/settings/rabbitmq/entities.ts';
 import { noLimitName } from '../domain/settings/rabbitmq/policy.ts';
 import { copyOf } from './definition.ts';

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Fact, formatSize } from '../../lib/index.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
-import type { Policy } from '../domain/rabbitmq/facts/snapshot.ts';
+import type { Policy } from '../domain/rabbitmq/node/snapshot.ts';
 
 /** What a broker copies to new mirrors. */
 export interface Synchronisation {

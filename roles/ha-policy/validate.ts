@@ -1,12 +1,12 @@
 import { validateAll } from '../../lib/index.ts';
+import { dropsUnasked, OVERFLOW_CHOICE } from '../domain/rabbitmq/dead-letters/strategy.ts';
 import {
   everReaches,
   isNumericKey,
   NEWEST_KNOWN,
   OPERATOR_KEYS,
   takesOperatorKey,
-} from '../domain/rabbitmq/capabilities.ts';
-import { dropsUnasked, OVERFLOW_CHOICE } from '../domain/rabbitmq/dead-letters/strategy.ts';
+} from '../domain/rabbitmq/versions/capabilities.ts';
 import type { Vars } from '../domain/settings/rabbitmq/policy.ts';
 
 /** Refuses settings that are wrong for every version of RabbitMQ. Runs before any host is contacted. */

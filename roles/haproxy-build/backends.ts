@@ -1,10 +1,15 @@
 import type { HostView, PlayError, StepContext } from '../../lib/index.ts';
 import { failedError } from '../domain/errors.ts';
-import { askBroker, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { type Cluster, clustersOf, foundingCluster, undecided } from '../domain/rabbitmq/rules/clusters.ts';
-import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
-import { ordered, preferred } from '../domain/rabbitmq/rules/founding-node.ts';
-import { matchUnreachable } from '../domain/rabbitmq/rules/unreachable-members.ts';
+import {
+  type Cluster,
+  clustersOf,
+  foundingCluster,
+  undecided,
+} from '../domain/rabbitmq/membership/clusters.ts';
+import { foundingOf } from '../domain/rabbitmq/membership/founding.ts';
+import { ordered, preferred } from '../domain/rabbitmq/membership/founding-node.ts';
+import { matchUnreachable } from '../domain/rabbitmq/membership/unreachable-members.ts';
+import { askBroker, type Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
 import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 
 type Nodes = ReadonlyMap<string, Snapshot>;

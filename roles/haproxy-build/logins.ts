@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { HostView, StepContext } from '../../lib/index.ts';
 import { findingsOf, type Scope, tryClients } from '../domain/client-test/try-clients.ts';
 import { failedError } from '../domain/errors.ts';
-import { askBroker } from '../domain/rabbitmq/facts/snapshot.ts';
+import { askBroker } from '../domain/rabbitmq/node/snapshot.ts';
 import { clientsSettings } from '../domain/settings/clients.ts';
 import { backendsOf } from '../domain/settings/haproxy.ts';
 

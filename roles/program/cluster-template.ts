@@ -5,8 +5,8 @@ import { isIP } from 'node:net';
 import { stringify } from 'yaml';
 import type { Answers, TemplateContent, TemplateMaker } from '../../lib/cli/shipped.ts';
 import { isReserved, isVip } from '../domain/keepalived/addresses.ts';
-import { NEWEST_TESTED } from '../domain/rabbitmq/capabilities.ts';
-import { knownSeries } from '../domain/rabbitmq/rules/upgrade-path.ts';
+import { NEWEST_TESTED } from '../domain/rabbitmq/versions/capabilities.ts';
+import { knownSeries } from '../domain/rabbitmq/versions/upgrade-path.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 
 const GROUPS = ['brokers', 'proxies', 'spares'];

@@ -1,8 +1,8 @@
 import { defineFact, type HostView, type StepContext, sh } from '../../lib/index.ts';
 import { askStatsPages, type ProxyHost } from '../domain/haproxy/facts/stats.ts';
-import { askHealth, type Health, type QueueHealth } from '../domain/rabbitmq/facts/health.ts';
-import { splitOf } from '../domain/rabbitmq/rules/partition.ts';
-import { clusterProblems } from '../domain/rabbitmq/rules/safety.ts';
+import { askHealth, type Health, type QueueHealth } from '../domain/rabbitmq/health/health.ts';
+import { clusterProblems } from '../domain/rabbitmq/health/safety.ts';
+import { splitOf } from '../domain/rabbitmq/membership/partition.ts';
 import type { QueueSpec } from './client/spec.ts';
 
 /** The state of the cluster at one moment, as its hosts report it. */

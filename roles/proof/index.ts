@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { action, defineOperation, sh, step } from '../../lib/index.ts';
-import { noDrainedHosts } from '../domain/rabbitmq/gates/drained.ts';
+import { noDrainedHosts } from '../domain/rabbitmq/maintenance/drained.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { undoFaults } from './fault.ts';
 import { runName } from './ledger/record.ts';

@@ -1,5 +1,5 @@
-import type { BrokerUser, Live } from '../domain/rabbitmq/facts/snapshot.ts';
-import { vhostsWithoutAll } from '../domain/rabbitmq/rules/permissions.ts';
+import type { BrokerUser, Live } from '../domain/rabbitmq/node/snapshot.ts';
+import { vhostsWithoutAll } from '../domain/rabbitmq/users/permissions.ts';
 
 /** The user that `site.ts` will use as administrator. */
 export interface Administrator {

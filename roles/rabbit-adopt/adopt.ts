@@ -1,9 +1,14 @@
 import { failedError } from '../domain/errors.ts';
 import { CHECK_USER } from '../domain/haproxy/check-user.ts';
-import { isRunning, type Live } from '../domain/rabbitmq/facts/snapshot.ts';
-import { silentText } from '../domain/rabbitmq/facts/unpackaged.ts';
-import { type Cluster, clustersOf, foundingCluster, undecided } from '../domain/rabbitmq/rules/clusters.ts';
-import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
+import {
+  type Cluster,
+  clustersOf,
+  foundingCluster,
+  undecided,
+} from '../domain/rabbitmq/membership/clusters.ts';
+import { foundingOf } from '../domain/rabbitmq/membership/founding.ts';
+import { isRunning, type Live } from '../domain/rabbitmq/node/snapshot.ts';
+import { silentText } from '../domain/rabbitmq/node/unpackaged.ts';
 import { FAILOVER_FILE } from '../domain/settings/failover.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import { chooseAdministrator } from './administrator.ts';

@@ -1,9 +1,9 @@
 import { withHosts } from '../domain/per-host.ts';
-import { queueTitle } from '../domain/rabbitmq/facts/health.ts';
-import { isRunning, type Live } from '../domain/rabbitmq/facts/snapshot.ts';
-import { privateAccess } from '../domain/rabbitmq/facts/unpackaged.ts';
-import type { Cluster } from '../domain/rabbitmq/rules/clusters.ts';
-import { isTooSmall } from '../domain/rabbitmq/rules/queue-members.ts';
+import { queueTitle } from '../domain/rabbitmq/health/health.ts';
+import type { Cluster } from '../domain/rabbitmq/membership/clusters.ts';
+import { isRunning, type Live } from '../domain/rabbitmq/node/snapshot.ts';
+import { privateAccess } from '../domain/rabbitmq/node/unpackaged.ts';
+import { isTooSmall } from '../domain/rabbitmq/queues/placement.ts';
 import { chooseAdministrator } from './administrator.ts';
 import { few } from './render.ts';
 import type { Seen } from './seen.ts';

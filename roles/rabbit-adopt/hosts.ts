@@ -1,7 +1,7 @@
 import { openConnectionVars, readableVars, type Value } from '../../lib/index.ts';
-import { isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { unpackagedText } from '../domain/rabbitmq/facts/unpackaged.ts';
-import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
+import { BROKER_SERVICE } from '../domain/rabbitmq/node/commands.ts';
+import { isRunning, type Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
+import { unpackagedText } from '../domain/rabbitmq/node/unpackaged.ts';
 import type { Line } from './render.ts';
 import type { Seen } from './seen.ts';
 

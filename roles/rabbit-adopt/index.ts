@@ -1,10 +1,10 @@
 import { defineRole, step } from '../../lib/index.ts';
 import { askEntities } from '../domain/rabbitmq/entities/entity.ts';
-import { askHealth } from '../domain/rabbitmq/facts/health.ts';
-import { askBroker } from '../domain/rabbitmq/facts/snapshot.ts';
+import { askHealth } from '../domain/rabbitmq/health/health.ts';
 import { askInstalled } from '../domain/rabbitmq/install/installed.ts';
 import { askPin } from '../domain/rabbitmq/install/series-pin.ts';
-import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
+import { BROKER_SERVICE } from '../domain/rabbitmq/node/commands.ts';
+import { askBroker } from '../domain/rabbitmq/node/snapshot.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { adopt, sourceOf } from './adopt.ts';
 import { askTopology, lookupsFor } from './entities/topology.ts';

@@ -1,9 +1,9 @@
 import { defineFact, type Reply, sh } from '../../lib/index.ts';
 import { fieldsOf } from '../domain/fields.ts';
-import { WEAK_COOKIE } from '../domain/rabbitmq/rules/weak-cookie.ts';
-import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
-import { printWritten, setConfigFiles, writtenIn } from '../domain/rabbitmq/scripts/config-files.ts';
-import { cookieFile } from '../domain/rabbitmq/scripts/process.ts';
+import { WEAK_COOKIE } from '../domain/rabbitmq/membership/weak-cookie.ts';
+import { BROKER_SERVICE } from '../domain/rabbitmq/node/commands.ts';
+import { printWritten, setConfigFiles, writtenIn } from '../domain/rabbitmq/node/config-files.ts';
+import { cookieFile } from '../domain/rabbitmq/node/process.ts';
 import { CLIENT_WATCHDOG } from '../domain/settings/failover.ts';
 import { WATCHDOG } from '../domain/settings/watchdog.ts';
 

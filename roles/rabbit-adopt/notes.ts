@@ -1,8 +1,8 @@
 import { withHosts } from '../domain/per-host.ts';
 import { isOfParking } from '../domain/rabbitmq/dead-letters/names.ts';
-import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
-import { unpackagedText } from '../domain/rabbitmq/facts/unpackaged.ts';
-import type { Cluster } from '../domain/rabbitmq/rules/clusters.ts';
+import type { Cluster } from '../domain/rabbitmq/membership/clusters.ts';
+import type { Live } from '../domain/rabbitmq/node/snapshot.ts';
+import { unpackagedText } from '../domain/rabbitmq/node/unpackaged.ts';
 import { changesOf } from './changes.ts';
 import { type Front, isProxy } from './proxies/facts.ts';
 import { type Adopted, few } from './render.ts';

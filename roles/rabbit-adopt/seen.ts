@@ -1,8 +1,8 @@
 import type { HostView } from '../../lib/index.ts';
-import type { Health } from '../domain/rabbitmq/facts/health.ts';
-import type { Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
+import type { Health } from '../domain/rabbitmq/health/health.ts';
 import type { Installed } from '../domain/rabbitmq/install/installed.ts';
 import type { PinState } from '../domain/rabbitmq/install/series-pin.ts';
+import type { Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
 import type { Contents } from './entities/express.ts';
 import type { Installation } from './installation.ts';
 import type { Fronts } from './proxies/facts.ts';

@@ -1,6 +1,6 @@
 import { file, messageOf, readControllerFile, type Script, Secret, sh, type Task } from '../../lib/index.ts';
 import { callOf } from '../domain/rabbitmq/erlang/program.ts';
-import { WRITTEN } from '../domain/rabbitmq/scripts/config-files.ts';
+import { WRITTEN } from '../domain/rabbitmq/node/config-files.ts';
 import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { ADVANCED, OWNED } from './paths.ts';
 

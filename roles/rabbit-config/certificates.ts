@@ -27,8 +27,8 @@ import {
 import { askCertificates, BROKER_CHAIN, safeRenewal } from '../domain/certificates/renewal.ts';
 import { refuseWeak } from '../domain/certificates/strength.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
-import { hostOfNode } from '../domain/rabbitmq/facts/node-names.ts';
-import { askBroker } from '../domain/rabbitmq/facts/snapshot.ts';
+import { hostOfNode } from '../domain/rabbitmq/node/names.ts';
+import { askBroker } from '../domain/rabbitmq/node/snapshot.ts';
 import { BROKER_CONFIG, mayRun } from '../domain/role-parts.ts';
 import { authoritiesOf, brokerFiles, passedThrough } from '../domain/routes/client-ports.ts';
 import { clientsSettings, keepsDeployedNames } from '../domain/settings/clients.ts';

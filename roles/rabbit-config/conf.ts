@@ -1,7 +1,7 @@
 import { type GateContext, type RoleHost, Secret } from '../../lib/index.ts';
 import { rabbitValue } from '../domain/formats.ts';
-import { reserveLine } from '../domain/rabbitmq/facts/disk-space.ts';
-import { WRITTEN } from '../domain/rabbitmq/scripts/config-files.ts';
+import { reserveLine } from '../domain/rabbitmq/health/disk-space.ts';
+import { WRITTEN } from '../domain/rabbitmq/node/config-files.ts';
 import { configSettings, type Vars } from '../domain/settings/rabbitmq/config.ts';
 import { managementPorts } from '../domain/settings/rabbitmq/listeners.ts';
 import { varsOf } from '../domain/vars-of.ts';

@@ -7,7 +7,7 @@ import {
   RELATIVE,
   type Space,
   settingsOf,
-} from '../domain/rabbitmq/facts/disk-space.ts';
+} from '../domain/rabbitmq/health/disk-space.ts';
 import { BROKER_CONFIG, mayRun } from '../domain/role-parts.ts';
 import { isGiven } from '../domain/settings/given.ts';
 import type { Vars } from '../domain/settings/rabbitmq/config.ts';

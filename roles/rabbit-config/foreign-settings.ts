@@ -3,7 +3,7 @@ import {
   askFileSettings,
   foreignSettings,
   REMOVE_FOREIGN_SETTING,
-} from '../domain/rabbitmq/facts/foreign-settings.ts';
+} from '../domain/rabbitmq/node/foreign-settings.ts';
 import { configSettings, type Vars } from '../domain/settings/rabbitmq/config.ts';
 import { hasPrivatePorts, privateKeys } from '../domain/settings/rabbitmq/listeners.ts';
 import { varsOf } from '../domain/vars-of.ts';

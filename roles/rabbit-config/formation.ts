@@ -1,11 +1,11 @@
 import { type Change, defineTask, lines, sh, type TaskType } from '../../lib/index.ts';
-import { askBroker, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { classify } from '../domain/rabbitmq/rules/classify.ts';
-import type { FounderView } from '../domain/rabbitmq/rules/founding-node.ts';
-import { BROKER_SERVICE, underLock } from '../domain/rabbitmq/scripts/commands.ts';
-import { putAside } from '../domain/rabbitmq/scripts/data-folder.ts';
-import { FIRST_START } from '../domain/rabbitmq/tasks/restarted.ts';
-import { writer } from '../domain/rabbitmq/writer/writer.ts';
+import { FIRST_START } from '../domain/rabbitmq/boot/restarted.ts';
+import { writer } from '../domain/rabbitmq/erlang/writer.ts';
+import { classify } from '../domain/rabbitmq/membership/classify.ts';
+import type { FounderView } from '../domain/rabbitmq/membership/founding-node.ts';
+import { BROKER_SERVICE, underLock } from '../domain/rabbitmq/node/commands.ts';
+import { putAside } from '../domain/rabbitmq/node/data-folder.ts';
+import { askBroker, type Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
 import { resource } from '../domain/resources.ts';
 
 export interface FormationWant {

@@ -1,9 +1,9 @@
 import { defineTask, type HostView, type RoleHost, type Task } from '../../lib/index.ts';
+import { FIRST_START } from '../domain/rabbitmq/boot/restarted.ts';
 import { brokerWriter } from '../domain/rabbitmq/erlang/call.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
-import { wantedMembers } from '../domain/rabbitmq/rules/intent.ts';
-import { USUAL_MEMBERS } from '../domain/rabbitmq/rules/queue-members.ts';
-import { FIRST_START } from '../domain/rabbitmq/tasks/restarted.ts';
+import { wantedMembers } from '../domain/rabbitmq/policies/intent.ts';
+import { USUAL_MEMBERS } from '../domain/rabbitmq/queues/placement.ts';
 import { hasResource, resource } from '../domain/resources.ts';
 import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { lineOf } from '../domain/settings/rabbitmq/partition-handling.ts';

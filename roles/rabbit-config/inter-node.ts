@@ -1,6 +1,6 @@
 import { defineFact, line, sh, type Task } from '../../lib/index.ts';
 import { failedError } from '../domain/errors.ts';
-import type { Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
+import type { Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
 import { keptLast } from './env-order.ts';
 import { ENV, INTER_NODE, TLS } from './paths.ts';
 

@@ -1,10 +1,5 @@
 import { defineFact, type Reply, type Script, sh } from '../../lib/index.ts';
-import {
-  ONE_LINE,
-  printWritten,
-  setConfigFiles,
-  writtenIn,
-} from '../domain/rabbitmq/scripts/config-files.ts';
+import { ONE_LINE, printWritten, setConfigFiles, writtenIn } from '../domain/rabbitmq/node/config-files.ts';
 import { CLIENT_WATCHDOG } from '../domain/settings/failover.ts';
 import { WATCHDOG } from '../domain/settings/watchdog.ts';
 import { ADVANCED, CONF, DROP_INS, ENV, FOLDER, PARTITIONS, REJOIN } from './paths.ts';

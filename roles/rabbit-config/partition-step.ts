@@ -1,7 +1,7 @@
 import type { StepContext } from '../../lib/index.ts';
-import { knownMembers, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { clustersOf, foundingCluster } from '../domain/rabbitmq/rules/clusters.ts';
-import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
+import { clustersOf, foundingCluster } from '../domain/rabbitmq/membership/clusters.ts';
+import { foundingOf } from '../domain/rabbitmq/membership/founding.ts';
+import { knownMembers, type Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
 import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { partitionHandlingOf } from '../domain/settings/rabbitmq/partition-handling.ts';
 import { isWatchdogAllowed } from '../domain/settings/watchdog.ts';

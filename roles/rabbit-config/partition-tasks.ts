@@ -1,7 +1,7 @@
 import { type Change, defineTask, directory, file, type Task, type TaskType } from '../../lib/index.ts';
+import { FIRST_START } from '../domain/rabbitmq/boot/restarted.ts';
 import { brokerWriter } from '../domain/rabbitmq/erlang/call.ts';
-import { askBroker, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { FIRST_START } from '../domain/rabbitmq/tasks/restarted.ts';
+import { askBroker, type Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
 import { hasResource, resource } from '../domain/resources.ts';
 import { KEY } from './partition-files.ts';
 import type { Handling, PartitionPlan } from './partitions.ts';

@@ -1,10 +1,10 @@
 import { defineFact, type GateContext, type HostView } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
 import { fieldsOf } from '../domain/fields.ts';
-import { askHealth, queueTitle } from '../domain/rabbitmq/facts/health.ts';
-import { askBroker, type Live } from '../domain/rabbitmq/facts/snapshot.ts';
-import { pausedBy } from '../domain/rabbitmq/rules/safety.ts';
-import { printSettings } from '../domain/rabbitmq/scripts/config-files.ts';
+import { askHealth, queueTitle } from '../domain/rabbitmq/health/health.ts';
+import { pausedBy } from '../domain/rabbitmq/health/safety.ts';
+import { printSettings } from '../domain/rabbitmq/node/config-files.ts';
+import { askBroker, type Live } from '../domain/rabbitmq/node/snapshot.ts';
 import { FAST, hasFastFailover } from '../domain/settings/failover.ts';
 import { isGiven } from '../domain/settings/given.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';

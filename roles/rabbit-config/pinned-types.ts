@@ -1,7 +1,7 @@
 import { defineTask, lines, type TaskType } from '../../lib/index.ts';
 import type { Held } from '../domain/rabbitmq/erlang/default-queue-type.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
-import { writer } from '../domain/rabbitmq/writer/writer.ts';
+import { writer } from '../domain/rabbitmq/erlang/writer.ts';
 import { resource } from '../domain/resources.ts';
 
 export interface PinnedTypesWant {

@@ -6,8 +6,8 @@ import { resolveHostNames } from '../domain/host-names/names.ts';
 import { tooOldForPrivatePorts } from '../domain/host-names/private-ports.ts';
 import { isAllAddresses, openingWarning } from '../domain/opened-ports.ts';
 import { byHost } from '../domain/per-host.ts';
-import { askPrivatePorts, type PrivatePorts } from '../domain/rabbitmq/facts/private-ports.ts';
-import { brokerStopped } from '../domain/rabbitmq/tasks/broker-stopped.ts';
+import { brokerStopped } from '../domain/rabbitmq/boot/broker-stopped.ts';
+import { askPrivatePorts, type PrivatePorts } from '../domain/rabbitmq/network/private-ports.ts';
 import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import {
   DISTRIBUTION_KEY,

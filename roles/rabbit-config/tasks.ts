@@ -14,11 +14,11 @@ import { keepUnmanaged } from '../domain/own-files.ts';
 import { withoutPasswords } from '../domain/passwords.ts';
 import { hiding } from '../domain/rabbitmq/erlang/call.ts';
 import { definitionsOf, variableOf } from '../domain/rabbitmq/erlang/program.ts';
+import { BROKER_SERVICE, tool } from '../domain/rabbitmq/node/commands.ts';
 import {
   certificatesReloaded,
   keepingCertificates,
 } from '../domain/rabbitmq/rollback/previous-certificates.ts';
-import { BROKER_SERVICE, tool } from '../domain/rabbitmq/scripts/commands.ts';
 import type { Vars } from '../domain/settings/rabbitmq/config.ts';
 import { conf, HAS_SECRETS } from './conf.ts';
 import { envTasks, interNodeOptions } from './inter-node.ts';

@@ -1,6 +1,6 @@
 import type { HostView, StepContext } from '../../lib/index.ts';
 import { checkPermissionOf, checkUsersOf } from '../domain/haproxy/check-user.ts';
-import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
+import type { Live } from '../domain/rabbitmq/node/snapshot.ts';
 import type { Vars } from '../domain/settings/rabbitmq/entities.ts';
 
 /** Adds the user of the proxies' check, with its permission if the virtual host exists after the run. */

@@ -1,6 +1,6 @@
 import type { Pending } from '../../lib/index.ts';
+import type { Entities, FeatureFlag } from '../domain/rabbitmq/entities/entities.ts';
 import type { Entity } from '../domain/rabbitmq/entities/entity.ts';
-import type { Entities, FeatureFlag } from '../domain/rabbitmq/facts/entities.ts';
 import { resource, resourceNames } from '../domain/resources.ts';
 
 const WITHOUT_FLAGS = ['rabbitmq_shovel', 'rabbitmq_federation', 'rabbitmq_auth_mechanism_ssl'];

@@ -11,21 +11,21 @@ import { few } from '../domain/few.ts';
 import { checkUsersOf } from '../domain/haproxy/check-user.ts';
 import { madeEntity } from '../domain/ownership/in-cluster.ts';
 import { recordedPlugins } from '../domain/ownership/plugins.ts';
+import { definitionsFirst } from '../domain/rabbitmq/entities/definitions-saved.ts';
+import type { Entities } from '../domain/rabbitmq/entities/entities.ts';
+import { askEntities, type Entity, removesAny } from '../domain/rabbitmq/entities/entity.ts';
+import { policyChangesOf, warnOfLostMirrors } from '../domain/rabbitmq/entities/lost-mirrors.ts';
+import { askOccupied, replication } from '../domain/rabbitmq/entities/replication.ts';
+import { takenByJoin } from '../domain/rabbitmq/entities/taken-by-join.ts';
+import { hasLogin } from '../domain/rabbitmq/entities/user.ts';
 import {
   type ClusterBody,
   clusterOf,
   clusterStep,
   firstHostOr,
   runningMembers,
-} from '../domain/rabbitmq/cluster-step.ts';
-import { askEntities, type Entity, removesAny } from '../domain/rabbitmq/entities/entity.ts';
-import { policyChangesOf, warnOfLostMirrors } from '../domain/rabbitmq/entities/lost-mirrors.ts';
-import { askOccupied, replication } from '../domain/rabbitmq/entities/replication.ts';
-import { takenByJoin } from '../domain/rabbitmq/entities/taken-by-join.ts';
-import { hasLogin } from '../domain/rabbitmq/entities/user.ts';
-import type { Entities } from '../domain/rabbitmq/facts/entities.ts';
-import { completeCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
-import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
+} from '../domain/rabbitmq/membership/cluster-step.ts';
+import { completeCluster } from '../domain/rabbitmq/membership/one-cluster.ts';
 import { withFormerPrefix } from '../domain/removed-variables.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { entitiesSettings, type Vars } from '../domain/settings/rabbitmq/entities.ts';

@@ -1,9 +1,9 @@
 import type { Finding, LintUse, RoleHost } from '../../lib/index.ts';
 import { isGuessable } from '../domain/passwords.ts';
-import { NEWEST_KNOWN } from '../domain/rabbitmq/capabilities.ts';
 import { hasConfirms } from '../domain/rabbitmq/dead-letters/strategy.ts';
-import { patternMatches } from '../domain/rabbitmq/policy-pattern.ts';
-import { MIRRORED, unconfirmedDeadLetters } from '../domain/rabbitmq/rules/promise.ts';
+import { patternMatches } from '../domain/rabbitmq/policies/pattern.ts';
+import { MIRRORED, unconfirmedDeadLetters } from '../domain/rabbitmq/policies/promise.ts';
+import { NEWEST_KNOWN } from '../domain/rabbitmq/versions/capabilities.ts';
 import type { Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { type Vars as PolicyVars, policySettings } from '../domain/settings/rabbitmq/policy.ts';
 import { varsOf } from '../domain/vars-of.ts';

@@ -1,8 +1,8 @@
 import type { RoleHost, StepContext } from '../../lib/index.ts';
+import type { Named } from '../domain/rabbitmq/entities/entities.ts';
 import { policiesSoFar } from '../domain/rabbitmq/entities/lost-mirrors.ts';
-import type { Named } from '../domain/rabbitmq/facts/entities.ts';
-import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
-import { kindsOf } from '../domain/rabbitmq/rules/apply-to.ts';
+import type { Live } from '../domain/rabbitmq/node/snapshot.ts';
+import { kindsOf } from '../domain/rabbitmq/policies/apply-to.ts';
 import type { Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { policySettings } from '../domain/settings/rabbitmq/policy.ts';
 

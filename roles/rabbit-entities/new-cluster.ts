@@ -1,7 +1,7 @@
 import { action } from '../../lib/index.ts';
-import { clusterStep } from '../domain/rabbitmq/cluster-step.ts';
-import { newCluster } from '../domain/rabbitmq/rules/new-cluster.ts';
-import { writer } from '../domain/rabbitmq/writer/writer.ts';
+import { writer } from '../domain/rabbitmq/erlang/writer.ts';
+import { clusterStep } from '../domain/rabbitmq/membership/cluster-step.ts';
+import { newCluster } from '../domain/rabbitmq/membership/new-cluster.ts';
 import type { Vars } from '../domain/settings/rabbitmq/entities.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { defineTask } from '../../lib/index.ts';
-import { askPlugins, disablePlugins, type Plugins } from '../domain/rabbitmq/tasks/plugins.ts';
+import { askPlugins, disablePlugins, type Plugins } from '../domain/rabbitmq/node/plugins.ts';
 import { resource } from '../domain/resources.ts';
 
 /** Disables plugins on a node. */

@@ -1,8 +1,8 @@
 import type { Gate, HostView } from '../../lib/index.ts';
-import { clusterOf } from '../domain/rabbitmq/cluster-step.ts';
+import { type Entities, readEntities } from '../domain/rabbitmq/entities/entities.ts';
 import { askEntities, type Entity, lookupsOf } from '../domain/rabbitmq/entities/entity.ts';
-import { type Entities, readEntities } from '../domain/rabbitmq/facts/entities.ts';
-import type { Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
+import { clusterOf } from '../domain/rabbitmq/membership/cluster-step.ts';
+import type { Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
 import { entitiesSettings, type Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import { varsOf } from '../domain/vars-of.ts';

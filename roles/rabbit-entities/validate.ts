@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { RoleHost, ValidateContext } from '../../lib/index.ts';
 import { hasDefinitionsFile, readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
 import type { Entity } from '../domain/rabbitmq/entities/entity.ts';
-import { faultOf } from '../domain/rabbitmq/rules/policy-faults.ts';
+import { faultOf } from '../domain/rabbitmq/policies/faults.ts';
 import { resourceName } from '../domain/resources.ts';
 import type { Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { listedEntities } from './wanted.ts';

@@ -2,6 +2,7 @@ import type { RoleHost } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
 import { combined, combinedIfMany } from '../domain/rabbitmq/entities/combined.ts';
 import { definitions, readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
+import type { Entities } from '../domain/rabbitmq/entities/entities.ts';
 import { type Entity, leftOut, lookupsOf } from '../domain/rabbitmq/entities/entity.ts';
 import {
   absentKinds,
@@ -12,7 +13,6 @@ import {
 } from '../domain/rabbitmq/entities/kinds.ts';
 import { permission } from '../domain/rabbitmq/entities/permission.ts';
 import type { IsTaken } from '../domain/rabbitmq/entities/taken-by-join.ts';
-import type { Entities } from '../domain/rabbitmq/facts/entities.ts';
 import { hasResource, resourceNames } from '../domain/resources.ts';
 import type { Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';

@@ -1,10 +1,10 @@
 import { defineHandoff, type Gate, type HostView, type Secret } from '../../lib/index.ts';
-import { brokersOf } from '../domain/rabbitmq/brokers.ts';
-import type { BrokerUser, Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
-import { chooseFounder } from '../domain/rabbitmq/rules/founding-node.ts';
-import { hasPassword, isSetByUs } from '../domain/rabbitmq/rules/password.ts';
-import { evaluateStandalone } from '../domain/rabbitmq/rules/standalone.ts';
+import { brokersOf } from '../domain/rabbitmq/membership/brokers.ts';
+import { foundingOf } from '../domain/rabbitmq/membership/founding.ts';
+import { chooseFounder } from '../domain/rabbitmq/membership/founding-node.ts';
+import { evaluateStandalone } from '../domain/rabbitmq/membership/standalone.ts';
+import type { BrokerUser, Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
+import { hasPassword, isSetByUs } from '../domain/rabbitmq/users/password.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 
 /** The name and the publicly known password of the user that every new broker has. */

@@ -1,10 +1,10 @@
 import { defineTask, lines } from '../../lib/index.ts';
 import { BROKER_CHAIN } from '../domain/certificates/renewal.ts';
-import { askBroker, isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { silentText } from '../domain/rabbitmq/facts/unpackaged.ts';
-import { BROKER_HOME, BROKER_SERVICE, underLock } from '../domain/rabbitmq/scripts/commands.ts';
-import { startApplication } from '../domain/rabbitmq/scripts/start-application.ts';
-import { writer } from '../domain/rabbitmq/writer/writer.ts';
+import { startApplication } from '../domain/rabbitmq/boot/start-application.ts';
+import { writer } from '../domain/rabbitmq/erlang/writer.ts';
+import { BROKER_HOME, BROKER_SERVICE, underLock } from '../domain/rabbitmq/node/commands.ts';
+import { askBroker, isRunning, type Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
+import { silentText } from '../domain/rabbitmq/node/unpackaged.ts';
 import { hasResource, resource } from '../domain/resources.ts';
 
 export interface ApplicationWant {

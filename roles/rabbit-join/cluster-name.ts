@@ -1,8 +1,8 @@
 import { defineTask, type HostView, type Task } from '../../lib/index.ts';
 import { madeInCluster } from '../domain/ownership/in-cluster.ts';
-import { askBroker, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { liveOf } from '../domain/rabbitmq/tasks/running.ts';
-import { writer } from '../domain/rabbitmq/writer/writer.ts';
+import { writer } from '../domain/rabbitmq/erlang/writer.ts';
+import { liveOf } from '../domain/rabbitmq/node/running.ts';
+import { askBroker, type Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
 import { resource } from '../domain/resources.ts';
 
 /** The cluster name that clients see. */

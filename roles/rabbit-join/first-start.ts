@@ -1,5 +1,5 @@
 import { defineTask, sh, type Task } from '../../lib/index.ts';
-import { askBroker, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
+import { askBroker, type Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
 
 const placeholder = defineTask<Record<string, never>, Snapshot>({
   name: 'rabbit-first-start',

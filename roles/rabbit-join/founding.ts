@@ -1,8 +1,8 @@
 import { type HostView, PlayError } from '../../lib/index.ts';
-import { isActive, isRunning, knownMembers, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { clustersOf, foundingCluster, undecided } from '../domain/rabbitmq/rules/clusters.ts';
-import type { Founding } from '../domain/rabbitmq/rules/founding.ts';
-import { describeConflict } from '../domain/rabbitmq/rules/remedies.ts';
+import { clustersOf, foundingCluster, undecided } from '../domain/rabbitmq/membership/clusters.ts';
+import type { Founding } from '../domain/rabbitmq/membership/founding.ts';
+import { describeConflict } from '../domain/rabbitmq/membership/remedies.ts';
+import { isActive, isRunning, knownMembers, type Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
 
 /** Nodes that run, or that this run starts. Only these can be joined. If there are none, all nodes. */
 export function candidates(

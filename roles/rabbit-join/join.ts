@@ -1,14 +1,14 @@
 import { lines, type Script, sh } from '../../lib/index.ts';
+import { startApplication } from '../domain/rabbitmq/boot/start-application.ts';
 import { brokerWord, brokerWriter } from '../domain/rabbitmq/erlang/call.ts';
-import { hostOfNode } from '../domain/rabbitmq/facts/node-names.ts';
-import type { Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import type { FounderView } from '../domain/rabbitmq/rules/founding-node.ts';
-import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
-import { putAside } from '../domain/rabbitmq/scripts/data-folder.ts';
-import { findBroker, isUp } from '../domain/rabbitmq/scripts/process.ts';
-import { defineReach } from '../domain/rabbitmq/scripts/reach.ts';
-import { startApplication } from '../domain/rabbitmq/scripts/start-application.ts';
-import { writer } from '../domain/rabbitmq/writer/writer.ts';
+import { writer } from '../domain/rabbitmq/erlang/writer.ts';
+import type { FounderView } from '../domain/rabbitmq/membership/founding-node.ts';
+import { defineReach } from '../domain/rabbitmq/network/reach.ts';
+import { BROKER_SERVICE } from '../domain/rabbitmq/node/commands.ts';
+import { putAside } from '../domain/rabbitmq/node/data-folder.ts';
+import { hostOfNode } from '../domain/rabbitmq/node/names.ts';
+import { findBroker, isUp } from '../domain/rabbitmq/node/process.ts';
+import type { Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
 
 export type NodeType = 'disc' | 'ram';
 

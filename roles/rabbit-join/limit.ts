@@ -2,8 +2,8 @@ import { dirname } from 'node:path';
 import { directory, line, type RoleHost, type StepContext, type Task } from '../../lib/index.ts';
 import { askMade, madeOnHost, ownItems } from '../domain/ownership/on-host.ts';
 import { removesLeftovers } from '../domain/ownership/recording.ts';
+import { LIMIT_LINE, LIMITS, limitAbsent } from '../domain/rabbitmq/node/limit-absent.ts';
 import { keepingPrevious } from '../domain/rabbitmq/rollback/previous-settings.ts';
-import { LIMIT_LINE, LIMITS, limitAbsent } from '../domain/rabbitmq/tasks/limit-absent.ts';
 import type { Vars } from '../domain/settings/rabbitmq/join.ts';
 
 type Query = Pick<StepContext<Vars>, 'query'>;

@@ -1,9 +1,9 @@
 import { type Change, defineTask, lines, type Script } from '../../lib/index.ts';
-import { askBroker, isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { classify } from '../domain/rabbitmq/rules/classify.ts';
-import type { FounderView } from '../domain/rabbitmq/rules/founding-node.ts';
-import { forgottenWithQueues, remediesFor } from '../domain/rabbitmq/rules/remedies.ts';
-import { underLock } from '../domain/rabbitmq/scripts/commands.ts';
+import { classify } from '../domain/rabbitmq/membership/classify.ts';
+import type { FounderView } from '../domain/rabbitmq/membership/founding-node.ts';
+import { forgottenWithQueues, remediesFor } from '../domain/rabbitmq/membership/remedies.ts';
+import { underLock } from '../domain/rabbitmq/node/commands.ts';
+import { askBroker, isRunning, type Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
 import { resource } from '../domain/resources.ts';
 import { changeType, join, type NodeType, startMember } from './join.ts';
 

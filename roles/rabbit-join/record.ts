@@ -1,8 +1,8 @@
 import { defineTask, type Step } from '../../lib/index.ts';
-import { clusterOf } from '../domain/rabbitmq/cluster-step.ts';
-import { askBroker, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { hasPassword, isSetByUs } from '../domain/rabbitmq/rules/password.ts';
-import { recordPassword } from '../domain/rabbitmq/scripts/password-record.ts';
+import { clusterOf } from '../domain/rabbitmq/membership/cluster-step.ts';
+import { askBroker, type Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
+import { hasPassword, isSetByUs } from '../domain/rabbitmq/users/password.ts';
+import { recordPassword } from '../domain/rabbitmq/users/password-record.ts';
 import type { Vars } from '../domain/settings/rabbitmq/join.ts';
 
 interface RecordWant {

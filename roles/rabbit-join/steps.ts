@@ -5,29 +5,29 @@ import { servicePlugins } from '../domain/haproxy/services.ts';
 import { resolveHostNames } from '../domain/host-names/names.ts';
 import { madeInCluster } from '../domain/ownership/in-cluster.ts';
 import { recordedPlugins } from '../domain/ownership/plugins.ts';
-import { brokersOf } from '../domain/rabbitmq/brokers.ts';
-import { unknownSeriesWarnings } from '../domain/rabbitmq/capabilities.ts';
-import { clusterStep, firstHostOr } from '../domain/rabbitmq/cluster-step.ts';
-import { isAlone, isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { unpackagedText } from '../domain/rabbitmq/facts/unpackaged.ts';
+import { ableToBoot } from '../domain/rabbitmq/boot/able-to-boot.ts';
+import { definitionsFirst } from '../domain/rabbitmq/entities/definitions-saved.ts';
 import { seriesPin } from '../domain/rabbitmq/install/series-pin.ts';
 import { namesSource } from '../domain/rabbitmq/install/source.ts';
 import { installation } from '../domain/rabbitmq/install/tasks.ts';
 import { locationTasks } from '../domain/rabbitmq/location/index.ts';
-import { classify, startsLast } from '../domain/rabbitmq/rules/classify.ts';
-import { type Founding, foundingOf } from '../domain/rabbitmq/rules/founding.ts';
+import { brokersOf } from '../domain/rabbitmq/membership/brokers.ts';
+import { classify, startsLast } from '../domain/rabbitmq/membership/classify.ts';
+import { clusterStep, firstHostOr } from '../domain/rabbitmq/membership/cluster-step.ts';
+import { type Founding, foundingOf } from '../domain/rabbitmq/membership/founding.ts';
 import {
   chooseFounder,
   founderView,
   foundingHost,
   preferredHosts,
-} from '../domain/rabbitmq/rules/founding-node.ts';
-import { hasPassword } from '../domain/rabbitmq/rules/password.ts';
-import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
+} from '../domain/rabbitmq/membership/founding-node.ts';
+import { BROKER_SERVICE } from '../domain/rabbitmq/node/commands.ts';
+import { isAlone, isRunning, type Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
+import { unpackagedText } from '../domain/rabbitmq/node/unpackaged.ts';
 import { sentenceOf } from '../domain/rabbitmq/states/explain.ts';
 import { statesOf } from '../domain/rabbitmq/states/state.ts';
-import { ableToBoot } from '../domain/rabbitmq/tasks/able-to-boot.ts';
-import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
+import { hasPassword } from '../domain/rabbitmq/users/password.ts';
+import { unknownSeriesWarnings } from '../domain/rabbitmq/versions/capabilities.ts';
 import { BROKER_CONFIG, COOKIE, statusOf } from '../domain/role-parts.ts';
 import type { Vars } from '../domain/settings/rabbitmq/join.ts';
 import { hasPrivatePorts } from '../domain/settings/rabbitmq/listeners.ts';

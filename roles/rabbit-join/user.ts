@@ -1,12 +1,12 @@
 import { type Change, defineTask, lines, type Script, type Secret, type Task } from '../../lib/index.ts';
 import { withClosedConnections } from '../domain/rabbitmq/entities/permission.ts';
 import { userEdits } from '../domain/rabbitmq/entities/user.ts';
-import { askBroker, type BrokerUser, type Live, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { hasPassword } from '../domain/rabbitmq/rules/password.ts';
-import { vhostsWithoutAll } from '../domain/rabbitmq/rules/permissions.ts';
-import { recordPassword } from '../domain/rabbitmq/scripts/password-record.ts';
-import { liveOf } from '../domain/rabbitmq/tasks/running.ts';
-import { writer } from '../domain/rabbitmq/writer/writer.ts';
+import { writer } from '../domain/rabbitmq/erlang/writer.ts';
+import { liveOf } from '../domain/rabbitmq/node/running.ts';
+import { askBroker, type BrokerUser, type Live, type Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
+import { hasPassword } from '../domain/rabbitmq/users/password.ts';
+import { recordPassword } from '../domain/rabbitmq/users/password-record.ts';
+import { vhostsWithoutAll } from '../domain/rabbitmq/users/permissions.ts';
 import { resource } from '../domain/resources.ts';
 import type { Vars } from '../domain/settings/rabbitmq/join.ts';
 import { passwordRefusal } from './administrator.ts';

@@ -3,8 +3,8 @@ import { checkPermissionOf, checkUsersOf } from '../domain/haproxy/check-user.ts
 import { entriesIn, forgottenInCluster } from '../domain/ownership/in-cluster.ts';
 import { listedBy } from '../domain/ownership/listed.ts';
 import { entryOf, ownerOf } from '../domain/ownership/recording.ts';
-import { type Cluster, clusterOf, runningMembers } from '../domain/rabbitmq/cluster-step.ts';
 import { combinedIfMany } from '../domain/rabbitmq/entities/combined.ts';
+import { definitionsFirst } from '../domain/rabbitmq/entities/definitions-saved.ts';
 import { askEntities, type Entity, entityTask } from '../domain/rabbitmq/entities/entity.ts';
 import { policyChangesOf, warnOfLostMirrors } from '../domain/rabbitmq/entities/lost-mirrors.ts';
 import { MADE_PARAMETER, type ManagedItem } from '../domain/rabbitmq/entities/managed-item.ts';
@@ -12,7 +12,7 @@ import { permission } from '../domain/rabbitmq/entities/permission.ts';
 import { removalOf } from '../domain/rabbitmq/entities/removal.ts';
 import { user } from '../domain/rabbitmq/entities/user.ts';
 import { vhost } from '../domain/rabbitmq/entities/vhost.ts';
-import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
+import { type Cluster, clusterOf, runningMembers } from '../domain/rabbitmq/membership/cluster-step.ts';
 import type { Vars } from '../domain/settings/leftovers.ts';
 import { configSettings } from '../domain/settings/rabbitmq/config.ts';
 import { unboundQueuesWarning } from './bindings.ts';

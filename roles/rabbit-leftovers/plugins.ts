@@ -3,7 +3,7 @@ import { few } from '../domain/few.ts';
 import { noteOnHost } from '../domain/ownership/on-host.ts';
 import type { ManagedItem } from '../domain/rabbitmq/entities/managed-item.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
-import { askPlugins, disablePlugins, type Plugins } from '../domain/rabbitmq/tasks/plugins.ts';
+import { askPlugins, disablePlugins, type Plugins } from '../domain/rabbitmq/node/plugins.ts';
 import { deletedBefore } from './deleted.ts';
 import type { Context } from './scope.ts';
 

@@ -1,7 +1,7 @@
 import { few } from '../domain/few.ts';
+import type { Named } from '../domain/rabbitmq/entities/entities.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
-import type { Named } from '../domain/rabbitmq/facts/entities.ts';
-import { queueTitle } from '../domain/rabbitmq/facts/health.ts';
+import { queueTitle } from '../domain/rabbitmq/health/health.ts';
 import { type Problem, withStep } from './causes.ts';
 
 /** For each scope of a limit: what has it, and where it is set. */

@@ -1,6 +1,6 @@
 import { formatSize } from '../../lib/index.ts';
-import type { Checklist } from '../domain/rabbitmq/facts/checklist.ts';
-import type { Health } from '../domain/rabbitmq/facts/health.ts';
+import type { Checklist } from '../domain/rabbitmq/health/checklist.ts';
+import type { Health } from '../domain/rabbitmq/health/health.ts';
 import { type Problem, withStep } from './causes.ts';
 import type { Seen } from './seen.ts';
 

@@ -1,9 +1,9 @@
 import { defineFact, sh } from '../../lib/index.ts';
 import { fieldsOf } from '../domain/fields.ts';
+import { defineBootChecks } from '../domain/rabbitmq/boot/boot.ts';
 import { brokerWord } from '../domain/rabbitmq/erlang/call.ts';
-import { defineBootChecks } from '../domain/rabbitmq/scripts/boot.ts';
-import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
-import { findBroker } from '../domain/rabbitmq/scripts/process.ts';
+import { BROKER_SERVICE } from '../domain/rabbitmq/node/commands.ts';
+import { findBroker } from '../domain/rabbitmq/node/process.ts';
 import { withStep } from './causes.ts';
 
 const WAIT = `wait for the boot to end; if it takes minutes, see journalctl -u ${BROKER_SERVICE} and the broker's log`;

@@ -1,10 +1,10 @@
 import { few } from '../domain/few.ts';
 import { serverName } from '../domain/haproxy/names.ts';
-import type { Health } from '../domain/rabbitmq/facts/health.ts';
-import { metadataRepair } from '../domain/rabbitmq/rules/cluster-faults.ts';
-import { divergence } from '../domain/rabbitmq/rules/divergence.ts';
-import { unknownHealth } from '../domain/rabbitmq/rules/safety.ts';
-import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
+import type { Health } from '../domain/rabbitmq/health/health.ts';
+import { unknownHealth } from '../domain/rabbitmq/health/safety.ts';
+import { metadataRepair } from '../domain/rabbitmq/membership/cluster-faults.ts';
+import { divergence } from '../domain/rabbitmq/membership/divergence.ts';
+import { BROKER_SERVICE } from '../domain/rabbitmq/node/commands.ts';
 import { START } from '../domain/rabbitmq/states/explain.ts';
 import type { Problem } from './causes.ts';
 import type { Seen } from './seen.ts';

@@ -1,8 +1,8 @@
 import type { StepContext } from '../../lib/index.ts';
-import type { Peer, PeerView } from '../domain/rabbitmq/facts/peers.ts';
-import { isAlone, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { healthOf } from '../domain/rabbitmq/gates/cluster.ts';
-import { peerFaults } from '../domain/rabbitmq/rules/peers.ts';
+import { healthOf } from '../domain/rabbitmq/health/gates.ts';
+import { peerFaults } from '../domain/rabbitmq/network/peer-faults.ts';
+import type { Peer, PeerView } from '../domain/rabbitmq/network/peers.ts';
+import { isAlone, type Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
 import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 
 /**

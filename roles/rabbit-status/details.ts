@@ -1,7 +1,7 @@
 import type { Parked } from '../domain/rabbitmq/dead-letters/parked.ts';
+import type { Named } from '../domain/rabbitmq/entities/entities.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
-import type { Named } from '../domain/rabbitmq/facts/entities.ts';
-import type { SpecialQueue } from '../domain/rabbitmq/facts/protection.ts';
+import type { SpecialQueue } from '../domain/rabbitmq/policies/protection.ts';
 
 /** What only the status needs from one running broker. */
 export interface Details {

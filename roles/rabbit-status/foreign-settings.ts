@@ -3,7 +3,7 @@ import {
   type FileSetting,
   foreignSettings,
   REMOVE_FOREIGN_SETTING,
-} from '../domain/rabbitmq/facts/foreign-settings.ts';
+} from '../domain/rabbitmq/node/foreign-settings.ts';
 import type { Problem } from './causes.ts';
 
 /** The files of others that override what ts-play has written. @param answers by host */

@@ -1,4 +1,4 @@
-import { privateAccess } from '../domain/rabbitmq/facts/unpackaged.ts';
+import { privateAccess } from '../domain/rabbitmq/node/unpackaged.ts';
 import type { Problem } from './causes.ts';
 import type { BrokerHost } from './questions.ts';
 

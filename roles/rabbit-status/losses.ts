@@ -1,8 +1,8 @@
 import { few } from '../domain/few.ts';
-import { can } from '../domain/rabbitmq/capabilities.ts';
 import { isOfParking } from '../domain/rabbitmq/dead-letters/names.ts';
-import { type Health, type QueueHealth, queueTitle } from '../domain/rabbitmq/facts/health.ts';
-import { type Group, groupTitle } from '../domain/rabbitmq/rules/raft.ts';
+import { type Health, type QueueHealth, queueTitle } from '../domain/rabbitmq/health/health.ts';
+import { type Group, groupTitle } from '../domain/rabbitmq/queues/raft.ts';
+import { can } from '../domain/rabbitmq/versions/capabilities.ts';
 import type { Problem } from './causes.ts';
 import { MQTT_ADVICE, mqttNotes } from './mqtt.ts';
 import { type Quorum, quorumOf } from './quorum.ts';

@@ -1,16 +1,20 @@
 // The queues in which messages wait for an operator, or can be lost although all brokers run.
 import type { HostView } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
-import { can } from '../domain/rabbitmq/capabilities.ts';
 import { CONFIRMING } from '../domain/rabbitmq/dead-letters/losses.ts';
 import { DEAD_LETTERS, PARKED } from '../domain/rabbitmq/dead-letters/names.ts';
-import type { Named } from '../domain/rabbitmq/facts/entities.ts';
-import { queueTitle } from '../domain/rabbitmq/facts/health.ts';
-import type { SpecialQueue } from '../domain/rabbitmq/facts/protection.ts';
-import { DELIVERY_LIMIT, isReachable, UNREACHABLE_LIMIT } from '../domain/rabbitmq/rules/delivery-limit.ts';
-import { dropsHead, hasHigherLimit, isBounded } from '../domain/rabbitmq/rules/exemptions.ts';
-import { expiresWhileInUse, NO_RENEWAL } from '../domain/rabbitmq/rules/expiry.ts';
-import { declaredKeys } from '../domain/rabbitmq/rules/policy-copies.ts';
+import type { Named } from '../domain/rabbitmq/entities/entities.ts';
+import { queueTitle } from '../domain/rabbitmq/health/health.ts';
+import { declaredKeys } from '../domain/rabbitmq/policies/copies.ts';
+import {
+  DELIVERY_LIMIT,
+  isReachable,
+  UNREACHABLE_LIMIT,
+} from '../domain/rabbitmq/policies/delivery-limit.ts';
+import { dropsHead, hasHigherLimit, isBounded } from '../domain/rabbitmq/policies/exemptions.ts';
+import { expiresWhileInUse, NO_RENEWAL } from '../domain/rabbitmq/policies/expiry.ts';
+import type { SpecialQueue } from '../domain/rabbitmq/policies/protection.ts';
+import { can } from '../domain/rabbitmq/versions/capabilities.ts';
 import { policySettings } from '../domain/settings/rabbitmq/policy.ts';
 import type { Problem } from './causes.ts';
 import type { Details } from './details.ts';

@@ -1,7 +1,7 @@
 import { few } from '../domain/few.ts';
-import { can } from '../domain/rabbitmq/capabilities.ts';
-import type { Named } from '../domain/rabbitmq/facts/entities.ts';
-import { type Health, queueTitle } from '../domain/rabbitmq/facts/health.ts';
+import type { Named } from '../domain/rabbitmq/entities/entities.ts';
+import { type Health, queueTitle } from '../domain/rabbitmq/health/health.ts';
+import { can } from '../domain/rabbitmq/versions/capabilities.ts';
 
 /** The end of the advice for unreplicated queues. */
 export const MQTT_ADVICE = '; for MQTT sessions, set rabbit_config_mqtt_queue_type: quorum';

@@ -1,5 +1,5 @@
-import type { Health } from '../domain/rabbitmq/facts/health.ts';
-import { isOnHost } from '../domain/rabbitmq/facts/node-names.ts';
+import type { Health } from '../domain/rabbitmq/health/health.ts';
+import { isOnHost } from '../domain/rabbitmq/node/names.ts';
 import type { Seen } from './seen.ts';
 
 /** The node on a broker's host, even if that host does not answer. Undefined if several nodes are possible. */

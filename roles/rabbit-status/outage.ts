@@ -1,5 +1,5 @@
 import { serverName } from '../domain/haproxy/names.ts';
-import { knownMembers } from '../domain/rabbitmq/facts/snapshot.ts';
+import { knownMembers } from '../domain/rabbitmq/node/snapshot.ts';
 import { explain, START } from '../domain/rabbitmq/states/explain.ts';
 import type { BrokerState } from '../domain/rabbitmq/states/state.ts';
 import type { Problem, Subject } from './causes.ts';

@@ -1,6 +1,6 @@
 import { few } from '../domain/few.ts';
-import { type Health, type QueueHealth, queueTitle } from '../domain/rabbitmq/facts/health.ts';
-import { describeSplit, splitOf, wayOut } from '../domain/rabbitmq/rules/partition.ts';
+import { type Health, type QueueHealth, queueTitle } from '../domain/rabbitmq/health/health.ts';
+import { describeSplit, splitOf, wayOut } from '../domain/rabbitmq/membership/partition.ts';
 import type { Problem } from './causes.ts';
 import type { Seen } from './seen.ts';
 

@@ -1,7 +1,7 @@
 import type { HostView, StepContext } from '../../lib/index.ts';
 import { CHECK_USER, checkUsersOf, hasMemberCheck } from '../domain/haproxy/check-user.ts';
 import { hasLogin } from '../domain/rabbitmq/entities/user.ts';
-import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
+import type { Live } from '../domain/rabbitmq/node/snapshot.ts';
 import { managesHaproxy } from '../domain/settings/haproxy.ts';
 
 /** Notes about failed brokers that the proxies would not notice. */

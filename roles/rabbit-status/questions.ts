@@ -1,10 +1,10 @@
 import { defineFact, type Fact, sh } from '../../lib/index.ts';
 import { fieldsOf } from '../domain/fields.ts';
-import { printUnpackaged, type Unpackaged, unpackagedIn } from '../domain/rabbitmq/facts/unpackaged.ts';
-import { WEAK_COOKIE } from '../domain/rabbitmq/rules/weak-cookie.ts';
-import { setNode } from '../domain/rabbitmq/scripts/commands.ts';
-import { setFolders } from '../domain/rabbitmq/scripts/data-folder.ts';
-import { cookieFile } from '../domain/rabbitmq/scripts/process.ts';
+import { WEAK_COOKIE } from '../domain/rabbitmq/membership/weak-cookie.ts';
+import { setNode } from '../domain/rabbitmq/node/commands.ts';
+import { setFolders } from '../domain/rabbitmq/node/data-folder.ts';
+import { cookieFile } from '../domain/rabbitmq/node/process.ts';
+import { printUnpackaged, type Unpackaged, unpackagedIn } from '../domain/rabbitmq/node/unpackaged.ts';
 
 /** Facts about a broker's host that the broker itself does not report. */
 export interface BrokerHost {

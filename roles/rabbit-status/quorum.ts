@@ -1,5 +1,5 @@
-import type { Health } from '../domain/rabbitmq/facts/health.ts';
-import type { Group } from '../domain/rabbitmq/rules/raft.ts';
+import type { Health } from '../domain/rabbitmq/health/health.ts';
+import type { Group } from '../domain/rabbitmq/queues/raft.ts';
 
 type Members = Pick<Group, 'members' | 'online'>;
 

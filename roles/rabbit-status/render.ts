@@ -2,7 +2,7 @@ import { connectionLines } from '../domain/client-test/connection-info.ts';
 import { PROTOCOLS } from '../domain/client-test/evaluate.ts';
 import { few } from '../domain/few.ts';
 import { isOfParking } from '../domain/rabbitmq/dead-letters/names.ts';
-import type { Policy } from '../domain/rabbitmq/facts/snapshot.ts';
+import type { Policy } from '../domain/rabbitmq/node/snapshot.ts';
 import type { BrokerState } from '../domain/rabbitmq/states/state.ts';
 import type { Status } from './status.ts';
 

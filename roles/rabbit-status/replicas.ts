@@ -1,8 +1,8 @@
 import { sh } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
-import { type Health, type QueueHealth, queueTitle } from '../domain/rabbitmq/facts/health.ts';
-import { isTooSmall, targetSize } from '../domain/rabbitmq/rules/queue-members.ts';
-import { groupTitle, hasMajority, memberFaults } from '../domain/rabbitmq/rules/raft.ts';
+import { type Health, type QueueHealth, queueTitle } from '../domain/rabbitmq/health/health.ts';
+import { isTooSmall, targetSize } from '../domain/rabbitmq/queues/placement.ts';
+import { groupTitle, hasMajority, memberFaults } from '../domain/rabbitmq/queues/raft.ts';
 import type { Problem } from './causes.ts';
 import type { Quorum } from './quorum.ts';
 

@@ -1,5 +1,5 @@
 import { serverName } from '../domain/haproxy/names.ts';
-import { isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
+import { isRunning, type Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
 import { explain } from '../domain/rabbitmq/states/explain.ts';
 import type { Broker, BrokerState } from '../domain/rabbitmq/states/state.ts';
 import type { Problem } from './causes.ts';

@@ -1,5 +1,5 @@
 import { few } from '../domain/few.ts';
-import { queueTitle } from '../domain/rabbitmq/facts/health.ts';
+import { queueTitle } from '../domain/rabbitmq/health/health.ts';
 import type { Problem } from './causes.ts';
 import type { Stranded } from './details.ts';
 import type { Seen } from './seen.ts';

@@ -4,7 +4,7 @@ import { BACKEND, serverName } from '../domain/haproxy/names.ts';
 import { CONFIG } from '../domain/haproxy/paths.ts';
 import { isElsewhere } from '../domain/host-names/epmd.ts';
 import { byHost } from '../domain/per-host.ts';
-import { isAlone } from '../domain/rabbitmq/facts/snapshot.ts';
+import { isAlone } from '../domain/rabbitmq/node/snapshot.ts';
 import { SITE } from '../domain/rabbitmq/states/explain.ts';
 import { backendsOf, managesHaproxy } from '../domain/settings/haproxy.ts';
 import type { Problem, Subject } from './causes.ts';

@@ -1,5 +1,5 @@
 import type { StepContext } from '../../lib/index.ts';
-import type { Checklist } from '../domain/rabbitmq/facts/checklist.ts';
+import type { Checklist } from '../domain/rabbitmq/health/checklist.ts';
 import { pluginsFor } from '../domain/routes/wanted-plugins.ts';
 
 type Checklists = ReadonlyMap<string, Checklist | undefined>;

@@ -4,9 +4,9 @@ import { CHECK_USER } from '../domain/haproxy/check-user.ts';
 import { entriesIn } from '../domain/ownership/in-cluster.ts';
 import { listedBy } from '../domain/ownership/listed.ts';
 import { entryOf, ownerOf } from '../domain/ownership/recording.ts';
+import type { Named } from '../domain/rabbitmq/entities/entities.ts';
 import type { ManagedItem } from '../domain/rabbitmq/entities/managed-item.ts';
-import type { Named } from '../domain/rabbitmq/facts/entities.ts';
-import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
+import type { Live } from '../domain/rabbitmq/node/snapshot.ts';
 import type { Problem } from './causes.ts';
 import type { Seen } from './seen.ts';
 

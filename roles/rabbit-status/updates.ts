@@ -1,7 +1,7 @@
 import { defineFact, sh } from '../../lib/index.ts';
 import { PROGRAMS } from '../domain/ownership/automatic-updates.ts';
 import { withHosts } from '../domain/per-host.ts';
-import { patternMatches } from '../domain/rabbitmq/policy-pattern.ts';
+import { patternMatches } from '../domain/rabbitmq/policies/pattern.ts';
 
 /** What may update or restart the cluster's programs on a host with apt. */
 export interface Updates {

@@ -1,8 +1,8 @@
 import type { StepContext } from '../../lib/index.ts';
-import { askEvidence, type Evidence } from '../domain/rabbitmq/facts/evidence.ts';
-import { isOnHost } from '../domain/rabbitmq/facts/node-names.ts';
-import { blockedBy } from '../domain/rabbitmq/rules/blocked.ts';
-import { canForce, forcedStart, reasonToWait } from '../domain/rabbitmq/rules/waiting.ts';
+import { blockedBy } from '../domain/rabbitmq/boot/blocked.ts';
+import { askEvidence, type Evidence } from '../domain/rabbitmq/boot/evidence.ts';
+import { canForce, forcedStart, reasonToWait } from '../domain/rabbitmq/boot/waiting.ts';
+import { isOnHost } from '../domain/rabbitmq/node/names.ts';
 import type { Problem } from './causes.ts';
 import type { Seen } from './seen.ts';
 

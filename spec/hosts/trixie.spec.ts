@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { lines, sh } from '../../lib/index.ts';
 import { isOfParking } from '../../roles/domain/rabbitmq/dead-letters/names.ts';
-import { defineDiskMembers } from '../../roles/domain/rabbitmq/scripts/data-folder.ts';
-import { findBroker } from '../../roles/domain/rabbitmq/scripts/process.ts';
+import { defineDiskMembers } from '../../roles/domain/rabbitmq/node/data-folder.ts';
+import { findBroker } from '../../roles/domain/rabbitmq/node/process.ts';
 import { until } from '../support/polling.ts';
 import { ADMIN_CURL, BROKERS, type ClusterStatus, declared, rabbit, vipHolders } from './support/cluster.ts';
 import { INVENTORY, LAB, lab, on, type Played, run, SITE, site, tasksWith, troubles } from './support/lab.ts';
@@ -142,7 +142,7 @@ describe('site.ts on RabbitMQ 4.0 with the same inventory @full', function () {
 
   it("reads the members of a stopped Khepri cluster from a node's log, segment or snapshot", async () => {
     // Data folders of RabbitMQ 4.3.6, without other entries than changes of the membership.
-    const recorded = readFileSync('spec/roles/domain/rabbitmq/facts/khepri-4.3.6.tar.gz');
+    const recorded = readFileSync('spec/roles/domain/rabbitmq/membership/khepri-4.3.6.tar.gz');
     await on(
       'hadoop001',
       `mkdir /srv/khepri; cd /srv/khepri; echo ${recorded.toString('base64')} | base64 -d | tar xz; chmod -R a+rX .`,

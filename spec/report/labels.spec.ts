@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream';
 import { definePlaybook, parseInventory, type RunOptions, run, sh, type Task } from '../../lib/index.ts';
 import { driftReporter, plainReporter } from '../../lib/report/index.ts';
 import { putBack, takeOut } from '../../roles/domain/markers/out-of-service.ts';
-import { restarted } from '../../roles/domain/rabbitmq/tasks/restarted.ts';
+import { restarted } from '../../roles/domain/rabbitmq/boot/restarted.ts';
 import { keepalived, maintenance } from '../../roles/domain/rolling/brokers/components.ts';
 import { drainedBroker } from '../../roles/domain/rolling/brokers/drain-components.ts';
 

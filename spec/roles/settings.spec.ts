@@ -6,7 +6,7 @@ import { plan } from '../../lib/run/prepare/plan.ts';
 import { statsPageOf } from '../../roles/domain/haproxy/facts/stats.ts';
 import { checkPort } from '../../roles/domain/keepalived/check-script.ts';
 import { virtualAddresses } from '../../roles/domain/keepalived/instances.ts';
-import { foundingOf } from '../../roles/domain/rabbitmq/rules/founding.ts';
+import { foundingOf } from '../../roles/domain/rabbitmq/membership/founding.ts';
 import { joinSettings } from '../../roles/domain/settings/rabbitmq/join.ts';
 import { partitionHandlingOf } from '../../roles/domain/settings/rabbitmq/partition-handling.ts';
 import { erlangCookie } from '../../roles/erlang-cookie/index.ts';

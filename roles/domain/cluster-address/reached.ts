@@ -1,6 +1,6 @@
 import type { HostView } from '../../../lib/index.ts';
-import { hostOfNode } from '../rabbitmq/facts/node-names.ts';
-import { askBroker, knownMembers } from '../rabbitmq/facts/snapshot.ts';
+import { hostOfNode } from '../rabbitmq/node/names.ts';
+import { askBroker, knownMembers } from '../rabbitmq/node/snapshot.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
 import type { Context } from './hosts.ts';
 import { askResolved } from './lookups.ts';

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { atomicWrite, defineTask, lines, sh } from '../../../lib/index.ts';
-import { askPrivatePorts, type PrivatePorts } from '../rabbitmq/facts/private-ports.ts';
-import { EPMD_DROP_IN } from '../rabbitmq/scripts/process.ts';
+import { askPrivatePorts, type PrivatePorts } from '../rabbitmq/network/private-ports.ts';
+import { EPMD_DROP_IN } from '../rabbitmq/node/process.ts';
 
 /** The address of the socket unit from which Debian starts epmd. Undefined stands for all addresses. */
 export const epmdSocket = defineTask<{ readonly address: string | undefined }, PrivatePorts | undefined>({

@@ -1,7 +1,7 @@
 import { type HostView, line, type StepContext, type Task } from '../../../lib/index.ts';
 import { askMade, ownItems } from '../ownership/on-host.ts';
-import { hostOfNode } from '../rabbitmq/facts/node-names.ts';
-import { askBroker, knownMembers } from '../rabbitmq/facts/snapshot.ts';
+import { hostOfNode } from '../rabbitmq/node/names.ts';
+import { askBroker, knownMembers } from '../rabbitmq/node/snapshot.ts';
 import { hasResource } from '../resources.ts';
 import { askHostsFile, managedTemplate, writesTemplate } from './hosts-file.ts';
 

@@ -1,6 +1,6 @@
 import type { HostView, StepContext } from '../../../lib/index.ts';
 import { withClusterAddresses } from '../cluster-address/resolve.ts';
-import { askPrivatePorts } from '../rabbitmq/facts/private-ports.ts';
+import { askPrivatePorts } from '../rabbitmq/network/private-ports.ts';
 import { configSettings } from '../settings/rabbitmq/config.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
 import { DISTRIBUTION_KEY } from '../settings/rabbitmq/listeners.ts';

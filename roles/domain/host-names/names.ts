@@ -9,9 +9,9 @@ import {
 } from '../../../lib/index.ts';
 import { withClusterAddresses } from '../cluster-address/resolve.ts';
 import { madeOnHost } from '../ownership/on-host.ts';
-import { brokersOf } from '../rabbitmq/brokers.ts';
-import { hostOfNode } from '../rabbitmq/facts/node-names.ts';
 import { withPlannedNames } from '../rabbitmq/location/index.ts';
+import { brokersOf } from '../rabbitmq/membership/brokers.ts';
+import { hostOfNode } from '../rabbitmq/node/names.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
 import { formerEntries } from './former-entries.ts';
 import { askHostsFile, cloudInitWarnings, type HostsFile, managedTemplate, type Rows } from './hosts-file.ts';

@@ -7,12 +7,12 @@ import {
   type Task,
   type TaskOptions,
 } from '../../../lib/index.ts';
+import type { Entities } from '../rabbitmq/entities/entities.ts';
 import { type Entity, entityTask } from '../rabbitmq/entities/entity.ts';
 import type { ManagedItem } from '../rabbitmq/entities/managed-item.ts';
 import { exists } from '../rabbitmq/entities/removal.ts';
 import { brokerWriter } from '../rabbitmq/erlang/call.ts';
-import type { Entities } from '../rabbitmq/facts/entities.ts';
-import { askBroker, type Live, type Snapshot } from '../rabbitmq/facts/snapshot.ts';
+import { askBroker, type Live, type Snapshot } from '../rabbitmq/node/snapshot.ts';
 import { listedDestinations } from './listed-entities.ts';
 import { entryOf, FORMAT, ownerOf, recording } from './recording.ts';
 

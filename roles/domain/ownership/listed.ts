@@ -1,11 +1,11 @@
 import type { HostView } from '../../../lib/index.ts';
-import { can, NEWEST_KNOWN } from '../rabbitmq/capabilities.ts';
 import { isOfParking, PARKING_POLICY } from '../rabbitmq/dead-letters/names.ts';
 import { companionName, hasConfirms } from '../rabbitmq/dead-letters/strategy.ts';
 import type { ManagedItem } from '../rabbitmq/entities/managed-item.ts';
-import type { Live } from '../rabbitmq/facts/snapshot.ts';
-import { declaredKeys, withQueueKeys } from '../rabbitmq/rules/policy-copies.ts';
-import { queueDefaults } from '../rabbitmq/rules/queue-keys.ts';
+import type { Live } from '../rabbitmq/node/snapshot.ts';
+import { declaredKeys, withQueueKeys } from '../rabbitmq/policies/copies.ts';
+import { queueDefaults } from '../rabbitmq/policies/queue-keys.ts';
+import { can, NEWEST_KNOWN } from '../rabbitmq/versions/capabilities.ts';
 import { entitiesSettings, type Vars } from '../settings/rabbitmq/entities.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
 import {

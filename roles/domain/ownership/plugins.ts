@@ -1,5 +1,5 @@
 import type { HostView, Task } from '../../../lib/index.ts';
-import { plugins } from '../rabbitmq/tasks/plugins.ts';
+import { plugins } from '../rabbitmq/node/plugins.ts';
 import { madeOnHost } from './on-host.ts';
 
 /** Enables plugins and records them, so that they are disabled when they leave the inventory. */

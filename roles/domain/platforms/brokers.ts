@@ -1,15 +1,15 @@
 import { type GateContext, type HostView, messageOf } from '../../../lib/index.ts';
 import { askPlatform, type Platform } from '../build/platform.ts';
 import { distributionOf } from '../build/platform-table.ts';
-import { NEWEST_TESTED, unknownSeriesWarnings } from '../rabbitmq/capabilities.ts';
-import { askBroker } from '../rabbitmq/facts/snapshot.ts';
 import { canInstall, packagesOf } from '../rabbitmq/install/gate.ts';
 import { askInstalled } from '../rabbitmq/install/installed.ts';
 import { askPin } from '../rabbitmq/install/series-pin.ts';
 import { wantedBroker, wantedSeries } from '../rabbitmq/install/source.ts';
 import { plannedVersion } from '../rabbitmq/install/tasks.ts';
 import { layoutFor } from '../rabbitmq/install/upstream-layout.ts';
-import { OLDEST_MOVABLE, pathProblem } from '../rabbitmq/rules/upgrade-path.ts';
+import { askBroker } from '../rabbitmq/node/snapshot.ts';
+import { NEWEST_TESTED, unknownSeriesWarnings } from '../rabbitmq/versions/capabilities.ts';
+import { OLDEST_MOVABLE, pathProblem } from '../rabbitmq/versions/upgrade-path.ts';
 import { haproxySettings } from '../settings/haproxy.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
 import { compareVersions, plainVersion, seriesOf } from '../versions.ts';

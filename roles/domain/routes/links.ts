@@ -7,7 +7,7 @@ import { serversIn } from '../haproxy/parse.ts';
 import { CONFIG, LOADED, PID_FILE } from '../haproxy/paths.ts';
 import { DRAINED } from '../markers/drained.ts';
 import { OUT_FOLDER } from '../markers/out-of-service.ts';
-import { askPrivatePorts } from '../rabbitmq/facts/private-ports.ts';
+import { askPrivatePorts } from '../rabbitmq/network/private-ports.ts';
 import { backendsOf, haproxySettings, managesHaproxy } from '../settings/haproxy.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
 import { hasPrivatePorts } from '../settings/rabbitmq/listeners.ts';

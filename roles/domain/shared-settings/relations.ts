@@ -1,7 +1,7 @@
 import type { HostView } from '../../../lib/index.ts';
 import { virtualAddresses } from '../keepalived/instances.ts';
 import { uniqueHosts } from '../per-host.ts';
-import { askBroker, knownMembers } from '../rabbitmq/facts/snapshot.ts';
+import { askBroker, knownMembers } from '../rabbitmq/node/snapshot.ts';
 import {
   BROKER_CONFIG,
   COOKIE,

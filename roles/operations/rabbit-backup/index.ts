@@ -12,8 +12,8 @@ import {
 } from '../../../lib/index.ts';
 import { failedError } from '../../domain/errors.ts';
 import { few } from '../../domain/few.ts';
-import { clusterOf } from '../../domain/rabbitmq/cluster-step.ts';
-import { printDefinitions } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
+import { printDefinitions } from '../../domain/rabbitmq/entities/definitions-saved.ts';
+import { clusterOf } from '../../domain/rabbitmq/membership/cluster-step.ts';
 import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
 import { readRestorable } from '../support/backup-reader.ts';
 import { backupsIn, saveBackup, tagOf } from '../support/backups.ts';

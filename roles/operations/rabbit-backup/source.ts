@@ -1,6 +1,6 @@
 import { PlayError } from '../../../lib/index.ts';
-import { isActive, type Live, type Snapshot } from '../../domain/rabbitmq/facts/snapshot.ts';
-import { describeSplit, splitOf } from '../../domain/rabbitmq/rules/partition.ts';
+import { describeSplit, splitOf } from '../../domain/rabbitmq/membership/partition.ts';
+import { isActive, type Live, type Snapshot } from '../../domain/rabbitmq/node/snapshot.ts';
 
 /** The broker whose definitions are saved. */
 export interface Source {

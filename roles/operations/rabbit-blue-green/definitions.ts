@@ -3,15 +3,15 @@ import type { ClusterState, ObservedQueue } from '../../domain/migration/report/
 import type { Evaluation } from '../../domain/migration/report/model.ts';
 import type { Term } from '../../domain/migration/terms/terms.ts';
 import { combined } from '../../domain/rabbitmq/entities/combined.ts';
+import type { Entities, Parameter } from '../../domain/rabbitmq/entities/entities.ts';
 import { askEntities, type Entity, entityTask } from '../../domain/rabbitmq/entities/entity.ts';
 import { definedPolicy, globalParameter, parameter } from '../../domain/rabbitmq/entities/parameter.ts';
 import { permission, topicPermission } from '../../domain/rabbitmq/entities/permission.ts';
 import { takenByJoin } from '../../domain/rabbitmq/entities/taken-by-join.ts';
 import { user } from '../../domain/rabbitmq/entities/user.ts';
 import { vhost } from '../../domain/rabbitmq/entities/vhost.ts';
-import type { Entities, Parameter } from '../../domain/rabbitmq/facts/entities.ts';
-import { MIGRATED_PARAMETER, migratedValue } from '../../domain/rabbitmq/facts/migrated.ts';
-import type { Policy } from '../../domain/rabbitmq/facts/snapshot.ts';
+import type { Policy } from '../../domain/rabbitmq/node/snapshot.ts';
+import { MIGRATED_PARAMETER, migratedValue } from '../../domain/rabbitmq/queues/migrated.ts';
 import { resourceNames } from '../../domain/resources.ts';
 import { joinSettings } from '../../domain/settings/rabbitmq/join.ts';
 

@@ -12,7 +12,7 @@ import { blockersOf } from '../../domain/migration/report/render.ts';
 import { termsDeclared } from '../../domain/migration/terms/declared.ts';
 import { askTerms, type Term } from '../../domain/migration/terms/terms.ts';
 import { askEntities } from '../../domain/rabbitmq/entities/entity.ts';
-import { plugins } from '../../domain/rabbitmq/tasks/plugins.ts';
+import { plugins } from '../../domain/rabbitmq/node/plugins.ts';
 import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { type Defined, imported, type Old, policyEntity, settingsOf } from './definitions.ts';
 import { NEW, OLD } from './inventory.ts';

@@ -1,9 +1,9 @@
 // The drain of a broker that has a fault.
 import { defineFact, type HostView, type StepContext, sh, type Task } from '../../../lib/index.ts';
 import { takeOut } from '../../domain/markers/out-of-service.ts';
+import { brokerStopped } from '../../domain/rabbitmq/boot/broker-stopped.ts';
 import { reactionOf } from '../../domain/rabbitmq/states/reactions.ts';
 import type { BrokerState, Brokers } from '../../domain/rabbitmq/states/state.ts';
-import { brokerStopped } from '../../domain/rabbitmq/tasks/broker-stopped.ts';
 import { stoppedBroker } from '../../domain/rolling/brokers/drain-components.ts';
 import { verdict } from '../../domain/verdict.ts';
 

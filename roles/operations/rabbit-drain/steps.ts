@@ -18,15 +18,15 @@ import { keepalivedFaults } from '../../domain/keepalived/standby.ts';
 import { awaitVips, failoverSeconds } from '../../domain/keepalived/vip.ts';
 import { drainStates, lasting } from '../../domain/markers/drained.ts';
 import { bookkeeping, putBack, takeOut } from '../../domain/markers/out-of-service.ts';
-import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
-import { askBroker, hasLostMembership } from '../../domain/rabbitmq/facts/snapshot.ts';
+import { askHealth } from '../../domain/rabbitmq/health/health.ts';
 import { balanceSteps, noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
-import { memberFaults } from '../../domain/rabbitmq/rules/raft.ts';
+import { askBroker, hasLostMembership } from '../../domain/rabbitmq/node/snapshot.ts';
+import { membersComplete, membersReady } from '../../domain/rabbitmq/queues/members-complete.ts';
+import { membersRunning } from '../../domain/rabbitmq/queues/members-running.ts';
+import { memberFaults } from '../../domain/rabbitmq/queues/raft.ts';
 import { reactionOf } from '../../domain/rabbitmq/states/reactions.ts';
 import { readStates } from '../../domain/rabbitmq/states/read.ts';
 import type { BrokerState } from '../../domain/rabbitmq/states/state.ts';
-import { membersComplete, membersReady } from '../../domain/rabbitmq/tasks/members-complete.ts';
-import { membersRunning } from '../../domain/rabbitmq/tasks/members-running.ts';
 import {
   type Baseline,
   baselineForOperation,

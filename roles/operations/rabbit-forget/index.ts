@@ -1,20 +1,20 @@
 import { defineOperation, defineTask, lines, PlayError, service, sh, step } from '../../../lib/index.ts';
 import { failedError } from '../../domain/errors.ts';
+import { lastStopped, membersOf, minorityOf } from '../../domain/rabbitmq/boot/blocked.ts';
 import {
   askEvidence,
   type Evidence,
   FORGOTTEN_FOLDER,
   refuseSilent,
-} from '../../domain/rabbitmq/facts/evidence.ts';
-import { askHealth, type Health, queueTitle } from '../../domain/rabbitmq/facts/health.ts';
-import { hostOfNode, isOnHost } from '../../domain/rabbitmq/facts/node-names.ts';
-import { lastStopped, membersOf, minorityOf } from '../../domain/rabbitmq/rules/blocked.ts';
-import { askForNewest } from '../../domain/rabbitmq/rules/waiting.ts';
-import { BROKER_SERVICE, underLock } from '../../domain/rabbitmq/scripts/commands.ts';
-import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
-import { forgotten, type NodeWant } from '../../domain/rabbitmq/tasks/forgotten.ts';
-import { withoutMembers } from '../../domain/rabbitmq/tasks/without-members.ts';
-import { writer } from '../../domain/rabbitmq/writer/writer.ts';
+} from '../../domain/rabbitmq/boot/evidence.ts';
+import { askForNewest } from '../../domain/rabbitmq/boot/waiting.ts';
+import { definitionsFirst } from '../../domain/rabbitmq/entities/definitions-saved.ts';
+import { writer } from '../../domain/rabbitmq/erlang/writer.ts';
+import { askHealth, type Health, queueTitle } from '../../domain/rabbitmq/health/health.ts';
+import { forgotten, type NodeWant } from '../../domain/rabbitmq/membership/forgotten.ts';
+import { BROKER_SERVICE, underLock } from '../../domain/rabbitmq/node/commands.ts';
+import { hostOfNode, isOnHost } from '../../domain/rabbitmq/node/names.ts';
+import { withoutMembers } from '../../domain/rabbitmq/queues/without-members.ts';
 import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
 import { params } from './params.ts';
 

@@ -8,15 +8,15 @@ import {
   until,
 } from '../../../lib/index.ts';
 import { failedError } from '../../domain/errors.ts';
-import { growthScript, parseGrowth, synchronised } from '../../domain/rabbitmq/facts/growth.ts';
-import type { Health } from '../../domain/rabbitmq/facts/health.ts';
-import { askBroker } from '../../domain/rabbitmq/facts/snapshot.ts';
-import { healthOf, obstacles } from '../../domain/rabbitmq/gates/cluster.ts';
-import { noDrainedPlayHosts } from '../../domain/rabbitmq/gates/drained.ts';
+import { healthOf, obstacles } from '../../domain/rabbitmq/health/gates.ts';
+import type { Health } from '../../domain/rabbitmq/health/health.ts';
 import { getsFirstLeader } from '../../domain/rabbitmq/leaders/balance.ts';
 import { balanceSteps, noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
-import { afterJoining } from '../../domain/rabbitmq/rules/queue-members.ts';
-import { type MembersWant, membersComplete } from '../../domain/rabbitmq/tasks/members-complete.ts';
+import { noDrainedPlayHosts } from '../../domain/rabbitmq/maintenance/drained.ts';
+import { askBroker } from '../../domain/rabbitmq/node/snapshot.ts';
+import { growthScript, parseGrowth, synchronised } from '../../domain/rabbitmq/queues/growth.ts';
+import { type MembersWant, membersComplete } from '../../domain/rabbitmq/queues/members-complete.ts';
+import { afterJoining } from '../../domain/rabbitmq/queues/placement.ts';
 import { replacing } from '../../domain/replacing.ts';
 import { CLUSTER_ROLE, PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 import { warnAboutOthers } from '../../domain/settings/haproxy.ts';

@@ -4,9 +4,9 @@ import {
   KEEP_DEAD_LETTERS,
   keepsDeadLetters,
 } from '../../domain/rabbitmq/dead-letters/gate.ts';
-import type { Health } from '../../domain/rabbitmq/facts/health.ts';
-import { askBroker } from '../../domain/rabbitmq/facts/snapshot.ts';
-import { healthOf } from '../../domain/rabbitmq/gates/cluster.ts';
+import { healthOf } from '../../domain/rabbitmq/health/gates.ts';
+import type { Health } from '../../domain/rabbitmq/health/health.ts';
+import { askBroker } from '../../domain/rabbitmq/node/snapshot.ts';
 import { readStates } from '../../domain/rabbitmq/states/read.ts';
 import { stateRefusals } from '../../domain/rabbitmq/states/refusals.ts';
 import { PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';

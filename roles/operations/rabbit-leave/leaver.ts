@@ -1,6 +1,6 @@
-import type { Health } from '../../domain/rabbitmq/facts/health.ts';
-import { isOnHost } from '../../domain/rabbitmq/facts/node-names.ts';
-import { isRunning, knownMembers, type Snapshot } from '../../domain/rabbitmq/facts/snapshot.ts';
+import type { Health } from '../../domain/rabbitmq/health/health.ts';
+import { isOnHost } from '../../domain/rabbitmq/node/names.ts';
+import { isRunning, knownMembers, type Snapshot } from '../../domain/rabbitmq/node/snapshot.ts';
 
 /** The node that leaves. */
 export interface LeavingNode {

@@ -1,9 +1,9 @@
 import { defineTask, lines, type TaskType } from '../../../lib/index.ts';
-import { askQueues, type Health, type QueueHealth, queueTitle } from '../../domain/rabbitmq/facts/health.ts';
-import { type NewMember, placeMembers } from '../../domain/rabbitmq/rules/queue-members.ts';
-import { underLock } from '../../domain/rabbitmq/scripts/commands.ts';
-import type { NodeWant } from '../../domain/rabbitmq/tasks/forgotten.ts';
-import { addMember } from '../../domain/rabbitmq/tasks/queue-members.ts';
+import { askQueues, type Health, type QueueHealth, queueTitle } from '../../domain/rabbitmq/health/health.ts';
+import type { NodeWant } from '../../domain/rabbitmq/membership/forgotten.ts';
+import { underLock } from '../../domain/rabbitmq/node/commands.ts';
+import { addMember } from '../../domain/rabbitmq/queues/members.ts';
+import { type NewMember, placeMembers } from '../../domain/rabbitmq/queues/placement.ts';
 import { resource } from '../../domain/resources.ts';
 
 /**

@@ -1,10 +1,10 @@
 import { defineTask, lines, sh, type TaskType } from '../../../lib/index.ts';
-import { askBroker, isRunning, knownMembers, type Snapshot } from '../../domain/rabbitmq/facts/snapshot.ts';
-import { underLock } from '../../domain/rabbitmq/scripts/commands.ts';
-import { putAside } from '../../domain/rabbitmq/scripts/data-folder.ts';
-import type { NodeWant } from '../../domain/rabbitmq/tasks/forgotten.ts';
-import { refuseSilent } from '../../domain/rabbitmq/tasks/running.ts';
-import { writer } from '../../domain/rabbitmq/writer/writer.ts';
+import { writer } from '../../domain/rabbitmq/erlang/writer.ts';
+import type { NodeWant } from '../../domain/rabbitmq/membership/forgotten.ts';
+import { underLock } from '../../domain/rabbitmq/node/commands.ts';
+import { putAside } from '../../domain/rabbitmq/node/data-folder.ts';
+import { refuseSilent } from '../../domain/rabbitmq/node/running.ts';
+import { askBroker, isRunning, knownMembers, type Snapshot } from '../../domain/rabbitmq/node/snapshot.ts';
 import { resource } from '../../domain/resources.ts';
 
 /** The broker's application is stopped. Its VM may still run. */

@@ -1,5 +1,5 @@
 import { defineHandoff, type RoleUse, type StepContext, step } from '../../../lib/index.ts';
-import { askHealth, type QueueHealth, queueTitle } from '../../domain/rabbitmq/facts/health.ts';
+import { askHealth, type QueueHealth, queueTitle } from '../../domain/rabbitmq/health/health.ts';
 import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
 
 /** The queues of a cluster by title, without exclusive ones, which are deleted with their connection. */

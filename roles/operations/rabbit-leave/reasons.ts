@@ -1,6 +1,6 @@
 import { few } from '../../domain/few.ts';
-import { type Health, type QueueHealth, queueTitle } from '../../domain/rabbitmq/facts/health.ts';
-import { clusterProblems, lossOf, pausedBy, type Reasons } from '../../domain/rabbitmq/rules/safety.ts';
+import { type Health, type QueueHealth, queueTitle } from '../../domain/rabbitmq/health/health.ts';
+import { clusterProblems, lossOf, pausedBy, type Reasons } from '../../domain/rabbitmq/health/safety.ts';
 import type { LeavingNode } from './leaver.ts';
 
 /**

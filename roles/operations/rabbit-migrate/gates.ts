@@ -1,7 +1,7 @@
 import type { Gate } from '../../../lib/index.ts';
 import { progressOf } from '../../domain/migration/progress/progress.ts';
 import { describeUnderway } from '../../domain/migration/progress/unfinished.ts';
-import { brokersOf } from '../../domain/rabbitmq/brokers.ts';
+import { brokersOf } from '../../domain/rabbitmq/membership/brokers.ts';
 import { PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 import { compareVersions } from '../../domain/versions.ts';
 

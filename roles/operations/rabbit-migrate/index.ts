@@ -1,7 +1,7 @@
 import { defineOperation, type Play, type RoleUse, type VarsOf } from '../../../lib/index.ts';
 import { noBlockers } from '../../domain/migration/report/gate.ts';
-import { healthyFor } from '../../domain/rabbitmq/gates/cluster.ts';
-import { noDrainedHosts } from '../../domain/rabbitmq/gates/drained.ts';
+import { healthyFor } from '../../domain/rabbitmq/health/gates.ts';
+import { noDrainedHosts } from '../../domain/rabbitmq/maintenance/drained.ts';
 import { CLUSTER_ROLE, selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { canMigrate } from './gates.ts';
 import { params } from './params.ts';

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ClusterState } from '../../domain/migration/report/cluster-state.ts';
 import { type Evaluation, hasNamesake } from '../../domain/migration/report/model.ts';
-import type { Policy } from '../../domain/rabbitmq/facts/snapshot.ts';
+import type { Policy } from '../../domain/rabbitmq/node/snapshot.ts';
 
 /** A policy to set, or to remove if its definition is empty. */
 export type PolicyEdit = Policy & { readonly isOperator: boolean };

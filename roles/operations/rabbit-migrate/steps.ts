@@ -21,8 +21,8 @@ import { askUnfinished, CONTINUE_IN_PLACE } from '../../domain/migration/progres
 import { askClusterState } from '../../domain/migration/report/cluster-state.ts';
 import { keptDefaultTypes } from '../../domain/migration/report/default-type.ts';
 import { showReport } from '../../domain/migration/report/gate.ts';
-import { clusterOf } from '../../domain/rabbitmq/cluster-step.ts';
-import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
+import { definitionsFirst } from '../../domain/rabbitmq/entities/definitions-saved.ts';
+import { clusterOf } from '../../domain/rabbitmq/membership/cluster-step.ts';
 import type { params } from './params.ts';
 import { type Conversion, conversionsOf } from './plan.ts';
 import { showResult } from './result.ts';

@@ -1,8 +1,8 @@
 import { defineFact, type Fact, lines, sh } from '../../../lib/index.ts';
 import { type Component, OUT_FOLDER } from '../../domain/markers/out-of-service.ts';
-import { startUnit, stopUnit } from '../../domain/rabbitmq/scripts/boot.ts';
-import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
-import { writer } from '../../domain/rabbitmq/writer/writer.ts';
+import { startUnit, stopUnit } from '../../domain/rabbitmq/boot/boot.ts';
+import { writer } from '../../domain/rabbitmq/erlang/writer.ts';
+import { BROKER_SERVICE } from '../../domain/rabbitmq/node/commands.ts';
 
 /**
  * The broker stops before its host does, while it has a network and all the time that it needs. It comes back also if its unit is

@@ -9,9 +9,9 @@ import {
 } from '../../../lib/index.ts';
 import { failedError } from '../../domain/errors.ts';
 import { few } from '../../domain/few.ts';
-import { clusterStep } from '../../domain/rabbitmq/cluster-step.ts';
 import { askParked, type Parked } from '../../domain/rabbitmq/dead-letters/parked.ts';
 import { brokerWriter } from '../../domain/rabbitmq/erlang/call.ts';
+import { clusterStep } from '../../domain/rabbitmq/membership/cluster-step.ts';
 import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
 
 const resend = brokerWriter<[vhost: string, queue: string | null]>('resend:all', { isPublic: true });

@@ -11,7 +11,7 @@ import {
   rejectedPolicyKey,
   rejectionOf,
   remedyOf,
-} from '../../domain/rabbitmq/rules/rejections.ts';
+} from '../../domain/rabbitmq/versions/rejections.ts';
 
 type Item = Readonly<Record<string, unknown>>;
 type Sections = Readonly<

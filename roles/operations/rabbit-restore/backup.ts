@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { inputError, messageOf, workingDirectory } from '../../../lib/index.ts';
-import { listed } from '../../domain/rabbitmq/facts/growth.ts';
-import { type QueueHealth, queueTitle } from '../../domain/rabbitmq/facts/health.ts';
+import { type QueueHealth, queueTitle } from '../../domain/rabbitmq/health/health.ts';
+import { listed } from '../../domain/rabbitmq/queues/growth.ts';
 import { readRestorable } from '../support/backup-reader.ts';
 import { type Backup, backupsIn, tagOf } from '../support/backups.ts';
 

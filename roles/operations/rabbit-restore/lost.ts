@@ -1,5 +1,5 @@
+import type { Entities } from '../../domain/rabbitmq/entities/entities.ts';
 import type { Entity } from '../../domain/rabbitmq/entities/entity.ts';
-import type { Entities } from '../../domain/rabbitmq/facts/entities.ts';
 
 /** How the saved definitions differ from the cluster. */
 export interface Lost {

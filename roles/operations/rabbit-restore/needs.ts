@@ -1,10 +1,10 @@
 import type { StepContext } from '../../../lib/index.ts';
 import { failedError } from '../../domain/errors.ts';
 import { few } from '../../domain/few.ts';
+import type { Entities } from '../../domain/rabbitmq/entities/entities.ts';
 import { askEntities, type Entity } from '../../domain/rabbitmq/entities/entity.ts';
 import { entityName } from '../../domain/rabbitmq/entities/entity-name.ts';
 import { brokerReader } from '../../domain/rabbitmq/erlang/reader.ts';
-import type { Entities } from '../../domain/rabbitmq/facts/entities.ts';
 
 /** What a node knows, itself or through a plugin. */
 type Provided = Readonly<Record<'exchanges' | 'parameters' | 'policies', readonly string[]>>;

@@ -1,7 +1,7 @@
 import { gunzipSync } from 'node:zlib';
 import { defineFact, type Fact, sh } from '../../../lib/index.ts';
 import { failedError } from '../../domain/errors.ts';
-import { BEFORE_RESTORE, SAVED_FOLDER } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
+import { BEFORE_RESTORE, SAVED_FOLDER } from '../../domain/rabbitmq/entities/definitions-saved.ts';
 
 /** A file with definitions on a host. */
 export interface SavedFile {

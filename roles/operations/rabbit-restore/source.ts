@@ -1,6 +1,6 @@
 import type { NoVars, PlayError, StepContext } from '../../../lib/index.ts';
 import { failedError } from '../../domain/errors.ts';
-import { askQueues } from '../../domain/rabbitmq/facts/health.ts';
+import { askQueues } from '../../domain/rabbitmq/health/health.ts';
 import { ownHistory, readBackup } from './backup.ts';
 import { allFiles, askSaved, chooseFile, readSaved } from './saved.ts';
 

@@ -1,8 +1,8 @@
 import type { PlayError } from '../../../lib/index.ts';
 import { failedError } from '../../domain/errors.ts';
-import type { Blocked } from '../../domain/rabbitmq/rules/blocked.ts';
-import { canForce, forcedStart, reasonToWait } from '../../domain/rabbitmq/rules/waiting.ts';
-import { BROKER_HOME, BROKER_SERVICE, BROKER_USER } from '../../domain/rabbitmq/scripts/commands.ts';
+import type { Blocked } from '../../domain/rabbitmq/boot/blocked.ts';
+import { canForce, forcedStart, reasonToWait } from '../../domain/rabbitmq/boot/waiting.ts';
+import { BROKER_HOME, BROKER_SERVICE, BROKER_USER } from '../../domain/rabbitmq/node/commands.ts';
 
 /** A command line to run as root. It runs the tool as the broker's user, without the distribution's wrapper. */
 export function byHand(command: string): string {

@@ -1,7 +1,5 @@
 import { defineHandoff, defineOperation, type Gate, step, type Task, until } from '../../../lib/index.ts';
 import { failedError } from '../../domain/errors.ts';
-import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
-import { disksMounted } from '../../domain/rabbitmq/location/mounts.ts';
 import {
   blockedBy,
   isForgotten,
@@ -9,13 +7,15 @@ import {
   isRam,
   membersOf,
   minorityOf,
-} from '../../domain/rabbitmq/rules/blocked.ts';
-import { lossOfForcedStart } from '../../domain/rabbitmq/rules/waiting.ts';
-import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
+} from '../../domain/rabbitmq/boot/blocked.ts';
+import { brokerStopped } from '../../domain/rabbitmq/boot/broker-stopped.ts';
+import { askEvidence, type Evidence } from '../../domain/rabbitmq/boot/evidence.ts';
+import { lossOfForcedStart } from '../../domain/rabbitmq/boot/waiting.ts';
+import { disksMounted } from '../../domain/rabbitmq/location/mounts.ts';
+import { BROKER_SERVICE } from '../../domain/rabbitmq/node/commands.ts';
 import { SITE, sentenceOf } from '../../domain/rabbitmq/states/explain.ts';
 import { readStates } from '../../domain/rabbitmq/states/read.ts';
 import { stateRefusals } from '../../domain/rabbitmq/states/refusals.ts';
-import { brokerStopped } from '../../domain/rabbitmq/tasks/broker-stopped.ts';
 import { replacing } from '../../domain/replacing.ts';
 import { CLUSTER_ROLE, PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 import { blockedError } from './advice.ts';

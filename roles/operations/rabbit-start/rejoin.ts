@@ -1,10 +1,10 @@
 import { action, inputError, type Layout, type NoVars, type StepContext } from '../../../lib/index.ts';
 import { failedError } from '../../domain/errors.ts';
+import { brokerStopped } from '../../domain/rabbitmq/boot/broker-stopped.ts';
+import { askEvidence, refuseSilent } from '../../domain/rabbitmq/boot/evidence.ts';
 import { brokerWriter } from '../../domain/rabbitmq/erlang/call.ts';
-import { askEvidence, refuseSilent } from '../../domain/rabbitmq/facts/evidence.ts';
-import { askBroker } from '../../domain/rabbitmq/facts/snapshot.ts';
-import { describeSplit, splitOf, wayOut } from '../../domain/rabbitmq/rules/partition.ts';
-import { brokerStopped } from '../../domain/rabbitmq/tasks/broker-stopped.ts';
+import { describeSplit, splitOf, wayOut } from '../../domain/rabbitmq/membership/partition.ts';
+import { askBroker } from '../../domain/rabbitmq/node/snapshot.ts';
 
 const closeToClients = brokerWriter<[]>('clients:close');
 const moveMessages = brokerWriter<[kept: string]>('rescue:messages_to');

@@ -1,12 +1,12 @@
 import { type Change, defineTask, lines, sh, type until } from '../../../lib/index.ts';
+import { startApplication } from '../../domain/rabbitmq/boot/start-application.ts';
+import { BROKER_SERVICE, underLock } from '../../domain/rabbitmq/node/commands.ts';
 import {
   isRunning,
   parseSnapshot,
   type Snapshot,
   snapshotScript,
-} from '../../domain/rabbitmq/facts/snapshot.ts';
-import { BROKER_SERVICE, underLock } from '../../domain/rabbitmq/scripts/commands.ts';
-import { startApplication } from '../../domain/rabbitmq/scripts/start-application.ts';
+} from '../../domain/rabbitmq/node/snapshot.ts';
 import { askBrokerNow } from '../../domain/rabbitmq/states/read.ts';
 import { resource } from '../../domain/resources.ts';
 

@@ -1,10 +1,10 @@
 import { defineTask, inputError, lines, PlayError, sh } from '../../../lib/index.ts';
-import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
-import { hostOfNode, isOnHost } from '../../domain/rabbitmq/facts/node-names.ts';
-import type { Blocked } from '../../domain/rabbitmq/rules/blocked.ts';
-import { canForce } from '../../domain/rabbitmq/rules/waiting.ts';
-import { BROKER_SERVICE, setNode, underLock } from '../../domain/rabbitmq/scripts/commands.ts';
-import { setFolders } from '../../domain/rabbitmq/scripts/data-folder.ts';
+import type { Blocked } from '../../domain/rabbitmq/boot/blocked.ts';
+import { askEvidence, type Evidence } from '../../domain/rabbitmq/boot/evidence.ts';
+import { canForce } from '../../domain/rabbitmq/boot/waiting.ts';
+import { BROKER_SERVICE, setNode, underLock } from '../../domain/rabbitmq/node/commands.ts';
+import { setFolders } from '../../domain/rabbitmq/node/data-folder.ts';
+import { hostOfNode, isOnHost } from '../../domain/rabbitmq/node/names.ts';
 import { explain } from '../../domain/rabbitmq/states/explain.ts';
 import { reactionOf } from '../../domain/rabbitmq/states/reactions.ts';
 import type { Brokers } from '../../domain/rabbitmq/states/state.ts';

@@ -9,16 +9,16 @@ import {
   step,
 } from '../../../lib/index.ts';
 import { bookkeeping } from '../../domain/markers/out-of-service.ts';
+import { brokerStopped } from '../../domain/rabbitmq/boot/broker-stopped.ts';
+import { askEvidence, type Evidence } from '../../domain/rabbitmq/boot/evidence.ts';
 import { keepsRetries } from '../../domain/rabbitmq/dead-letters/gate.ts';
-import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
-import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
-import { runningHosts } from '../../domain/rabbitmq/gates/cluster.ts';
-import { restartable } from '../../domain/rabbitmq/gates/unpackaged.ts';
+import { definitionsFirst } from '../../domain/rabbitmq/entities/definitions-saved.ts';
+import { runningHosts } from '../../domain/rabbitmq/health/gates.ts';
+import { askHealth } from '../../domain/rabbitmq/health/health.ts';
+import { restartable } from '../../domain/rabbitmq/node/unpackaged-gates.ts';
 import { readStates } from '../../domain/rabbitmq/states/read.ts';
 import { stateRefusals } from '../../domain/rabbitmq/states/refusals.ts';
 import { STOP_RECORD } from '../../domain/rabbitmq/states/start-conditions.ts';
-import { brokerStopped } from '../../domain/rabbitmq/tasks/broker-stopped.ts';
-import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { replacing } from '../../domain/replacing.ts';
 import { CLUSTER_ROLE, PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 import { type Placed, stopOrder } from './order.ts';

@@ -1,7 +1,7 @@
 import { inputError, packageTransaction, type StepContext } from '../../../lib/index.ts';
 import { orProblem } from '../../domain/rabbitmq/install/erlang.ts';
 import { askInstalled, ERLANG, isErlangRuntime } from '../../domain/rabbitmq/install/installed.ts';
-import { erlangProblem } from '../../domain/rabbitmq/rules/erlang-versions.ts';
+import { erlangProblem } from '../../domain/rabbitmq/versions/erlang-versions.ts';
 import { INSTALLED } from './offer.ts';
 import { brokerPackage } from './packages.ts';
 import { HOST_ERLANG } from './plan.ts';

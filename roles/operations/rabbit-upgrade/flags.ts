@@ -1,7 +1,7 @@
 import { defineTask, lines } from '../../../lib/index.ts';
 import { brokerReader } from '../../domain/rabbitmq/erlang/reader.ts';
-import { underLock } from '../../domain/rabbitmq/scripts/commands.ts';
-import { writer } from '../../domain/rabbitmq/writer/writer.ts';
+import { writer } from '../../domain/rabbitmq/erlang/writer.ts';
+import { underLock } from '../../domain/rabbitmq/node/commands.ts';
 import { resource } from '../../domain/resources.ts';
 
 /** Facts that may prevent an upgrade. */

@@ -1,10 +1,10 @@
 import { type Gate, type HostView, sh } from '../../../lib/index.ts';
 import { answersOf } from '../../domain/migration/answer.ts';
 import { noMigrationInPlace } from '../../domain/migration/progress/unfinished.ts';
-import { noDrainedPlayHosts } from '../../domain/rabbitmq/gates/drained.ts';
 import { isErlangRuntime } from '../../domain/rabbitmq/install/installed.ts';
-import { isRejected, type Runtime } from '../../domain/rabbitmq/rules/rejections.ts';
-import { pathProblem } from '../../domain/rabbitmq/rules/upgrade-path.ts';
+import { noDrainedPlayHosts } from '../../domain/rabbitmq/maintenance/drained.ts';
+import { isRejected, type Runtime } from '../../domain/rabbitmq/versions/rejections.ts';
+import { pathProblem } from '../../domain/rabbitmq/versions/upgrade-path.ts';
 import { PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 import { joinSettings } from '../../domain/settings/rabbitmq/join.ts';
 import { compareVersions, plainVersion } from '../../domain/versions.ts';

@@ -6,9 +6,9 @@ import {
   step,
   type Task,
 } from '../../../lib/index.ts';
-import { runningHosts } from '../../domain/rabbitmq/gates/cluster.ts';
+import { definitionsFirst } from '../../domain/rabbitmq/entities/definitions-saved.ts';
+import { runningHosts } from '../../domain/rabbitmq/health/gates.ts';
 import { askPin, seriesPin } from '../../domain/rabbitmq/install/series-pin.ts';
-import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { replacing } from '../../domain/replacing.ts';
 import { whileDown } from '../../domain/rolling/brokers/components.ts';
 import { rollingStep } from '../../domain/rolling/brokers/operation-step.ts';

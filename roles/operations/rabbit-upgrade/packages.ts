@@ -1,5 +1,5 @@
 import { atomicWrite, lines, packageTransaction, type Script, sh } from '../../../lib/index.ts';
-import { BROKER_HOME, BROKER_USER } from '../../domain/rabbitmq/scripts/commands.ts';
+import { BROKER_HOME, BROKER_USER } from '../../domain/rabbitmq/node/commands.ts';
 import { unpinned } from './unpinned.ts';
 
 /**

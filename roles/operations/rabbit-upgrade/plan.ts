@@ -20,7 +20,7 @@ import {
   isErlangRuntime,
 } from '../../domain/rabbitmq/install/installed.ts';
 import { onHost } from '../../domain/rabbitmq/install/source.ts';
-import { erlangProblem } from '../../domain/rabbitmq/rules/erlang-versions.ts';
+import { erlangProblem } from '../../domain/rabbitmq/versions/erlang-versions.ts';
 import { seriesOf } from '../../domain/versions.ts';
 import type { Choice } from './offer.ts';
 import { brokerPackage } from './packages.ts';

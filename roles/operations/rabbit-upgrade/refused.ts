@@ -8,7 +8,7 @@ import {
   type Runtime,
   rejectionOf,
   remedyOf,
-} from '../../domain/rabbitmq/rules/rejections.ts';
+} from '../../domain/rabbitmq/versions/rejections.ts';
 
 /** The features that one node uses and a later series rejects. */
 export interface Usage {

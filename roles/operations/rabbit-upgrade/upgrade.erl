@@ -20,7 +20,7 @@ mirroring() ->
      || {Kind, Policies} <- [{policy, cluster:policies()}, {operator_policy, cluster:operator_policies()}],
         #{vhost := Vhost, name := Name, definition := #{<<"ha-mode">> := _}} <- Policies].
 
-%% The keys of `found` are the features of rules/rejections.ts. A connection or queue that hangs can't block this.
+%% The keys of `found` are the features of rejections.ts. A connection or queue that hangs can't block this.
 usage() ->
     true = rabbit:is_running(),
     All = rabbit_amqqueue:list(),

@@ -1,8 +1,8 @@
 // The one reader of saved definitions: restore.ts imports its result, and backup.ts verifies each new file with it.
 import { definedEntities } from '../../domain/rabbitmq/entities/definitions.ts';
+import type { Ends, Named } from '../../domain/rabbitmq/entities/entities.ts';
 import type { Entity } from '../../domain/rabbitmq/entities/entity.ts';
 import { parseExact } from '../../domain/rabbitmq/erlang/large-integers.ts';
-import type { Ends, Named } from '../../domain/rabbitmq/facts/entities.ts';
 import { BACKUP_FORMAT } from './backups.ts';
 
 interface Sections {

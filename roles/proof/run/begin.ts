@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { action, directory, secret, sh, until } from '../../../lib/index.ts';
 import { bookkeeping } from '../../domain/markers/out-of-service.ts';
+import { writer } from '../../domain/rabbitmq/erlang/writer.ts';
 import { readStates } from '../../domain/rabbitmq/states/read.ts';
 import { stateRefusals } from '../../domain/rabbitmq/states/refusals.ts';
-import { writer } from '../../domain/rabbitmq/writer/writer.ts';
 import type { ClientSpec } from '../client/spec.ts';
 import type { ClusterState } from '../cluster-state.ts';
 import { undoFaults, watch } from '../fault.ts';

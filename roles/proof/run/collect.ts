@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { action, file, PlayError, sh } from '../../../lib/index.ts';
 import { bookkeeping } from '../../domain/markers/out-of-service.ts';
-import { writer } from '../../domain/rabbitmq/writer/writer.ts';
+import { writer } from '../../domain/rabbitmq/erlang/writer.ts';
 import { hasFastFailover } from '../../domain/settings/failover.ts';
 import type { Figures } from '../client/figures.ts';
 import { askClock } from '../cluster-state.ts';

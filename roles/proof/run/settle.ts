@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { action, file, sh, type Task } from '../../../lib/index.ts';
 import { bookkeeping } from '../../domain/markers/out-of-service.ts';
-import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
+import { BROKER_SERVICE } from '../../domain/rabbitmq/node/commands.ts';
 import { LOST_AFTER } from '../client/spec.ts';
 import { type ClusterState, staleHosts, stuckLeaders } from '../cluster-state.ts';
 import type { Settled } from '../ledger/record.ts';

@@ -1,4 +1,5 @@
 import { isOfParking } from '../../domain/rabbitmq/dead-letters/names.ts';
+import { type Entities, queueType } from '../../domain/rabbitmq/entities/entities.ts';
 import type { Entity } from '../../domain/rabbitmq/entities/entity.ts';
 import { isRecordPart } from '../../domain/rabbitmq/entities/managed-item.ts';
 import {
@@ -12,7 +13,6 @@ import { permission, topicPermission } from '../../domain/rabbitmq/entities/perm
 import { binding, exchange, queue } from '../../domain/rabbitmq/entities/topology.ts';
 import { user } from '../../domain/rabbitmq/entities/user.ts';
 import { vhost } from '../../domain/rabbitmq/entities/vhost.ts';
-import { type Entities, queueType } from '../../domain/rabbitmq/facts/entities.ts';
 
 /** An entity of the cluster as an item of a variable. */
 export interface Candidate {

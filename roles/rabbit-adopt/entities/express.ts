@@ -1,8 +1,8 @@
 import type { Value } from '../../../lib/index.ts';
 import { shown } from '../../domain/rabbitmq/entities/compare.ts';
+import type { Entities } from '../../domain/rabbitmq/entities/entities.ts';
 import { withExactIntegers } from '../../domain/rabbitmq/erlang/large-integers.ts';
-import type { Entities } from '../../domain/rabbitmq/facts/entities.ts';
-import { faultOf } from '../../domain/rabbitmq/rules/policy-faults.ts';
+import { faultOf } from '../../domain/rabbitmq/policies/faults.ts';
 import { vars } from '../../domain/settings/rabbitmq/entities.ts';
 import { few, type Line } from '../render.ts';
 import { type Candidate, candidatesOf, type Kind } from './candidates.ts';

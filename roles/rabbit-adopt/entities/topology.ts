@@ -1,6 +1,6 @@
+import type { Ends, Named } from '../../domain/rabbitmq/entities/entities.ts';
 import type { Entity } from '../../domain/rabbitmq/entities/entity.ts';
 import { brokerReader } from '../../domain/rabbitmq/erlang/reader.ts';
-import type { Ends, Named } from '../../domain/rabbitmq/facts/entities.ts';
 
 /** More entities of one kind than this are not written as variables. */
 export const MAX_ENTITIES = 100;

@@ -1,8 +1,8 @@
-import type { Named } from '../../domain/rabbitmq/facts/entities.ts';
-import type { Policy } from '../../domain/rabbitmq/facts/snapshot.ts';
-import { patternMatches } from '../../domain/rabbitmq/policy-pattern.ts';
-import { kindsOf } from '../../domain/rabbitmq/rules/apply-to.ts';
-import { competing } from '../../domain/rabbitmq/rules/overlap.ts';
+import type { Named } from '../../domain/rabbitmq/entities/entities.ts';
+import type { Policy } from '../../domain/rabbitmq/node/snapshot.ts';
+import { kindsOf } from '../../domain/rabbitmq/policies/apply-to.ts';
+import { competing } from '../../domain/rabbitmq/policies/overlap.ts';
+import { patternMatches } from '../../domain/rabbitmq/policies/pattern.ts';
 
 /** Patterns that match every name, apart from the broker's own. */
 const EVERYTHING = /^(?:\^?(?:\(\?!amq\\\.\))?(?:\.\*)?\$?)$/;

@@ -1,5 +1,5 @@
 import type { Gate, HostView } from '../../../lib/index.ts';
-import { askBroker } from '../../domain/rabbitmq/facts/snapshot.ts';
+import { askBroker } from '../../domain/rabbitmq/node/snapshot.ts';
 import { hasFastFailover } from '../../domain/settings/failover.ts';
 import { isGiven } from '../../domain/settings/given.ts';
 import { keepsPartitionHandling } from '../../domain/settings/rabbitmq/partition-handling.ts';

@@ -6,9 +6,9 @@ import {
   type StepContext,
   type Task,
 } from '../../../lib/index.ts';
+import { FIRST_START } from '../../domain/rabbitmq/boot/restarted.ts';
 import { brokerWriter } from '../../domain/rabbitmq/erlang/call.ts';
-import { askBroker, type Snapshot } from '../../domain/rabbitmq/facts/snapshot.ts';
-import { FIRST_START } from '../../domain/rabbitmq/tasks/restarted.ts';
+import { askBroker, type Snapshot } from '../../domain/rabbitmq/node/snapshot.ts';
 import { hasResource, resource } from '../../domain/resources.ts';
 import type { Vars } from '../../domain/settings/rabbitmq/config.ts';
 import { type PartitionFiles, TICK_KEY } from '../partition-files.ts';

@@ -1,6 +1,6 @@
 import type { HostView } from '../../../lib/index.ts';
 import { companionName } from '../../domain/rabbitmq/dead-letters/strategy.ts';
-import { copyPriority, priorityOf } from '../../domain/rabbitmq/rules/intent.ts';
+import { copyPriority, priorityOf } from '../../domain/rabbitmq/policies/intent.ts';
 import { copyName, noLimitName, policySettings, type Vars } from '../../domain/settings/rabbitmq/policy.ts';
 import type { VhostModel } from '../../domain/settings/watchdog.ts';
 import { varsOf } from '../../domain/vars-of.ts';

@@ -10,11 +10,11 @@ import {
   type TaskType,
 } from '../../../lib/index.ts';
 import { withClusterAddresses } from '../../domain/cluster-address/resolve.ts';
+import { FIRST_START } from '../../domain/rabbitmq/boot/restarted.ts';
 import { brokerWriter } from '../../domain/rabbitmq/erlang/call.ts';
 import { argumentsOf, callOf } from '../../domain/rabbitmq/erlang/program.ts';
-import { askBroker, type Snapshot } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { configFolder } from '../../domain/rabbitmq/install/tarball.ts';
-import { FIRST_START } from '../../domain/rabbitmq/tasks/restarted.ts';
+import { askBroker, type Snapshot } from '../../domain/rabbitmq/node/snapshot.ts';
 import { hasResource, resource } from '../../domain/resources.ts';
 import { FAST, hasFastFailover } from '../../domain/settings/failover.ts';
 import type { Vars } from '../../domain/settings/rabbitmq/config.ts';

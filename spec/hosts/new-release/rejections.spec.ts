@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Fact } from '../../../lib/index.ts';
-import { FEATURES, REJECTIONS } from '../../../roles/domain/rabbitmq/rules/rejections.ts';
+import { FEATURES, REJECTIONS } from '../../../roles/domain/rabbitmq/versions/rejections.ts';
 import { askRuntime } from '../../../roles/operations/rabbit-restore/adapt.ts';
 import { askUsage, refusedBy } from '../../../roles/operations/rabbit-upgrade/refused.ts';
 import { inBroker, withOldClient } from '../migration/support/workload.ts';

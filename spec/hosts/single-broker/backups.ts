@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { lines, sh } from '../../../lib/index.ts';
-import { writer } from '../../../roles/domain/rabbitmq/writer/writer.ts';
+import { writer } from '../../../roles/domain/rabbitmq/erlang/writer.ts';
 import { playbooksOn } from '../migration/support/playbooks.ts';
 import { inBroker } from '../migration/support/workload.ts';
 import { on } from '../support/lab.ts';

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import type { Fact } from '../../../lib/index.ts';
 import { definitionsOf, variableOf } from '../../../roles/domain/rabbitmq/erlang/program.ts';
 import { brokerReader } from '../../../roles/domain/rabbitmq/erlang/reader.ts';
-import { askHealth } from '../../../roles/domain/rabbitmq/facts/health.ts';
-import { clusterProblems } from '../../../roles/domain/rabbitmq/rules/safety.ts';
-import { askPlugins, disablePlugins } from '../../../roles/domain/rabbitmq/tasks/plugins.ts';
-import { writer } from '../../../roles/domain/rabbitmq/writer/writer.ts';
+import { writer } from '../../../roles/domain/rabbitmq/erlang/writer.ts';
+import { askHealth } from '../../../roles/domain/rabbitmq/health/health.ts';
+import { clusterProblems } from '../../../roles/domain/rabbitmq/health/safety.ts';
+import { askPlugins, disablePlugins } from '../../../roles/domain/rabbitmq/node/plugins.ts';
 import { inBroker } from '../migration/support/workload.ts';
 import { on } from '../support/lab.ts';
 

@@ -4,8 +4,8 @@ import { recordAddresses } from '../../../roles/domain/cluster-address/record-st
 import { withClusterAddresses } from '../../../roles/domain/cluster-address/resolve.ts';
 import { keepalivedNeeds } from '../../../roles/domain/firewall/proxies.ts';
 import { protectionTasks } from '../../../roles/domain/firewall/step.ts';
-import { askPeers } from '../../../roles/domain/rabbitmq/facts/peers.ts';
-import { peerFaults } from '../../../roles/domain/rabbitmq/rules/peers.ts';
+import { peerFaults } from '../../../roles/domain/rabbitmq/network/peer-faults.ts';
+import { askPeers } from '../../../roles/domain/rabbitmq/network/peers.ts';
 import { routesOf } from '../../../roles/domain/routes/links.ts';
 import { keepalivedConfig } from '../../../roles/keepalived-build/config.ts';
 import { warnOfMisplacedVip } from '../../../roles/keepalived-build/misplaced-vip.ts';

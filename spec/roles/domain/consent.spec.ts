@@ -2,7 +2,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { brokerConsent, proxyConsent } from '../../../roles/domain/consent/gate.ts';
 import { askPortUsers } from '../../../roles/domain/consent/port-users.ts';
-import { askHealth } from '../../../roles/domain/rabbitmq/facts/health.ts';
+import { askHealth } from '../../../roles/domain/rabbitmq/health/health.ts';
 import { joinSettings } from '../../../roles/domain/settings/rabbitmq/join.ts';
 import { pausedQueues } from '../../../roles/rabbit-config/paused-queues.ts';
 import { assertMatches, type Facts, hostsWith, reply, scene } from '../scene.ts';

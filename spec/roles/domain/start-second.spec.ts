@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { needsRestart, timesOf } from '../../../roles/domain/rabbitmq/tasks/restarted.ts';
+import { needsRestart, timesOf } from '../../../roles/domain/rabbitmq/boot/restarted.ts';
 
 describe('a file that has changed in the second in which the broker started', () => {
   const [write, start] = ['touch conf', 'ln -s id invocation:rabbitmq-server.service'];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { GateContext } from '../../../lib/index.ts';
-import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Snapshot } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { reachesAllMembers } from '../../../roles/erlang-cookie/live-change.ts';
 import { answer, down, known, running } from '../domain/rabbitmq/nodes.ts';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Snapshot } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { forgetReplaced } from '../../../roles/erlang-cookie/replaced.ts';
 import { down, running } from '../domain/rabbitmq/nodes.ts';
 import { a, b, c } from '../domain/rabbitmq/views.ts';

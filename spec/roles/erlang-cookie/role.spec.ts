@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type RoleHost, Secret, type StepContext, secret, type Task } from '../../../lib/index.ts';
-import { askBootedBroker, askBroker, type Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import { askBootedBroker, askBroker, type Snapshot } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import type { Vars } from '../../../roles/domain/settings/rabbitmq/cookie.ts';
 import { erlangCookie } from '../../../roles/erlang-cookie/index.ts';
 import { statesOf } from '../../resources.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { StepContext } from '../../../lib/index.ts';
-import { askBootedBroker, type Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import { askBootedBroker, type Snapshot } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import type { Vars } from '../../../roles/domain/settings/rabbitmq/cookie.ts';
 import { sharedCookie } from '../../../roles/erlang-cookie/shared.ts';
 import { answer, context, down, known, running } from '../domain/rabbitmq/nodes.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { secret } from '../../../lib/index.ts';
-import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Snapshot } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { cookieSettings, type Vars } from '../../../roles/domain/settings/rabbitmq/cookie.ts';
 import { candidateCookies } from '../../../roles/erlang-cookie/choose.ts';
 import { cookie, earlyCookie } from '../../../roles/erlang-cookie/cookie.ts';

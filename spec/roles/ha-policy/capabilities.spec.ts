@@ -5,7 +5,7 @@ import {
   reaches,
   takesKey,
   takesOperatorKey,
-} from '../../../roles/domain/rabbitmq/capabilities.ts';
+} from '../../../roles/domain/rabbitmq/versions/capabilities.ts';
 
 const VERSIONS = ['3.8', '3.9', '3.10', '3.11', '3.12', '3.13', '4.0', '4.1', '4.2'] as const;
 

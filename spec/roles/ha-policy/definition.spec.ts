@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { majority } from '../../../roles/domain/rabbitmq/rules/intent.ts';
+import { majority } from '../../../roles/domain/rabbitmq/policies/intent.ts';
 import { compile } from '../../../roles/ha-policy/definition.ts';
 import { given } from './given.ts';
 

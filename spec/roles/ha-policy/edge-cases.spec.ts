@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import type { Live } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
-import { covers } from '../../../roles/domain/rabbitmq/policy-pattern.ts';
-import { keepsAll, missingLosses } from '../../../roles/domain/rabbitmq/rules/intent.ts';
+import type { Live } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
+import { keepsAll, missingLosses } from '../../../roles/domain/rabbitmq/policies/intent.ts';
+import { covers } from '../../../roles/domain/rabbitmq/policies/pattern.ts';
 import { policySettings, type Vars } from '../../../roles/domain/settings/rabbitmq/policy.ts';
 import { advise } from '../../../roles/ha-policy/advice.ts';
 import { classicLimitWarning, limitsOnlyQuorumQueues } from '../../../roles/ha-policy/classic-limits.ts';

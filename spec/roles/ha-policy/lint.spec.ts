@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { covers } from '../../../roles/domain/rabbitmq/policy-pattern.ts';
+import { covers } from '../../../roles/domain/rabbitmq/policies/pattern.ts';
 import { haPolicy } from '../../../roles/ha-policy/index.ts';
 import { lintPlays } from '../../lint/support.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { RoleHost } from '../../../lib/index.ts';
-import type { Health } from '../../../roles/domain/rabbitmq/facts/health.ts';
-import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Health } from '../../../roles/domain/rabbitmq/health/health.ts';
+import type { Snapshot } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import type { Vars } from '../../../roles/domain/settings/rabbitmq/policy.ts';
 import { haPolicy } from '../../../roles/ha-policy/index.ts';
 import { resizedPolicies } from '../../../roles/ha-policy/inheriting.ts';

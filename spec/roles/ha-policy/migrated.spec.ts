@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { ownedPolicies } from '../../../roles/domain/migration/progress/owned-policies.ts';
-import type { Live } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Live } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { asMigrated, compile, copyOf } from '../../../roles/ha-policy/definition.ts';
 import { policiesAfterMigration, relaxChecks } from '../../../roles/ha-policy/migrated.ts';
 import { context, down, known, live, running } from '../domain/rabbitmq/nodes.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { entryOf, FORMAT } from '../../../roles/domain/ownership/recording.ts';
-import type { Live, Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Live, Snapshot } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { policySettings, type Vars } from '../../../roles/domain/settings/rabbitmq/policy.ts';
 import { haPolicy } from '../../../roles/ha-policy/index.ts';
 import { wantedMirrors } from '../../../roles/ha-policy/new-mirrors.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { PlayError } from '../../../lib/index.ts';
-import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Snapshot } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { possiblePolicy } from '../../../roles/ha-policy/refuse.ts';
 import { context, down, known, running } from '../domain/rabbitmq/nodes.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { formatError, PlayError, type Report, type RoleHost, type StepContext } from '../../../lib/index.ts';
-import type { Live, Policy, Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Live, Policy, Snapshot } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import type { Vars } from '../../../roles/domain/settings/rabbitmq/policy.ts';
 import { haPolicy } from '../../../roles/ha-policy/index.ts';
 import { context, defaultsOf, down, known, running } from '../domain/rabbitmq/nodes.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { Report, StepContext, Task } from '../../../lib/index.ts';
 import { entityName } from '../../../roles/domain/rabbitmq/entities/entity-name.ts';
 import { replication } from '../../../roles/domain/rabbitmq/entities/replication.ts';
-import type { Live } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Live } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { policySettings, type Vars } from '../../../roles/domain/settings/rabbitmq/policy.ts';
 import { compile, copyOf } from '../../../roles/ha-policy/definition.ts';
 import { haPolicy } from '../../../roles/ha-policy/index.ts';

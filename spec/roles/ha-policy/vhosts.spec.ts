@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import type { Task } from '../../../lib/index.ts';
 import type { Entity } from '../../../roles/domain/rabbitmq/entities/entity.ts';
-import type { Protection, SpecialQueue } from '../../../roles/domain/rabbitmq/facts/protection.ts';
-import type { Live, Policy } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
-import { withExemptions } from '../../../roles/domain/rabbitmq/rules/exemptions.ts';
+import type { Live, Policy } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
+import { withExemptions } from '../../../roles/domain/rabbitmq/policies/exemptions.ts';
+import type { Protection, SpecialQueue } from '../../../roles/domain/rabbitmq/policies/protection.ts';
 import type { Vars } from '../../../roles/domain/settings/rabbitmq/policy.ts';
 import { compile, withExistingLimit } from '../../../roles/ha-policy/definition.ts';
 import { noLimitPolicy } from '../../../roles/ha-policy/safeguards.ts';

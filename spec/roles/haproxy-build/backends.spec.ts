@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { PlayError, StepContext } from '../../../lib/index.ts';
-import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Snapshot } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import type { HaproxyVars } from '../../../roles/domain/settings/haproxy.ts';
 import { backendsOf, membersOf } from '../../../roles/haproxy-build/backends.ts';
 import { answer, down, known, running } from '../domain/rabbitmq/nodes.ts';

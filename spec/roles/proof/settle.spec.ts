@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type NoVars, type RoleHost, secret } from '../../../lib/index.ts';
-import type { Health } from '../../../roles/domain/rabbitmq/facts/health.ts';
+import type { Health } from '../../../roles/domain/rabbitmq/health/health.ts';
 import { type RunParams, runParams } from '../../../roles/proof/params.ts';
 import { runOf } from '../../../roles/proof/run/run.ts';
 import { settle } from '../../../roles/proof/run/settle.ts';

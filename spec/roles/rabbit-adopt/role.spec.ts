@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { connectLocal, parseInventory, run } from '../../../lib/index.ts';
 import { layOut } from '../../../lib/testing/index.ts';
-import type { Entities } from '../../../roles/domain/rabbitmq/facts/entities.ts';
-import { askHealth, type Health } from '../../../roles/domain/rabbitmq/facts/health.ts';
-import type { Live, Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Entities } from '../../../roles/domain/rabbitmq/entities/entities.ts';
+import { askHealth, type Health } from '../../../roles/domain/rabbitmq/health/health.ts';
+import type { Live, Snapshot } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { haproxyConfig } from '../../../roles/haproxy-build/config.ts';
 import { keepalivedConfig } from '../../../roles/keepalived-build/config.ts';
 import { parseNetwork } from '../../../roles/keepalived-build/network.ts';

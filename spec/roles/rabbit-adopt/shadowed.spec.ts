@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { Policy } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Policy } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { askInstallation } from '../../../roles/rabbit-adopt/installation.ts';
 import { operatedPolicies, shadowedPolicies } from '../../../roles/rabbit-adopt/shadowed/policies.ts';
 import { shadowedSettings } from '../../../roles/rabbit-adopt/shadowed/settings.ts';

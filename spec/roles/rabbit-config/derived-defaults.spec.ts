@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { askSpace } from '../../../roles/domain/rabbitmq/facts/disk-space.ts';
+import { askSpace } from '../../../roles/domain/rabbitmq/health/disk-space.ts';
 import { hasPrivatePorts } from '../../../roles/domain/settings/rabbitmq/listeners.ts';
 import { diskLimitFits, fittedReserve } from '../../../roles/rabbit-config/disk-limit.ts';
 import { recoversFromStalls } from '../../../roles/rabbit-config/failover/gate.ts';

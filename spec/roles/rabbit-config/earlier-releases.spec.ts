@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { askBroker, type Live } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import { askBroker, type Live } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { configSettings, type Vars } from '../../../roles/domain/settings/rabbitmq/config.ts';
 import { migrateEarlierState } from '../../../roles/rabbit-config/earlier-releases/migrate.ts';
 import { askPartitionFiles } from '../../../roles/rabbit-config/partition-files.ts';

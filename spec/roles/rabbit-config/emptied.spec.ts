@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { secret, sh } from '../../../lib/index.ts';
 import { isRescue } from '../../../lib/model/flow/block.ts';
-import { printWritten, writtenIn } from '../../../roles/domain/rabbitmq/scripts/config-files.ts';
+import { printWritten, writtenIn } from '../../../roles/domain/rabbitmq/node/config-files.ts';
 import type { Vars } from '../../../roles/domain/settings/rabbitmq/config.ts';
 import { advancedConfig } from '../../../roles/rabbit-config/advanced.ts';
 import { shownConf } from '../../../roles/rabbit-config/conf.ts';

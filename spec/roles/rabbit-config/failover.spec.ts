@@ -4,7 +4,7 @@ import { parseInventory } from '../../../lib/inventory/load.ts';
 import { noExtraVars } from '../../../lib/inventory/vars/extra-vars.ts';
 import { plan } from '../../../lib/run/prepare/plan.ts';
 import { layOut } from '../../../lib/testing/index.ts';
-import { askBroker } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import { askBroker } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { haproxySettings } from '../../../roles/domain/settings/haproxy.ts';
 import { WATCHDOG } from '../../../roles/domain/settings/watchdog.ts';
 import { haproxyBuild } from '../../../roles/haproxy-build/index.ts';

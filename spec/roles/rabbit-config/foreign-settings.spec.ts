@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { askFileSettings } from '../../../roles/domain/rabbitmq/facts/foreign-settings.ts';
-import { WRITTEN } from '../../../roles/domain/rabbitmq/scripts/config-files.ts';
+import { WRITTEN } from '../../../roles/domain/rabbitmq/node/config-files.ts';
+import { askFileSettings } from '../../../roles/domain/rabbitmq/node/foreign-settings.ts';
 import { noForeignSettings } from '../../../roles/rabbit-config/foreign-settings.ts';
 import { rabbitConfig } from '../../../roles/rabbit-config/index.ts';
 import { CONF } from '../../../roles/rabbit-config/paths.ts';

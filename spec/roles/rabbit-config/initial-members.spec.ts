@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { parseInventory } from '../../../lib/inventory/load.ts';
 import { layOut } from '../../../lib/testing/index.ts';
-import { askBroker } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import { askBroker } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { rabbitConfig, rabbitPartitions } from '../../../roles/rabbit-config/index.ts';
 import { askPartitionFiles } from '../../../roles/rabbit-config/partition-files.ts';
 import { answer, running } from '../domain/rabbitmq/nodes.ts';

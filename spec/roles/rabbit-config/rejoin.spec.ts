@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { parseInventory } from '../../../lib/inventory/load.ts';
 import { layOut } from '../../../lib/testing/index.ts';
 import { definitionsOf, variableOf } from '../../../roles/domain/rabbitmq/erlang/program.ts';
-import { askBroker, type Live } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import { askBroker, type Live } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import type { WatchdogOptions } from '../../../roles/domain/settings/watchdog.ts';
 import { watchdogType } from '../../../roles/rabbit-config/failover/watchdog.ts';
 import { rabbitConfig, rabbitPartitions } from '../../../roles/rabbit-config/index.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type RoleHost, type StepContext, secret } from '../../../lib/index.ts';
-import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Snapshot } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import type { Vars } from '../../../roles/domain/settings/rabbitmq/config.ts';
 import { rabbitConfig } from '../../../roles/rabbit-config/index.ts';
 import { answer, context, defaultsOf, known, running } from '../domain/rabbitmq/nodes.ts';

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { secret } from '../../../lib/index.ts';
 import { shown } from '../../../roles/domain/rabbitmq/entities/compare.ts';
+import type { Entities } from '../../../roles/domain/rabbitmq/entities/entities.ts';
 import { askEntities, type Entity, entityTask } from '../../../roles/domain/rabbitmq/entities/entity.ts';
 import {
   globalParameter,
@@ -22,8 +23,7 @@ import {
 } from '../../../roles/domain/rabbitmq/entities/topology.ts';
 import { user, userAbsent } from '../../../roles/domain/rabbitmq/entities/user.ts';
 import { vhost, vhostAbsent } from '../../../roles/domain/rabbitmq/entities/vhost.ts';
-import type { Entities } from '../../../roles/domain/rabbitmq/facts/entities.ts';
-import { writer } from '../../../roles/domain/rabbitmq/writer/writer.ts';
+import { writer } from '../../../roles/domain/rabbitmq/erlang/writer.ts';
 import { featureFlags } from '../../../roles/rabbit-entities/feature-flags.ts';
 import { resourcesOf, statesOf } from '../../resources.ts';
 import { whats } from '../../support/sandbox.ts';

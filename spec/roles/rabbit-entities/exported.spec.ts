@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { definedEntities } from '../../../roles/domain/rabbitmq/entities/definitions.ts';
-import type { Entities } from '../../../roles/domain/rabbitmq/facts/entities.ts';
+import type { Entities } from '../../../roles/domain/rabbitmq/entities/entities.ts';
 
 const EMPTY = { globalParameters: [] } as unknown as Entities;
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Live } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Live } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { entitiesSettings, type Vars } from '../../../roles/domain/settings/rabbitmq/entities.ts';
 import { varsOf } from '../../../roles/domain/vars-of.ts';
 import { undeclaredPolicies, withMirroring } from '../../../roles/rabbit-entities/mirroring.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { Entities } from '../../../roles/domain/rabbitmq/facts/entities.ts';
-import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Entities } from '../../../roles/domain/rabbitmq/entities/entities.ts';
+import type { Snapshot } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { possibleEntities } from '../../../roles/rabbit-entities/possible.ts';
 import { entities } from '../domain/rabbitmq/entity-state.ts';
 import { answer, context, down, known, running } from '../domain/rabbitmq/nodes.ts';

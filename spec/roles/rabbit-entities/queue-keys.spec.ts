@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { listedBy } from '../../../roles/domain/ownership/listed.ts';
 import { entryOf } from '../../../roles/domain/ownership/recording.ts';
-import type { Protection } from '../../../roles/domain/rabbitmq/facts/protection.ts';
-import type { Live, Policy } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Live, Policy } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
+import type { Protection } from '../../../roles/domain/rabbitmq/policies/protection.ts';
 import { entitiesSettings, type Vars } from '../../../roles/domain/settings/rabbitmq/entities.ts';
 import { varsOf } from '../../../roles/domain/vars-of.ts';
 import { withInheritedKeys } from '../../../roles/rabbit-entities/queue-keys.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import type { GateContext } from '../../../lib/index.ts';
-import type { Live } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Live } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { sameAdministrator } from '../../../roles/rabbit-join/administrator.ts';
 import { context, known, running, user } from '../domain/rabbitmq/nodes.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { StepContext, Task } from '../../../lib/index.ts';
 import { formerEntries } from '../../../roles/domain/host-names/former-entries.ts';
 import { resolveHostNames } from '../../../roles/domain/host-names/names.ts';
-import { forgotten } from '../../../roles/domain/rabbitmq/tasks/forgotten.ts';
+import { forgotten } from '../../../roles/domain/rabbitmq/membership/forgotten.ts';
 import { joinSettings, type Vars } from '../../../roles/domain/settings/rabbitmq/join.ts';
 import { withoutEntry } from '../../../roles/rabbit-leftovers/hosts-entry.ts';
 import type { Context } from '../../../roles/rabbit-leftovers/scope.ts';

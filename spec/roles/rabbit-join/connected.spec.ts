@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Snapshot } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { canConnect } from '../../../roles/rabbit-join/connected.ts';
 import { answer, context, known, running } from '../domain/rabbitmq/nodes.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { secret } from '../../../lib/index.ts';
 import { hostsEntry } from '../../../roles/domain/host-names/names.ts';
-import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Snapshot } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { joinSettings, type Vars } from '../../../roles/domain/settings/rabbitmq/join.ts';
 import { application } from '../../../roles/rabbit-join/application.ts';
 import { lintCluster } from '../../../roles/rabbit-join/lint.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Snapshot } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { joinSettings, type Vars } from '../../../roles/domain/settings/rabbitmq/join.ts';
 import { start } from '../../../roles/rabbit-join/steps.ts';
 import { down, running } from '../domain/rabbitmq/nodes.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { LIMITS } from '../../../roles/domain/rabbitmq/tasks/limit-absent.ts';
+import { LIMITS } from '../../../roles/domain/rabbitmq/node/limit-absent.ts';
 import { limitTasks } from '../../../roles/rabbit-join/limit.ts';
 import { converge, inEveryShell } from '../../support/sandbox.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { type RoleHost, secret } from '../../../lib/index.ts';
-import type { BrokerUser, Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { BrokerUser, Snapshot } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import type { Vars } from '../../../roles/domain/settings/rabbitmq/join.ts';
 import { spreadRecord } from '../../../roles/rabbit-join/record.ts';
 import { callsIn } from '../domain/rabbitmq/calls.ts';

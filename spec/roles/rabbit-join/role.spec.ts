@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type PlayError, type RoleHost, type StepContext, secret } from '../../../lib/index.ts';
 import { Handoffs, handoffContext } from '../../../lib/run/prepare/steps/handoffs.ts';
-import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Snapshot } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import type { Vars } from '../../../roles/domain/settings/rabbitmq/join.ts';
 import { rabbitJoin } from '../../../roles/rabbit-join/index.ts';
 import { possibleType } from '../../../roles/rabbit-join/join.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { hostsEntry, resolves } from '../../../roles/domain/host-names/names.ts';
 import { SILENT } from '../../../roles/domain/rabbitmq/erlang/evaluate.ts';
-import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
-import { plugins } from '../../../roles/domain/rabbitmq/tasks/plugins.ts';
+import { plugins } from '../../../roles/domain/rabbitmq/node/plugins.ts';
+import type { Snapshot } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { application } from '../../../roles/rabbit-join/application.ts';
 import { clusterName } from '../../../roles/rabbit-join/cluster-name.ts';
 import { resourcesOf } from '../../resources.ts';

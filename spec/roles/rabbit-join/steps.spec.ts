@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import type { StepContext, Task } from '../../../lib/index.ts';
 import { resolveHostNames } from '../../../roles/domain/host-names/names.ts';
-import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
-import { foundingOf } from '../../../roles/domain/rabbitmq/rules/founding.ts';
+import { foundingOf } from '../../../roles/domain/rabbitmq/membership/founding.ts';
+import type { Snapshot } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { joinSettings, type Vars } from '../../../roles/domain/settings/rabbitmq/join.ts';
 import { sameAdministrator } from '../../../roles/rabbit-join/administrator.ts';
 import { recordedName } from '../../../roles/rabbit-join/cluster-name.ts';

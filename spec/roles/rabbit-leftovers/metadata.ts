@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { Entities } from '../../../roles/domain/rabbitmq/facts/entities.ts';
-import type { Live, Policy } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Entities } from '../../../roles/domain/rabbitmq/entities/entities.ts';
+import type { Live, Policy } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { entities } from '../domain/rabbitmq/entity-state.ts';
 import { user } from '../domain/rabbitmq/nodes.ts';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { QueueHealth } from '../../../roles/domain/rabbitmq/facts/health.ts';
+import type { QueueHealth } from '../../../roles/domain/rabbitmq/health/health.ts';
 import { unlimitedNotes } from '../../../roles/rabbit-status/messages.ts';
 import { mqttNotes } from '../../../roles/rabbit-status/mqtt.ts';
 import { smallStreamNotes } from '../../../roles/rabbit-status/replicas.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import type { PlayError, Reply, Report, RoleHost, VarsOf } from '../../../lib/index.ts';
 import type { Finding } from '../../../roles/domain/client-test/evaluate.ts';
-import type { Checklist } from '../../../roles/domain/rabbitmq/facts/checklist.ts';
-import type { Evidence } from '../../../roles/domain/rabbitmq/facts/evidence.ts';
-import type { Health, QueueHealth } from '../../../roles/domain/rabbitmq/facts/health.ts';
-import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Evidence } from '../../../roles/domain/rabbitmq/boot/evidence.ts';
+import type { Checklist } from '../../../roles/domain/rabbitmq/health/checklist.ts';
+import type { Health, QueueHealth } from '../../../roles/domain/rabbitmq/health/health.ts';
+import type { Snapshot } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { statesOf } from '../../../roles/domain/rabbitmq/states/state.ts';
 import { alarmsOf } from '../../../roles/rabbit-status/alarms.ts';
 import { connectionFaults } from '../../../roles/rabbit-status/connections.ts';

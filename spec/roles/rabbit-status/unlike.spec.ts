@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Checklist } from '../../../roles/domain/rabbitmq/facts/checklist.ts';
+import type { Checklist } from '../../../roles/domain/rabbitmq/health/checklist.ts';
 import { unlikeBrokers, wantedPlugins } from '../../../roles/rabbit-status/unlike.ts';
 import { known } from '../domain/rabbitmq/nodes.ts';
 

@@ -1,7 +1,7 @@
 import type { Task } from '../../../../lib/index.ts';
 import { few } from '../../few.ts';
 import { brokerReader } from '../../rabbitmq/erlang/reader.ts';
-import { plugins } from '../../rabbitmq/tasks/plugins.ts';
+import { plugins } from '../../rabbitmq/node/plugins.ts';
 
 /** Enables the shovel. Every node of a cluster needs it before messages are moved out of that cluster. */
 export const shovelReady = (): Task => plugins({ names: ['rabbitmq_shovel'] });

@@ -1,6 +1,6 @@
 import { atomicWrite, defineFact, defineTask, lines, sh } from '../../../../lib/index.ts';
 import { brokerWord, brokerWriter } from '../../rabbitmq/erlang/call.ts';
-import { setConfigFiles } from '../../rabbitmq/scripts/config-files.ts';
+import { setConfigFiles } from '../../rabbitmq/node/config-files.ts';
 import { resource } from '../../resources.ts';
 
 const KEY = 'quorum_queue.property_equivalence.relaxed_checks_on_redeclaration';

@@ -1,5 +1,5 @@
 import { few } from '../../few.ts';
-import { isRejected, REJECTIONS, rejectionOf, remedyOf } from '../../rabbitmq/rules/rejections.ts';
+import { isRejected, REJECTIONS, rejectionOf, remedyOf } from '../../rabbitmq/versions/rejections.ts';
 import type { ClusterState, ObservedClient, ObservedConsumer } from './cluster-state.ts';
 import { KNOWN, remarksOf } from './known.ts';
 import {

@@ -1,6 +1,6 @@
+import type { Binding, Exchange } from '../../rabbitmq/entities/entities.ts';
 import { brokerReader } from '../../rabbitmq/erlang/reader.ts';
-import type { Binding, Exchange } from '../../rabbitmq/facts/entities.ts';
-import type { Policy } from '../../rabbitmq/facts/snapshot.ts';
+import type { Policy } from '../../rabbitmq/node/snapshot.ts';
 
 /** Arguments, or the definition of a policy. Only for the report: JSON does not keep the types of AMQP. */
 export type Table = Readonly<Record<string, unknown>>;

@@ -1,6 +1,6 @@
 import { formatSize } from '../../../../lib/index.ts';
 import { few } from '../../few.ts';
-import { isRejected, rejectionOf, remedyOf } from '../../rabbitmq/rules/rejections.ts';
+import { isRejected, rejectionOf, remedyOf } from '../../rabbitmq/versions/rejections.ts';
 import type { ClusterState } from './cluster-state.ts';
 import {
   blocker,

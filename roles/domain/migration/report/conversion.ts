@@ -1,5 +1,5 @@
 import { few } from '../../few.ts';
-import { rejectedArgument } from '../../rabbitmq/rules/rejections.ts';
+import { rejectedArgument } from '../../rabbitmq/versions/rejections.ts';
 import { MAX_NAME } from '../move/names.ts';
 import type { ClusterState, ObservedQueue } from './cluster-state.ts';
 import { blocker, idOfQueue, type PlannedQueue, type Remark, type Target } from './model.ts';

@@ -1,4 +1,4 @@
-import type { Policy } from '../../rabbitmq/facts/snapshot.ts';
+import type { Policy } from '../../rabbitmq/node/snapshot.ts';
 import { compareVersions } from '../../versions.ts';
 import type { ClusterState, ObservedQueue, Table } from './cluster-state.ts';
 

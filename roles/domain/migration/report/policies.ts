@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
-import { can, reaches, takesKey } from '../../rabbitmq/capabilities.ts';
-import type { Policy } from '../../rabbitmq/facts/snapshot.ts';
-import { patternMatches } from '../../rabbitmq/policy-pattern.ts';
+import type { Policy } from '../../rabbitmq/node/snapshot.ts';
+import { patternMatches } from '../../rabbitmq/policies/pattern.ts';
+import { can, reaches, takesKey } from '../../rabbitmq/versions/capabilities.ts';
 import type { ClusterState, ObservedQueue, Table } from './cluster-state.ts';
 import { hasNamesake, type Rewritten, type Target } from './model.ts';
 

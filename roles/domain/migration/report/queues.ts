@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Feature, isRejected, REJECTIONS, remedyOf } from '../../rabbitmq/rules/rejections.ts';
+import { type Feature, isRejected, REJECTIONS, remedyOf } from '../../rabbitmq/versions/rejections.ts';
 import { ofBacklog } from './backlog.ts';
 import type { ClusterState, ObservedQueue } from './cluster-state.ts';
 import { whyClassic } from './conversion.ts';

@@ -1,7 +1,7 @@
 import { few } from '../../few.ts';
-import { can } from '../../rabbitmq/capabilities.ts';
 import { DEAD_LETTERS, PARKED } from '../../rabbitmq/dead-letters/names.ts';
-import { DELIVERY_LIMIT, isReachable } from '../../rabbitmq/rules/delivery-limit.ts';
+import { DELIVERY_LIMIT, isReachable } from '../../rabbitmq/policies/delivery-limit.ts';
+import { can } from '../../rabbitmq/versions/capabilities.ts';
 import type { ClusterState, Table } from './cluster-state.ts';
 import { difference, type Evaluated, idOfQueue, type PlannedQueue, since, type Target } from './model.ts';
 import { effectiveAfter, type Policies } from './policies.ts';

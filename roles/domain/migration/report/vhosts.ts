@@ -1,6 +1,6 @@
 import { sh } from '../../../../lib/index.ts';
 import { few } from '../../few.ts';
-import { queueType } from '../../rabbitmq/facts/entities.ts';
+import { queueType } from '../../rabbitmq/entities/entities.ts';
 import type { ClusterState, ObservedQueue } from './cluster-state.ts';
 import { blocker, difference, idOf, type PlannedQueue, type Remark, type Target } from './model.ts';
 import { settingOf } from './settings.ts';

@@ -2,7 +2,7 @@ import type { Gate, GateContext, HostView } from '../../../../lib/index.ts';
 import { few } from '../../few.ts';
 import { PARTIAL_CLUSTER } from '../../self-contained-steps.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
-import { askHealth, type QueueHealth, queueTitle } from '../facts/health.ts';
+import { askHealth, type QueueHealth, queueTitle } from '../health/health.ts';
 import { CONFIRMING, lostDeadLetters } from './losses.ts';
 import { askDeadLetters, askFilledSources } from './topology.ts';
 

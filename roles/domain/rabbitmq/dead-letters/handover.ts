@@ -1,7 +1,7 @@
 import { defineTask, lines } from '../../../../lib/index.ts';
 import { brokerWriter } from '../erlang/call.ts';
-import { queueTitle } from '../facts/health.ts';
-import { underLock } from '../scripts/commands.ts';
+import { queueTitle } from '../health/health.ts';
+import { underLock } from '../node/commands.ts';
 import { idOf, routesOf } from './routes.ts';
 import { type DeadLetters, readDeadLetters } from './topology.ts';
 

@@ -1,5 +1,5 @@
 import { few } from '../../few.ts';
-import { type Health, type QueueHealth, queueTitle } from '../facts/health.ts';
+import { type Health, type QueueHealth, queueTitle } from '../health/health.ts';
 import { idOf, routesOf } from './routes.ts';
 import type { DeadLetters, Source } from './topology.ts';
 

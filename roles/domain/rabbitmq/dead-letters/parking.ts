@@ -1,10 +1,11 @@
 // Where messages go that RabbitMQ would drop: those over their delivery limit, and dead letters that match no binding.
-import { can, takesKey } from '../capabilities.ts';
+
 import { combined } from '../entities/combined.ts';
 import type { Entity } from '../entities/entity.ts';
 import { definedPolicy, parameter } from '../entities/parameter.ts';
 import { binding, exchange, queue } from '../entities/topology.ts';
-import { UNREACHABLE_LIMIT } from '../rules/delivery-limit.ts';
+import { UNREACHABLE_LIMIT } from '../policies/delivery-limit.ts';
+import { can, takesKey } from '../versions/capabilities.ts';
 import { DEAD_LETTERS, DISCARDED, PARKED, PARKING_POLICY, UNROUTABLE, UNROUTABLE_POLICY } from './names.ts';
 
 /** A full queue rejects dead letters, which then stay in their quorum queues. */

@@ -1,5 +1,5 @@
 import type { Vars } from '../../settings/rabbitmq/policy.ts';
-import { takesKey } from '../capabilities.ts';
+import { takesKey } from '../versions/capabilities.ts';
 
 /** The keys with which RabbitMQ confirms dead letters. A policy that has them applies only to quorum queues. */
 export const CONFIRMED = { 'dead-letter-strategy': 'at-least-once', overflow: 'reject-publish' } as const;

@@ -1,5 +1,5 @@
+import type { Named } from '../entities/entities.ts';
 import { brokerReader } from '../erlang/reader.ts';
-import type { Named } from '../facts/entities.ts';
 
 /** A durable queue that dead-letters at most once: it forgets a message without waiting for the queue that gets it. */
 export interface Source extends Named {

@@ -1,8 +1,8 @@
 import type { Change } from '../../../../lib/index.ts';
 import { memoize } from '../../memoize.ts';
 import { resourceName } from '../../resources.ts';
-import type { Entities } from '../facts/entities.ts';
-import type { MetadataEdit } from '../writer/edits.ts';
+import type { MetadataEdit } from './edits.ts';
+import type { Entities } from './entities.ts';
 import { type Entity, lookupsOf } from './entity.ts';
 
 /** Several entities as one: they are compared one by one, and those that differ are changed together. */

@@ -10,6 +10,8 @@ import {
   type TaskOptions,
 } from '../../../../lib/index.ts';
 import { resource } from '../../resources.ts';
+import { writer } from '../erlang/writer.ts';
+import type { MetadataEdit, Removed } from './edits.ts';
 import {
   type Entities,
   type EntityQuery,
@@ -17,9 +19,7 @@ import {
   type Queue,
   type ReportedEntities,
   readEntities,
-} from '../facts/entities.ts';
-import type { MetadataEdit, Removed } from '../writer/edits.ts';
-import { writer } from '../writer/writer.ts';
+} from './entities.ts';
 import type { ManagedItem } from './managed-item.ts';
 
 export interface WantedUser {

@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { defineHandoff, type HostView, type StepContext } from '../../../../lib/index.ts';
 import { resourceNames } from '../../resources.ts';
-import { reaches } from '../capabilities.ts';
-import type { Cluster } from '../cluster-step.ts';
 import { brokerReader } from '../erlang/reader.ts';
-import type { Entities, Named, Policy } from '../facts/entities.ts';
-import { kindsOf } from '../rules/apply-to.ts';
-import type { MetadataEdit } from '../writer/edits.ts';
+import type { Cluster } from '../membership/cluster-step.ts';
+import { kindsOf } from '../policies/apply-to.ts';
+import { reaches } from '../versions/capabilities.ts';
+import type { MetadataEdit } from './edits.ts';
+import type { Entities, Named, Policy } from './entities.ts';
 import type { Entity } from './entity.ts';
 import { entityName } from './entity-name.ts';
 

@@ -1,4 +1,4 @@
-import type { Removed } from '../writer/edits.ts';
+import type { Removed } from './edits.ts';
 
 /** The global parameter with the record of what ts-play made. It belongs to one cluster, and no variable sets it. */
 export const MADE_PARAMETER = 'ts-play-made';

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { resource } from '../../resources.ts';
-import type { DefinedPolicy, Entities, GlobalParameter, Named, Parameter } from '../facts/entities.ts';
-import { isMigrated } from '../facts/migrated.ts';
+import { isMigrated } from '../queues/migrated.ts';
 import { partsThatDiffer, same, shown, withSecrets } from './compare.ts';
+import type { DefinedPolicy, Entities, GlobalParameter, Named, Parameter } from './entities.ts';
 import { absent, type Entity } from './entity.ts';
 import { entityName } from './entity-name.ts';
 import type { ManagedItem } from './managed-item.ts';

@@ -1,9 +1,9 @@
 import { type Change, sh } from '../../../../lib/index.ts';
 import { resource } from '../../resources.ts';
-import { isClosedByPermissions } from '../capabilities.ts';
-import type { TopicPermission } from '../facts/entities.ts';
-import type { Permission } from '../facts/snapshot.ts';
+import type { Permission } from '../node/snapshot.ts';
+import { isClosedByPermissions } from '../versions/capabilities.ts';
 import { partsThatDiffer } from './compare.ts';
+import type { TopicPermission } from './entities.ts';
 import { absent, type Entity } from './entity.ts';
 import { entityName } from './entity-name.ts';
 

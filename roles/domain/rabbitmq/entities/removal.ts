@@ -1,7 +1,7 @@
 import { resource } from '../../resources.ts';
-import type { Entities } from '../facts/entities.ts';
-import { queueType } from '../facts/entities.ts';
-import type { MetadataEdit } from '../writer/edits.ts';
+import type { MetadataEdit } from './edits.ts';
+import type { Entities } from './entities.ts';
+import { queueType } from './entities.ts';
 import type { Entity } from './entity.ts';
 import { entityName } from './entity-name.ts';
 import type { ManagedItem } from './managed-item.ts';

@@ -2,6 +2,8 @@ import type { Change } from '../../../../lib/index.ts';
 import { memoize } from '../../memoize.ts';
 import { resource } from '../../resources.ts';
 import { compareVersions } from '../../versions.ts';
+import { isMigrated } from '../queues/migrated.ts';
+import { partsThatDiffer, same } from './compare.ts';
 import {
   type Binding,
   type Ends,
@@ -10,9 +12,7 @@ import {
   type Named,
   type Queue,
   queueType,
-} from '../facts/entities.ts';
-import { isMigrated } from '../facts/migrated.ts';
-import { partsThatDiffer, same } from './compare.ts';
+} from './entities.ts';
 import { absent, type Entity } from './entity.ts';
 import { entityName } from './entity-name.ts';
 

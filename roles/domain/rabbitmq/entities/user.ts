@@ -1,10 +1,10 @@
 import type { Change } from '../../../../lib/index.ts';
 import { resource } from '../../resources.ts';
-import type { Entities, LimitedUser } from '../facts/entities.ts';
-import type { BrokerUser } from '../facts/snapshot.ts';
-import { hasPassword } from '../rules/password.ts';
-import type { MetadataEdit } from '../writer/edits.ts';
+import type { BrokerUser } from '../node/snapshot.ts';
+import { hasPassword } from '../users/password.ts';
 import { sorted } from './compare.ts';
+import type { MetadataEdit } from './edits.ts';
+import type { Entities, LimitedUser } from './entities.ts';
 import { absent, type Entity, type WantedUser } from './entity.ts';
 import { entityName } from './entity-name.ts';
 

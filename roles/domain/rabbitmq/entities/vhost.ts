@@ -1,8 +1,8 @@
 import type { Change } from '../../../../lib/index.ts';
 import { resource } from '../../resources.ts';
 import { type Held, keptFor } from '../erlang/default-queue-type.ts';
-import { defaultTypeResources, type Entities, queueType, type Vhost } from '../facts/entities.ts';
 import { asWritten, sorted } from './compare.ts';
+import { defaultTypeResources, type Entities, queueType, type Vhost } from './entities.ts';
 import { absent, type Entity } from './entity.ts';
 import { entityName } from './entity-name.ts';
 import type { ManagedItem } from './managed-item.ts';

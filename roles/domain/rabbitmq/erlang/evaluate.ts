@@ -1,6 +1,6 @@
 import { type Script, sh } from '../../../../lib/index.ts';
-import { setNode, tool } from '../scripts/commands.ts';
-import { hasLostAddress, isFrozen, mayAnswer } from '../scripts/process.ts';
+import { setNode, tool } from '../node/commands.ts';
+import { hasLostAddress, isFrozen, mayAnswer } from '../node/process.ts';
 
 /** What stands in `$answer` if the broker's process runs, but neither tool got an answer. */
 export const SILENT = 'TSPLAY-SILENT';

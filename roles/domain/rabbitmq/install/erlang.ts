@@ -1,6 +1,6 @@
 import { type Fact, type GateContext, type HostView, packageOf, packagePlan } from '../../../../lib/index.ts';
 import { plainVersion, seriesOf } from '../../versions.ts';
-import { erlangProblem } from '../rules/erlang-versions.ts';
+import { erlangProblem } from '../versions/erlang-versions.ts';
 import { askInstalled, ERLANG, isErlangRuntime } from './installed.ts';
 import { type Source, type Wanted, wantedSeries } from './source.ts';
 

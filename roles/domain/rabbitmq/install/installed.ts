@@ -1,6 +1,6 @@
 import { defineFact, type Fact, sh } from '../../../../lib/index.ts';
 import { fieldsOf } from '../../fields.ts';
-import { BROKER_SERVICE } from '../scripts/commands.ts';
+import { BROKER_SERVICE } from '../node/commands.ts';
 import { CURRENT } from './paths.ts';
 
 /** The package that all other packages of Erlang need in the same version, by package manager. */

@@ -1,10 +1,10 @@
 import { type GateContext, type HostView, packagePlan } from '../../../../lib/index.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { plainVersion, seriesOf } from '../../versions.ts';
-import { isAlone, type Snapshot } from '../facts/snapshot.ts';
-import { foundingOf } from '../rules/founding.ts';
-import { chooseFounder } from '../rules/founding-node.ts';
-import { NEW_RELEASE, pathProblem } from '../rules/upgrade-path.ts';
+import { foundingOf } from '../membership/founding.ts';
+import { chooseFounder } from '../membership/founding-node.ts';
+import { isAlone, type Snapshot } from '../node/snapshot.ts';
+import { NEW_RELEASE, pathProblem } from '../versions/upgrade-path.ts';
 import { orProblem } from './erlang.ts';
 import { askInstalled } from './installed.ts';
 import { wantedBroker } from './source.ts';

@@ -14,7 +14,7 @@ import {
 import { keepUnmanaged, onlyOwnFiles } from '../../own-files.ts';
 import { configSettings } from '../../settings/rabbitmq/config.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
-import { BROKER_HOME, BROKER_SERVICE, BROKER_USER } from '../scripts/commands.ts';
+import { BROKER_HOME, BROKER_SERVICE, BROKER_USER } from '../node/commands.ts';
 import { CURRENT, ROOT, versionFolder } from './paths.ts';
 
 /** The folder in which the other roles expect the broker's programs, as with packages. */

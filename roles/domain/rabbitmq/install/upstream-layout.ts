@@ -4,7 +4,7 @@ import { isRedHat, type Platform } from '../../build/platform.ts';
 import { distributionOf } from '../../build/platform-table.ts';
 import type { Upstream } from '../../settings/rabbitmq/install.ts';
 import { seriesOf } from '../../versions.ts';
-import { erlangSeries } from '../rules/erlang-versions.ts';
+import { erlangSeries } from '../versions/erlang-versions.ts';
 
 const KEY_FOLDER = 'https://github.com/rabbitmq/signing-keys/releases/download/3.0';
 

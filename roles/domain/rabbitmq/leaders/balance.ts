@@ -1,7 +1,7 @@
 import { action, type Layout, lines, type StepContext, sh } from '../../../../lib/index.ts';
 import { brokerWriter } from '../erlang/call.ts';
 import { brokerReader } from '../erlang/reader.ts';
-import { underLock } from '../scripts/commands.ts';
+import { underLock } from '../node/commands.ts';
 import { balancingMoves, imbalanceOf, type Leaders, type Move } from './plan.ts';
 
 const askLeaders = brokerReader<[], Leaders>('leaders:read', {

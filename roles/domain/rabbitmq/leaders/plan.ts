@@ -1,6 +1,6 @@
 import { idOf, routesOf } from '../dead-letters/routes.ts';
 import type { DeadLetters } from '../dead-letters/topology.ts';
-import type { Named } from '../facts/entities.ts';
+import type { Named } from '../entities/entities.ts';
 
 /** A quorum queue or a mirrored queue. */
 export interface Led extends Named {

@@ -1,7 +1,7 @@
 import { defineFact, type Fact, sh } from '../../../../lib/index.ts';
 import { fieldsOf } from '../../fields.ts';
-import { setNode } from '../scripts/commands.ts';
-import { DROP_IN, setFolders } from '../scripts/data-folder.ts';
+import { setNode } from '../node/commands.ts';
+import { DROP_IN, setFolders } from '../node/data-folder.ts';
 
 /** A broker's name and directories. Paths have no symbolic links. */
 export interface Location {

@@ -2,7 +2,7 @@
 
 import type { Gate, HostView, StepContext, Task } from '../../../../lib/index.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
-import { askBroker, type Snapshot } from '../facts/snapshot.ts';
+import { askBroker, type Snapshot } from '../node/snapshot.ts';
 import { locationPlans, needsMount } from './plan.ts';
 
 type Context = Pick<StepContext<unknown>, 'query'>;

@@ -1,5 +1,5 @@
 import type { Gate } from '../../../../lib/index.ts';
-import { DROP_IN } from '../scripts/data-folder.ts';
+import { DROP_IN } from '../node/data-folder.ts';
 import { askLocation, type Location } from './fact.ts';
 
 /** For operations that start brokers. */

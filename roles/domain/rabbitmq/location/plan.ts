@@ -1,9 +1,9 @@
 import { isIP } from 'node:net';
 import type { HostView, StepContext, Task } from '../../../../lib/index.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
-import { askBroker, isAlone, type Snapshot } from '../facts/snapshot.ts';
-import { evaluateStandalone } from '../rules/standalone.ts';
-import { BROKER_SERVICE } from '../scripts/commands.ts';
+import { evaluateStandalone } from '../membership/standalone.ts';
+import { BROKER_SERVICE } from '../node/commands.ts';
+import { askBroker, isAlone, type Snapshot } from '../node/snapshot.ts';
 import { askLocation, type Location } from './fact.ts';
 import { mountProblem } from './mounts.ts';
 import { located } from './task.ts';

@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import { atomicWrite, defineTask, lines, type Script, sh } from '../../../../lib/index.ts';
-import { startUnit, stopUnit } from '../scripts/boot.ts';
-import { BROKER_SERVICE, BROKER_USER, underLock } from '../scripts/commands.ts';
-import { DROP_IN } from '../scripts/data-folder.ts';
+import { startUnit, stopUnit } from '../boot/boot.ts';
+import { BROKER_SERVICE, BROKER_USER, underLock } from '../node/commands.ts';
+import { DROP_IN } from '../node/data-folder.ts';
 import { askLocation, type Location } from './fact.ts';
 
 const ENV = '/etc/rabbitmq/rabbitmq-env.conf';

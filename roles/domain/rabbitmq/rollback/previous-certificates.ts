@@ -1,7 +1,7 @@
 // A broker reads new certificates without a restart. If they come with new settings, their copies stay for that restart, so that both go back.
 import { type Handler, lines, type Script, sh, type Task, until } from '../../../../lib/index.ts';
 import { brokerWord } from '../erlang/call.ts';
-import { BROKER_SERVICE } from '../scripts/commands.ts';
+import { BROKER_SERVICE } from '../node/commands.ts';
 import {
   forgetPemCopies,
   forgetSettled,

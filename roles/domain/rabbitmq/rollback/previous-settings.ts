@@ -5,7 +5,7 @@ import { defineFact, defineTask, lines, type Script, sh, type Task } from '../..
 import { OUT_FOLDER } from '../../markers/out-of-service.ts';
 import { hasResource } from '../../resources.ts';
 import { brokerWord } from '../erlang/call.ts';
-import { BROKER_SERVICE } from '../scripts/commands.ts';
+import { BROKER_SERVICE } from '../node/commands.ts';
 
 const FOLDER = '/var/lib/ts-play/rabbitmq/previous-settings-v1';
 /** The time of the start that the copies belong to. */

@@ -1,5 +1,5 @@
-import { hostOfNode } from '../facts/node-names.ts';
-import { BROKER_SERVICE } from '../scripts/commands.ts';
+import { BROKER_SERVICE } from '../node/commands.ts';
+import { hostOfNode } from '../node/names.ts';
 import type { Broker, BrokerState } from './state.ts';
 
 export const START = 'run ts-play start-cluster.ts';

@@ -1,7 +1,8 @@
 import { defineFact, type StepContext, sh } from '../../../../lib/index.ts';
-import { hostOfNode } from '../facts/node-names.ts';
-import { askNodeTls, expiryOf } from '../facts/node-tls.ts';
-import { askPeers } from '../facts/peers.ts';
+import { askNodeTls, expiryOf } from '../network/node-tls.ts';
+import { askPeers } from '../network/peers.ts';
+import { BROKER_SERVICE } from '../node/commands.ts';
+import { hostOfNode } from '../node/names.ts';
 import {
   askDisk,
   isAlone,
@@ -10,8 +11,7 @@ import {
   parseSnapshot,
   type Snapshot,
   snapshotScript,
-} from '../facts/snapshot.ts';
-import { BROKER_SERVICE } from '../scripts/commands.ts';
+} from '../node/snapshot.ts';
 import { askStartConditions } from './start-conditions.ts';
 import { type Brokers, type Outlook, statesOf } from './state.ts';
 

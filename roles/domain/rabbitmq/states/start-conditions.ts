@@ -2,11 +2,11 @@ import { defineFact, sh } from '../../../../lib/index.ts';
 import { fieldsOf } from '../../fields.ts';
 import { isDrained, STOPPED_BY_DRAIN } from '../../markers/drained.ts';
 import { markOf } from '../../markers/out-of-service.ts';
-import { askSpace, diskLimitOf } from '../facts/disk-space.ts';
-import { nodeNames } from '../facts/node-names.ts';
-import { setNode } from '../scripts/commands.ts';
-import { printSettings } from '../scripts/config-files.ts';
-import { setFolders } from '../scripts/data-folder.ts';
+import { askSpace, diskLimitOf } from '../health/disk-space.ts';
+import { setNode } from '../node/commands.ts';
+import { printSettings } from '../node/config-files.ts';
+import { setFolders } from '../node/data-folder.ts';
+import { nodeNames } from '../node/names.ts';
 
 /** Where stop-cluster.ts records its order, unless a parameter says otherwise. */
 export const STOP_RECORD = '/var/lib/ts-play/rabbitmq/stop-order.json';

@@ -1,7 +1,7 @@
-import { isActive, isAlone, isRunning, knownMembers, type Snapshot } from '../facts/snapshot.ts';
-import { classify } from '../rules/classify.ts';
-import { chooseFounder, founderView } from '../rules/founding-node.ts';
-import { splitOf } from '../rules/partition.ts';
+import { classify } from '../membership/classify.ts';
+import { chooseFounder, founderView } from '../membership/founding-node.ts';
+import { splitOf } from '../membership/partition.ts';
+import { isActive, isAlone, isRunning, knownMembers, type Snapshot } from '../node/snapshot.ts';
 import type { StartConditions } from './start-conditions.ts';
 
 /** A broker is in exactly one of these states. They are the columns of the table in reactions.ts. */

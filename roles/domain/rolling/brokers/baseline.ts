@@ -1,8 +1,8 @@
 import type { HostView, StepContext, Task } from '../../../../lib/index.ts';
 import { virtualAddresses } from '../../keepalived/instances.ts';
 import { drainStates } from '../../markers/drained.ts';
-import { askHealth, queueTitle } from '../../rabbitmq/facts/health.ts';
-import { pausedBy } from '../../rabbitmq/rules/safety.ts';
+import { askHealth, queueTitle } from '../../rabbitmq/health/health.ts';
+import { pausedBy } from '../../rabbitmq/health/safety.ts';
 import type { Tried } from '../../routes/links.ts';
 import { hasSubstitute, type ProxyState, proxyStates } from './proxies.ts';
 import { triedRoutes } from './switching.ts';

@@ -1,6 +1,6 @@
 // What the roles of brokers and proxies tell each other in a run.
 import { defineHandoff } from '../../../../lib/index.ts';
-import type { RestartedWant } from '../../rabbitmq/tasks/restarted.ts';
+import type { RestartedWant } from '../../rabbitmq/boot/restarted.ts';
 
 /** The files that brokers have to read, by host. */
 export type Wants = ReadonlyMap<string, RestartedWant>;

@@ -8,12 +8,12 @@ import {
   recordOf,
   takeOut,
 } from '../../markers/out-of-service.ts';
-import { isRunning, parseSnapshot, type Snapshot, snapshotScript } from '../../rabbitmq/facts/snapshot.ts';
+import { restartUnit, startUnit, stopUnit } from '../../rabbitmq/boot/boot.ts';
+import { writer } from '../../rabbitmq/erlang/writer.ts';
+import { enterMaintenance, leaveMaintenance, maintenanceMode } from '../../rabbitmq/maintenance/mode.ts';
+import { BROKER_SERVICE, underLock } from '../../rabbitmq/node/commands.ts';
+import { isRunning, parseSnapshot, type Snapshot, snapshotScript } from '../../rabbitmq/node/snapshot.ts';
 import { forgetOutdated } from '../../rabbitmq/rollback/previous-settings.ts';
-import { restartUnit, startUnit, stopUnit } from '../../rabbitmq/scripts/boot.ts';
-import { BROKER_SERVICE, underLock } from '../../rabbitmq/scripts/commands.ts';
-import { enterMaintenance, leaveMaintenance, maintenanceMode } from '../../rabbitmq/scripts/maintenance.ts';
-import { writer } from '../../rabbitmq/writer/writer.ts';
 import { serverBehind } from './server.ts';
 
 /** Keepalived on a proxy. When it stops, another proxy takes its addresses. */

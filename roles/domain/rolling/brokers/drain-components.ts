@@ -2,11 +2,11 @@ import { dirname } from 'node:path';
 import { command, lines, newPath, type Script, sh, type Task } from '../../../../lib/index.ts';
 import { DRAINED, lasting, STOPPED_BY_DRAIN } from '../../markers/drained.ts';
 import { bookkeeping, type Component, markOf, recordOf } from '../../markers/out-of-service.ts';
+import { startUnit, stopUnit } from '../../rabbitmq/boot/boot.ts';
 import { brokerWord } from '../../rabbitmq/erlang/call.ts';
-import { startUnit, stopUnit } from '../../rabbitmq/scripts/boot.ts';
-import { BROKER_SERVICE, findBroker } from '../../rabbitmq/scripts/process.ts';
+import { writer } from '../../rabbitmq/erlang/writer.ts';
+import { BROKER_SERVICE, findBroker } from '../../rabbitmq/node/process.ts';
 import type { BrokerState } from '../../rabbitmq/states/state.ts';
-import { writer } from '../../rabbitmq/writer/writer.ts';
 import { keepalived, maintenance } from './components.ts';
 
 const dropInOf = (service: string): string => `/etc/systemd/system/${service}.service.d/ts-play-drained.conf`;

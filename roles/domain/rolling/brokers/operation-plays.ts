@@ -9,9 +9,9 @@ import {
   type WithUndefined,
 } from '../../../../lib/index.ts';
 import { keepsDeadLetters } from '../../rabbitmq/dead-letters/gate.ts';
-import { healthy, healthyFor, survives } from '../../rabbitmq/gates/cluster.ts';
-import { restartable } from '../../rabbitmq/gates/unpackaged.ts';
+import { healthy, healthyFor, survives } from '../../rabbitmq/health/gates.ts';
 import { balanceSteps } from '../../rabbitmq/leaders/steps.ts';
+import { restartable } from '../../rabbitmq/node/unpackaged-gates.ts';
 import { selfContainedSteps } from '../../self-contained-steps.ts';
 import { recoverBroker, recoverForOperation } from './recovery.ts';
 import { noHalfSwitch } from './switching.ts';

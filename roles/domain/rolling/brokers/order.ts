@@ -1,11 +1,11 @@
 import type { HostView, StepContext } from '../../../../lib/index.ts';
 import { byHost } from '../../per-host.ts';
-import { askHealth } from '../../rabbitmq/facts/health.ts';
-import { askBroker, isAlone, isRunning, knownMembers, type Snapshot } from '../../rabbitmq/facts/snapshot.ts';
+import { needsRestart, timesOf } from '../../rabbitmq/boot/restarted.ts';
+import { askHealth } from '../../rabbitmq/health/health.ts';
+import { lossOfRestart } from '../../rabbitmq/health/safety.ts';
+import { askBroker, isAlone, isRunning, knownMembers, type Snapshot } from '../../rabbitmq/node/snapshot.ts';
+import { missingMembers as missingQueueMembers } from '../../rabbitmq/queues/placement.ts';
 import { askUnfinished } from '../../rabbitmq/rollback/previous-settings.ts';
-import { missingMembers as missingQueueMembers } from '../../rabbitmq/rules/queue-members.ts';
-import { lossOfRestart } from '../../rabbitmq/rules/safety.ts';
-import { needsRestart, timesOf } from '../../rabbitmq/tasks/restarted.ts';
 import { POLICY, RESTARTS, statusOf } from '../../role-parts.ts';
 import { namesOn } from '../../routes/links.ts';
 import type { Baseline } from './baseline.ts';

@@ -1,9 +1,9 @@
 import type { HostView, NoVars, StepBody, StepContext, Task } from '../../../../lib/index.ts';
 import { brokerOf } from '../../haproxy/facts/servers.ts';
 import { putBack } from '../../markers/out-of-service.ts';
-import { askHealth } from '../../rabbitmq/facts/health.ts';
+import { restarted } from '../../rabbitmq/boot/restarted.ts';
+import { askHealth } from '../../rabbitmq/health/health.ts';
 import { askUnfinished } from '../../rabbitmq/rollback/previous-settings.ts';
-import { restarted } from '../../rabbitmq/tasks/restarted.ts';
 import { namesOn } from '../../routes/links.ts';
 import { returnToService } from '../sequence.ts';
 import type { Wants } from './both-sides.ts';

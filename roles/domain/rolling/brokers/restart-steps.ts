@@ -11,9 +11,9 @@ import {
   type Task,
 } from '../../../../lib/index.ts';
 import { byHost } from '../../per-host.ts';
-import { askHealth } from '../../rabbitmq/facts/health.ts';
+import { type RestartedWant, restarted } from '../../rabbitmq/boot/restarted.ts';
+import { askHealth } from '../../rabbitmq/health/health.ts';
 import { noteRestarts } from '../../rabbitmq/leaders/steps.ts';
-import { type RestartedWant, restarted } from '../../rabbitmq/tasks/restarted.ts';
 import { namesOn } from '../../routes/links.ts';
 import { configSettings } from '../../settings/rabbitmq/config.ts';
 import { asFollowUp, restartSequence } from '../sequence.ts';

@@ -4,7 +4,7 @@ import { CONFIG } from '../../haproxy/paths.ts';
 import { namesFollowed } from '../../haproxy/tasks/names-followed.ts';
 import { drainStates, lasting } from '../../markers/drained.ts';
 import { isTakenOutBy, putBack, takeOut } from '../../markers/out-of-service.ts';
-import { needsRestart, timesOf } from '../../rabbitmq/tasks/restarted.ts';
+import { needsRestart, timesOf } from '../../rabbitmq/boot/restarted.ts';
 import { hasResource } from '../../resources.ts';
 import {
   isChanging,

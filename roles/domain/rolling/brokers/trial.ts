@@ -1,11 +1,11 @@
 import { action, check, lines, sh, type Task, until } from '../../../../lib/index.ts';
 import { askReach, type Link, linkTitle } from '../../haproxy/facts/reach.ts';
-import { askHealth, type Health } from '../../rabbitmq/facts/health.ts';
+import { startUnit } from '../../rabbitmq/boot/boot.ts';
+import { restartScript } from '../../rabbitmq/boot/restarted.ts';
+import { writer } from '../../rabbitmq/erlang/writer.ts';
+import { askHealth, type Health } from '../../rabbitmq/health/health.ts';
+import { BROKER_SERVICE, underLock } from '../../rabbitmq/node/commands.ts';
 import { askKept, restorePrevious, unreadTakenBack } from '../../rabbitmq/rollback/previous-settings.ts';
-import { startUnit } from '../../rabbitmq/scripts/boot.ts';
-import { BROKER_SERVICE, underLock } from '../../rabbitmq/scripts/commands.ts';
-import { restartScript } from '../../rabbitmq/tasks/restarted.ts';
-import { writer } from '../../rabbitmq/writer/writer.ts';
 import { failAfterRollback } from '../sequence.ts';
 
 /** systemd refuses to start a unit that has failed too often. */

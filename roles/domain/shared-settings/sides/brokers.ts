@@ -1,10 +1,10 @@
 import { defineFact, type HostView, sh } from '../../../../lib/index.ts';
 import { hasSigned } from '../../certificates/chain.ts';
 import { readableCertificates, readPem } from '../../certificates/pem.ts';
-import { readCookie } from '../../rabbitmq/facts/cookie.ts';
-import { askNodeTls, type NodeTls, nodePath, normalized } from '../../rabbitmq/facts/node-tls.ts';
-import { askBroker } from '../../rabbitmq/facts/snapshot.ts';
-import { WRITTEN } from '../../rabbitmq/scripts/config-files.ts';
+import { readCookie } from '../../rabbitmq/membership/cookie.ts';
+import { askNodeTls, type NodeTls, nodePath, normalized } from '../../rabbitmq/network/node-tls.ts';
+import { WRITTEN } from '../../rabbitmq/node/config-files.ts';
+import { askBroker } from '../../rabbitmq/node/snapshot.ts';
 import { BROKER_CONFIG, COOKIE } from '../../role-parts.ts';
 import { FAILOVER_FILE, FAST, hasFastFailover } from '../../settings/failover.ts';
 import { configSettings } from '../../settings/rabbitmq/config.ts';

@@ -4,8 +4,8 @@ import { entryOf, ownerOf, removesLeftovers } from '../../ownership/recording.ts
 import { hasDefinitionsFile, readDefinitions } from '../../rabbitmq/entities/definitions.ts';
 import type { WantedUser } from '../../rabbitmq/entities/entity.ts';
 import { hasLogin } from '../../rabbitmq/entities/user.ts';
-import { askBroker, type BrokerUser, type Live } from '../../rabbitmq/facts/snapshot.ts';
-import { hasPassword } from '../../rabbitmq/rules/password.ts';
+import { askBroker, type BrokerUser, type Live } from '../../rabbitmq/node/snapshot.ts';
+import { hasPassword } from '../../rabbitmq/users/password.ts';
 import { ENTITIES, JOIN, LEFTOVERS, type Part } from '../../role-parts.ts';
 import { entitiesSettings } from '../../settings/rabbitmq/entities.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';

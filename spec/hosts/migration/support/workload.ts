@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { sh } from '../../../../lib/index.ts';
 import { packageRoot } from '../../../../lib/util/package.ts';
-import { setNode } from '../../../../roles/domain/rabbitmq/scripts/commands.ts';
+import { setNode } from '../../../../roles/domain/rabbitmq/node/commands.ts';
 import { command, LAB, on, tsPlay } from '../../support/lab.ts';
 import { erlangData } from './erlang-data.ts';
 import { LARGE, type Ledger, type Scale, SMALL, type WorkloadSpec } from './model.ts';

@@ -5,7 +5,7 @@ import type {
 import { evaluate } from '../../../../roles/domain/migration/report/evaluate.ts';
 import type { Target } from '../../../../roles/domain/migration/report/model.ts';
 import { blockersOf, reportOf } from '../../../../roles/domain/migration/report/render.ts';
-import type { Policy } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Policy } from '../../../../roles/domain/rabbitmq/node/snapshot.ts';
 
 export const MIB = 1024 * 1024;
 export const filled = (messages: number, bytes: number) => ({

@@ -3,7 +3,7 @@ import type { HostView } from '../../../../lib/index.ts';
 import type { ObservedQueue, Table } from '../../../../roles/domain/migration/report/cluster-state.ts';
 import { keptDefaultTypes } from '../../../../roles/domain/migration/report/default-type.ts';
 import type { Target } from '../../../../roles/domain/migration/report/model.ts';
-import type { Binding, Exchange } from '../../../../roles/domain/rabbitmq/facts/entities.ts';
+import type { Binding, Exchange } from '../../../../roles/domain/rabbitmq/entities/entities.ts';
 import { client, evaluated, filled, policy } from './judged.ts';
 import { queue } from './surveyed.ts';
 

@@ -7,7 +7,7 @@ import {
   progressStored,
 } from '../../../../roles/domain/migration/progress/progress.ts';
 import { askUnfinished, noMigrationInPlace } from '../../../../roles/domain/migration/progress/unfinished.ts';
-import { isMigrated } from '../../../../roles/domain/rabbitmq/facts/migrated.ts';
+import { isMigrated } from '../../../../roles/domain/rabbitmq/queues/migrated.ts';
 import { converge, inEveryShell } from '../../../support/sandbox.ts';
 import { context, known } from '../rabbitmq/nodes.ts';
 import { packed } from '../rabbitmq/packed.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { ObservedQueue } from '../../../../roles/domain/migration/report/cluster-state.ts';
 import type { Target } from '../../../../roles/domain/migration/report/model.ts';
-import type { Policy } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Policy } from '../../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { client, evaluated, filled, MIB, policy } from './judged.ts';
 import { queue } from './surveyed.ts';
 

@@ -9,7 +9,7 @@ import type {
   Exchange,
   Source,
 } from '../../../../roles/domain/rabbitmq/dead-letters/topology.ts';
-import type { QueueHealth } from '../../../../roles/domain/rabbitmq/facts/health.ts';
+import type { QueueHealth } from '../../../../roles/domain/rabbitmq/health/health.ts';
 import { deadLetterRefusal } from '../../../../roles/domain/rolling/brokers/phases.ts';
 import { leavesDeadLetters } from '../../../../roles/operations/rabbit-leave/gates.ts';
 import { context, known } from './nodes.ts';

@@ -1,4 +1,4 @@
-import type { Entities } from '../../../../roles/domain/rabbitmq/facts/entities.ts';
+import type { Entities } from '../../../../roles/domain/rabbitmq/entities/entities.ts';
 import { user } from './nodes.ts';
 
 /** The contents of a new cluster, with the changes of a test case. */

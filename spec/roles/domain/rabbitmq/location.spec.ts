@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Vars } from '../../../../lib/index.ts';
-import { askBroker, type Snapshot } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import {
   keepsData,
   locationTasks,
   withPlannedNames,
 } from '../../../../roles/domain/rabbitmq/location/index.ts';
 import { disksMounted } from '../../../../roles/domain/rabbitmq/location/mounts.ts';
-import { DROP_IN } from '../../../../roles/domain/rabbitmq/scripts/data-folder.ts';
+import { DROP_IN } from '../../../../roles/domain/rabbitmq/node/data-folder.ts';
+import { askBroker, type Snapshot } from '../../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { replacementTasks } from '../../../../roles/erlang-cookie/replaced.ts';
 import { knownHost } from '../../../known-host.ts';
 import { converge, Sandbox } from '../../../support/sandbox.ts';

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { HostView, Reply, RoleHost, StepContext, Vars } from '../../../../lib/index.ts';
 import { Handoffs, handoffContext } from '../../../../lib/run/prepare/steps/handoffs.ts';
-import { askProtectionEarly } from '../../../../roles/domain/rabbitmq/facts/protection.ts';
-import type { BrokerUser, Live, Snapshot } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { BrokerUser, Live, Snapshot } from '../../../../roles/domain/rabbitmq/node/snapshot.ts';
+import { askProtectionEarly } from '../../../../roles/domain/rabbitmq/policies/protection.ts';
 import { knownHost } from '../../../known-host.ts';
 import { packed } from './packed.ts';
 

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import type { Fact, Gate, GateContext, Playbook } from '../../../../lib/index.ts';
 import { RunSelection } from '../../../../lib/run/prepare/selection.ts';
 import { Handoffs, handoffContext } from '../../../../lib/run/prepare/steps/handoffs.ts';
-import { askBroker, type Snapshot } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import { askBroker, type Snapshot } from '../../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { sharedSettings } from '../../../../roles/domain/shared-settings/gate.ts';
 import { said } from '../../rabbit-leftovers/machine.ts';
 import { planOf } from '../../rabbit-leftovers/site.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import type { NoVars, RoleHost, RoleUse, StepContext, Task } from '../../../../lib/index.ts';
 import { isRescue } from '../../../../lib/model/flow/block.ts';
-import { askHealth, type Health } from '../../../../roles/domain/rabbitmq/facts/health.ts';
-import { askBroker, type Snapshot } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
-import { risksOfDrain } from '../../../../roles/domain/rabbitmq/rules/safety.ts';
+import { askHealth, type Health } from '../../../../roles/domain/rabbitmq/health/health.ts';
+import { risksOfDrain } from '../../../../roles/domain/rabbitmq/health/safety.ts';
+import { askBroker, type Snapshot } from '../../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { onNode, rabbitDrain, rabbitUndrain } from '../../../../roles/operations/rabbit-drain/index.ts';
 import { knownHost } from '../../../known-host.ts';
 import { answer, context, down, running } from '../../domain/rabbitmq/nodes.ts';

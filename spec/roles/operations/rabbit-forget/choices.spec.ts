@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type NoVars, PlayError, type RoleHost, type StepContext } from '../../../../lib/index.ts';
-import { askEvidence, type Evidence } from '../../../../roles/domain/rabbitmq/facts/evidence.ts';
-import type { Health } from '../../../../roles/domain/rabbitmq/facts/health.ts';
+import { askEvidence, type Evidence } from '../../../../roles/domain/rabbitmq/boot/evidence.ts';
+import type { Health } from '../../../../roles/domain/rabbitmq/health/health.ts';
 import { rabbitForget } from '../../../../roles/operations/rabbit-forget/index.ts';
 import type { Params } from '../../../../roles/operations/rabbit-forget/params.ts';
 import { context, known } from '../../domain/rabbitmq/nodes.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Evidence } from '../../../../roles/domain/rabbitmq/facts/evidence.ts';
+import type { Evidence } from '../../../../roles/domain/rabbitmq/boot/evidence.ts';
 import { findNode } from '../../../../roles/operations/rabbit-forget/index.ts';
 
 const disk = { members: ['rabbit@a', 'rabbit@b.example'] } as unknown as Evidence;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Fact, NoVars, Reply, RoleHost } from '../../../../lib/index.ts';
-import type { Health } from '../../../../roles/domain/rabbitmq/facts/health.ts';
+import type { Health } from '../../../../roles/domain/rabbitmq/health/health.ts';
 import { rabbitForget } from '../../../../roles/operations/rabbit-forget/index.ts';
 import type { Params } from '../../../../roles/operations/rabbit-forget/params.ts';
 import { context, known } from '../../domain/rabbitmq/nodes.ts';

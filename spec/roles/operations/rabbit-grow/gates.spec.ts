@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { GateContext } from '../../../../lib/index.ts';
 import { Handoffs, handoffContext } from '../../../../lib/run/prepare/steps/handoffs.ts';
-import type { Health } from '../../../../roles/domain/rabbitmq/facts/health.ts';
+import type { Health } from '../../../../roles/domain/rabbitmq/health/health.ts';
 import { readyToGrow } from '../../../../roles/operations/rabbit-grow/index.ts';
 import { answer, appStopped, known, running } from '../../domain/rabbitmq/nodes.ts';
 import { packed } from '../../domain/rabbitmq/packed.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { Health } from '../../../../roles/domain/rabbitmq/facts/health.ts';
-import { membersReady } from '../../../../roles/domain/rabbitmq/tasks/members-complete.ts';
+import type { Health } from '../../../../roles/domain/rabbitmq/health/health.ts';
+import { membersReady } from '../../../../roles/domain/rabbitmq/queues/members-complete.ts';
 import { membersKeptType, replacements } from '../../../../roles/operations/rabbit-leave/members-kept.ts';
 import { packed } from '../../domain/rabbitmq/packed.ts';
 import { a, b, c, health, queue } from '../../domain/rabbitmq/views.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { queueTitle } from '../../../../roles/domain/rabbitmq/facts/health.ts';
+import { queueTitle } from '../../../../roles/domain/rabbitmq/health/health.ts';
 import { tableRows, tableText } from '../../../../roles/operations/rabbit-leave/queue-table.ts';
 import { a, b, c, queue } from '../../domain/rabbitmq/views.ts';
 

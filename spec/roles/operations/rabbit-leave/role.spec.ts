@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Fact, Layout, NoVars, PlayError, RoleHost } from '../../../../lib/index.ts';
-import type { Health } from '../../../../roles/domain/rabbitmq/facts/health.ts';
-import type { Snapshot } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Health } from '../../../../roles/domain/rabbitmq/health/health.ts';
+import type { Snapshot } from '../../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { rabbitLeave } from '../../../../roles/operations/rabbit-leave/index.ts';
 import { statesOf } from '../../../resources.ts';
 import { answer, appStopped, context, down, known, running } from '../../domain/rabbitmq/nodes.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { GateContext, NoVars, Reply, Report, RoleHost, Task } from '../../../../lib/index.ts';
 import type { ClusterState } from '../../../../roles/domain/migration/report/cluster-state.ts';
 import { SILENT } from '../../../../roles/domain/rabbitmq/erlang/evaluate.ts';
-import type { Snapshot } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Snapshot } from '../../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { canMigrate } from '../../../../roles/operations/rabbit-migrate/gates.ts';
 import { migrationPlays } from '../../../../roles/operations/rabbit-migrate/index.ts';
 import { jobOf } from '../../domain/migration/job-data.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
 import type { NoVars, Report, RoleHost } from '../../../../lib/index.ts';
+import { SAVED_FOLDER } from '../../../../roles/domain/rabbitmq/entities/definitions-saved.ts';
+import type { Entities } from '../../../../roles/domain/rabbitmq/entities/entities.ts';
 import type { Entity } from '../../../../roles/domain/rabbitmq/entities/entity.ts';
-import type { Entities } from '../../../../roles/domain/rabbitmq/facts/entities.ts';
-import { SAVED_FOLDER } from '../../../../roles/domain/rabbitmq/tasks/definitions-saved.ts';
 import { rabbitRestore } from '../../../../roles/operations/rabbit-restore/index.ts';
 import { entities } from '../../domain/rabbitmq/entity-state.ts';
 import { answer, context, down, known, running, user } from '../../domain/rabbitmq/nodes.ts';

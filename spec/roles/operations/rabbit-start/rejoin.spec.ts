@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { NoVars, PlayError, Reply } from '../../../../lib/index.ts';
-import { askBroker } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import { askBroker } from '../../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { stopStaleSide } from '../../../../roles/operations/rabbit-start/rejoin.ts';
 import { answer, context, known, running } from '../../domain/rabbitmq/nodes.ts';
 import { packed } from '../../domain/rabbitmq/packed.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { NoVars, RoleHost, StepContext } from '../../../../lib/index.ts';
-import { askEvidence } from '../../../../roles/domain/rabbitmq/facts/evidence.ts';
+import { askEvidence } from '../../../../roles/domain/rabbitmq/boot/evidence.ts';
 import { rabbitStart } from '../../../../roles/operations/rabbit-start/index.ts';
 import { context, down, known } from '../../domain/rabbitmq/nodes.ts';
 import { a, b, c } from '../../domain/rabbitmq/views.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Snapshot } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Snapshot } from '../../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { noPartition } from '../../../../roles/operations/rabbit-stop/index.ts';
 import { stopOrder } from '../../../../roles/operations/rabbit-stop/order.ts';
 import { context, down, known, running } from '../../domain/rabbitmq/nodes.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { pathProblem } from '../../../../roles/domain/rabbitmq/rules/upgrade-path.ts';
+import { pathProblem } from '../../../../roles/domain/rabbitmq/versions/upgrade-path.ts';
 import { compareVersions, plainVersion } from '../../../../roles/domain/versions.ts';
 import type { Flags } from '../../../../roles/operations/rabbit-upgrade/flags.ts';
 import { unready } from '../../../../roles/operations/rabbit-upgrade/gate.ts';

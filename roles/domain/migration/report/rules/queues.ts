@@ -1,5 +1,5 @@
-import { isReachable } from '../../../rabbitmq/rules/delivery-limit.ts';
-import { expiresWhileInUse, NO_RENEWAL } from '../../../rabbitmq/rules/expiry.ts';
+import { isReachable } from '../../../rabbitmq/policies/delivery-limit.ts';
+import { expiresWhileInUse, NO_RENEWAL } from '../../../rabbitmq/policies/expiry.ts';
 import { blocker, difference, KEEP, type PlannedQueue, type Remark, since, type Target } from '../model.ts';
 
 /** A queue that is converted or moves to a new cluster. */

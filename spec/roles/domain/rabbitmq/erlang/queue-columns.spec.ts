@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
-import { readEntities } from '../../../../../roles/domain/rabbitmq/facts/entities.ts';
+import { readEntities } from '../../../../../roles/domain/rabbitmq/entities/entities.ts';
 
 describe('the queues in the entities of a broker', () => {
   it('get the properties of their kind, in the order that stored plans have hashed', () => {

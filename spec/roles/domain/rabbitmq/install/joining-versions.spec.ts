@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { GateContext } from '../../../../../lib/index.ts';
-import type { Snapshot } from '../../../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { compatibleVersions } from '../../../../../roles/domain/rabbitmq/install/gate.ts';
+import type { Snapshot } from '../../../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { down, known, running } from '../nodes.ts';
 
 const members = ['rabbit@a', 'rabbit@b', 'rabbit@c'];

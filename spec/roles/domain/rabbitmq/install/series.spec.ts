@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import type { GateContext, Vars } from '../../../../../lib/index.ts';
 import { parsePlatform } from '../../../../../roles/domain/build/platform.ts';
-import { NEWEST_KNOWN } from '../../../../../roles/domain/rabbitmq/capabilities.ts';
 import { erlangAfter } from '../../../../../roles/domain/rabbitmq/install/erlang.ts';
 import { otherBroker } from '../../../../../roles/domain/rabbitmq/install/gate.ts';
 import { type Wanted, wantedBroker } from '../../../../../roles/domain/rabbitmq/install/source.ts';
 import { layoutFor } from '../../../../../roles/domain/rabbitmq/install/upstream-layout.ts';
-import { pathProblem } from '../../../../../roles/domain/rabbitmq/rules/upgrade-path.ts';
+import { NEWEST_KNOWN } from '../../../../../roles/domain/rabbitmq/versions/capabilities.ts';
+import { pathProblem } from '../../../../../roles/domain/rabbitmq/versions/upgrade-path.ts';
 import { choose } from '../../../../../roles/operations/rabbit-upgrade/offer.ts';
 import { knownHost } from '../../../../known-host.ts';
 

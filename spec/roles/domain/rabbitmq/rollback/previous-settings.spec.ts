@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { file } from '../../../../../lib/index.ts';
 import { putBack, takeOut } from '../../../../../roles/domain/markers/out-of-service.ts';
+import { timesOf } from '../../../../../roles/domain/rabbitmq/boot/restarted.ts';
 import {
   askUnfinished,
   keepingPrevious,
   restorePrevious,
   unreadTakenBack,
 } from '../../../../../roles/domain/rabbitmq/rollback/previous-settings.ts';
-import { timesOf } from '../../../../../roles/domain/rabbitmq/tasks/restarted.ts';
 import { restarting } from '../../../../../roles/domain/rolling/brokers/components.ts';
 import { converge, inEveryShell } from '../../../../support/sandbox.ts';
 

@@ -1,6 +1,6 @@
 // A simulated cluster of five brokers, of which `e` is in a given state. With five, no state costs a majority by itself.
 import type { Fact, Reply } from '../../../../../lib/index.ts';
-import type { Live, Snapshot } from '../../../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Live, Snapshot } from '../../../../../roles/domain/rabbitmq/node/snapshot.ts';
 import type { StartConditions } from '../../../../../roles/domain/rabbitmq/states/start-conditions.ts';
 import type { BrokerState } from '../../../../../roles/domain/rabbitmq/states/state.ts';
 import { answer, appStopped, down, running } from '../nodes.ts';

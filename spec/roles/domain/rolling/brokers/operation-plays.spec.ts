@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { debug, type Gate, type Task } from '../../../../../lib/index.ts';
 import { keepsDeadLetters } from '../../../../../roles/domain/rabbitmq/dead-letters/gate.ts';
-import { healthy, survives } from '../../../../../roles/domain/rabbitmq/gates/cluster.ts';
+import { healthy, survives } from '../../../../../roles/domain/rabbitmq/health/gates.ts';
 import { rabbitMend, rollOver } from '../../../../../roles/domain/rolling/brokers/operation-plays.ts';
 import { assertMatches, first, scene, titlesOf } from '../../../scene.ts';
 import { known } from '../../rabbitmq/nodes.ts';

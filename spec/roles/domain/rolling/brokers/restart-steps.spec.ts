@@ -10,7 +10,7 @@ import type {
 } from '../../../../../lib/index.ts';
 import { isRescue } from '../../../../../lib/model/flow/block.ts';
 import { Handoffs, handoffContext } from '../../../../../lib/run/prepare/steps/handoffs.ts';
-import type { Snapshot } from '../../../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Snapshot } from '../../../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { isStandalone, orderOf } from '../../../../../roles/domain/rolling/brokers/order.ts';
 import {
   postponedRestarts,
