@@ -5,7 +5,7 @@ import { Declarations } from './declarations.mjs';
 import { taskFiles } from './task-reference.mjs';
 
 /** @typedef {import('./declarations.mjs').Form} Form */
-/** @typedef {string | Readonly<Record<string, unknown>>} Member As in lib/model/arguments/shape.ts. */
+/** @typedef {string | Readonly<Record<string, unknown>>} Member As in lib/util/shapes/shape.ts. */
 
 /**
  * Ansible's names for a default, which released versions accept although the interfaces don't list them.
@@ -40,12 +40,12 @@ export function argumentShapes(root) {
     { path: join(root, 'lib/tasks/network/http-request.ts'), types: ['HttpRequest'] },
     { path: join(root, 'lib/tasks/commands/confirmed.ts'), types: ['Confirmed'] },
   ];
-  return source('SHAPES', '../../model/arguments', files, { isLazy: true });
+  return source('SHAPES', '../../util/shapes', files, { isLazy: true });
 }
 
 /** The source of lib/model/arguments/option-shapes.ts. @param {string} root */
 export function optionShapes(root) {
-  return source('OPTION_SHAPES', '.', [
+  return source('OPTION_SHAPES', '../../util/shapes', [
     { path: join(root, 'lib/model/task.ts'), types: ['TaskOptions'] },
     { path: join(root, 'lib/model/play.ts'), types: ['Play', 'Playbook'] },
   ]);
@@ -152,5 +152,5 @@ function referencedShape({ typeName, typeArguments }, file, path) {
   if (name === 'Readonly' && first) return shapeOf(first, file, path);
   if (name === 'Record' && second) return [{ fields: {}, rest: shapeOf(second, file, path) }];
   const found = file.find(name);
-  return found.file.path.endsWith('arguments/scalars.ts') ? [name] : shapeOf(found.node, found.file, path);
+  return found.file.path.endsWith('shapes/scalars.ts') ? [name] : shapeOf(found.node, found.file, path);
 }

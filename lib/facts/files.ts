@@ -1,9 +1,9 @@
 // Facts about files, like Ansible's `stat` and `find`.
 import { constants } from 'node:fs';
 import { checkShape } from '../model/arguments/check.ts';
-import type { ObjectShape, Shape } from '../model/arguments/shape.ts';
 import type { Fact, Reply } from '../model/fact.ts';
 import { lines, sh } from '../util/sh.ts';
+import type { ObjectShape, Shape } from '../util/shapes/shape.ts';
 
 /** An existing file, directory or symbolic link on a host. */
 export interface FileInfo {

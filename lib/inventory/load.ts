@@ -3,7 +3,7 @@ import { extname } from 'node:path';
 import { inputError, type PlayError } from '../util/errors.ts';
 import { isRegularPath } from '../util/files/folders.ts';
 import { interruptible, runSignal } from '../util/interrupt.ts';
-import { isMap } from '../util/kinds.ts';
+import { isMap } from '../util/is-map.ts';
 import { readAll } from '../util/mistakes.ts';
 import { inNewScope } from '../util/run-scope.ts';
 import type { WithUndefined } from '../util/with-undefined.ts';

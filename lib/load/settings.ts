@@ -1,7 +1,8 @@
 import type { ProjectConfig } from '../model/config.ts';
 import { kindsIn } from '../run/option-table.ts';
 import { inputError, type Place } from '../util/errors.ts';
-import { adviceFor, isMap, misfitsOf } from '../util/kinds.ts';
+import { isMap } from '../util/is-map.ts';
+import { adviceFor, misfitsOf } from '../util/kinds.ts';
 
 /** Every setting of a project. */
 const SETTINGS = kindsIn('config');

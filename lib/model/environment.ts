@@ -4,9 +4,9 @@ import { currentStack } from '../util/caller.ts';
 import { inputError } from '../util/errors.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import { type Script, sh } from '../util/sh.ts';
+import type { ObjectShape } from '../util/shapes/shape.ts';
 import { ownPlace } from '../util/stack.ts';
 import { checkShape } from './arguments/check.ts';
-import type { ObjectShape } from './arguments/shape.ts';
 import { type CheckContext, isPlainObject, MISTAKE } from './mistakes/unknown-keys.ts';
 import { type MarkRule, unmarked } from './results/warning.ts';
 

@@ -1,8 +1,8 @@
 import type { ConnectionType } from '../connection/definition.ts';
 import type { Inventory, Vars } from '../inventory/inventory.ts';
 import type { Secret } from '../util/secrets/secret.ts';
+import type { PositiveInteger } from '../util/shapes/scalars.ts';
 import type { WithUndefined } from '../util/with-undefined.ts';
-import type { PositiveInteger } from './arguments/scalars.ts';
 import type { Environment } from './environment.ts';
 import type { BranchPart } from './flow/branch.ts';
 import type { Gate } from './flow/gate.ts';

@@ -1,11 +1,11 @@
 import { brand, isBranded } from '../util/brand.ts';
 import { callerPlace } from '../util/caller.ts';
 import { inputError } from '../util/errors.ts';
-import { isMap } from '../util/kinds.ts';
+import { isMap } from '../util/is-map.ts';
+import { pickFields } from '../util/shapes/shape.ts';
 import type { WithUndefined } from '../util/with-undefined.ts';
 import { checkShape } from './arguments/check.ts';
 import { OPTION_SHAPES } from './arguments/option-shapes.ts';
-import { pickFields } from './arguments/shape.ts';
 import { shippedMark } from './built-at.ts';
 import type { External } from './external.ts';
 import type { BranchPart } from './flow/branch.ts';

@@ -1,9 +1,9 @@
 import type { PlayError } from '../util/errors.ts';
 import type { Script } from '../util/sh.ts';
+import type { PositiveNumber } from '../util/shapes/scalars.ts';
+import type { ObjectShape } from '../util/shapes/shape.ts';
 import type { ChangedText } from '../util/text/diff.ts';
 import type { WithUndefined } from '../util/with-undefined.ts';
-import type { PositiveNumber } from './arguments/scalars.ts';
-import type { ObjectShape } from './arguments/shape.ts';
 import type { Call } from './call.ts';
 import type { Environment } from './environment.ts';
 import type { Fact, Probe, Reply } from './fact.ts';

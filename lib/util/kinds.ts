@@ -1,4 +1,5 @@
 import { inputError } from './errors.ts';
+import { isMap } from './is-map.ts';
 import { Mistakes } from './mistakes.ts';
 import { Secret } from './secrets/secret.ts';
 import { didYouMean } from './text/nearest.ts';
@@ -29,11 +30,6 @@ export const count: Kind = [
   'a positive whole number',
 ];
 export const seconds: Kind = [(value) => typeof value === 'number' && value >= 0, 'a number of seconds'];
-
-/** Whether a value is an object, and no list. */
-export function isMap(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
 
 export function having(name: string, ...keys: readonly string[]): Kind {
   return [(value) => isMap(value) && keys.every((key) => key in value), name];

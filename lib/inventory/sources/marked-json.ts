@@ -1,7 +1,7 @@
 // In Ansible's JSON, `{"__ansible_unsafe": text}` is a text that is no template, and `{"__ansible_vault": text}` an encrypted one.
 import { isTemplate } from '../../template/template.ts';
 import type { Place } from '../../util/errors.ts';
-import { isMap } from '../../util/kinds.ts';
+import { isMap } from '../../util/is-map.ts';
 import { taggedSecret } from '../../vault/tags.ts';
 import type { Definition } from '../draft.ts';
 import type { Value } from '../inventory.ts';

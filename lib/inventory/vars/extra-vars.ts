@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { inputError, type Place } from '../../util/errors.ts';
-import { isMap } from '../../util/kinds.ts';
+import { isMap } from '../../util/is-map.ts';
 import { readAll } from '../../util/mistakes.ts';
 import { workingDirectory } from '../../util/working-directory.ts';
 import type { Entry } from '../entry.ts';

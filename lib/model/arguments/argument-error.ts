@@ -2,11 +2,11 @@ import { type Place, PlayError } from '../../util/errors.ts';
 import { Redactor, withoutSecrets } from '../../util/secrets/redact.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { Script } from '../../util/sh.ts';
+import { describeShape, type Shape } from '../../util/shapes/shape.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import { UnsetValue } from '../../util/unset-value.ts';
 import { MISTAKE } from '../mistakes/unknown-keys.ts';
 import type { Mismatch } from './convert.ts';
-import { describeShape, type Shape } from './shape.ts';
 
 /** Longer texts are not quoted in errors. */
 const MAX_SHOWN_LENGTH = 40;

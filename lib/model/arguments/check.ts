@@ -2,11 +2,12 @@
 import { currentStack } from '../../util/caller.ts';
 import { inputError, type Place } from '../../util/errors.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
+import type { ObjectShape } from '../../util/shapes/shape.ts';
 import { ownPlace } from '../../util/stack.ts';
+import { keysOfShapes } from '../keys.ts';
 import { type CheckContext, checkKeys, MISTAKE } from '../mistakes/unknown-keys.ts';
 import { mismatchError } from './argument-error.ts';
 import { convert, noFindings } from './convert.ts';
-import { keysOfShapes, type ObjectShape } from './shape.ts';
 
 /** These numbers are also usable modes when their decimal digits are read as octal. */
 const AMBIGUOUS = [0o770, 0o777];

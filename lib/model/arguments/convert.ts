@@ -1,9 +1,9 @@
 // Converts a value to its shape. A value that needs no conversion keeps its identity, and no input is modified.
 import { announce, Secret } from '../../util/secrets/secret.ts';
 import { Script } from '../../util/sh.ts';
+import { SCALARS } from '../../util/shapes/scalars.ts';
+import { isObjectShape, type Member, type ObjectShape, type Shape } from '../../util/shapes/shape.ts';
 import { isPlainObject } from '../mistakes/unknown-keys.ts';
-import { SCALARS } from './scalars.ts';
-import { isObjectShape, type Member, type ObjectShape, type Shape } from './shape.ts';
 
 /** A value that can't be converted. */
 export interface Mismatch {

@@ -1,7 +1,8 @@
 // The arguments of a custom task type get the conversions of the built-in types, and then the remaining rules of their schema.
 import { currentStack } from '../../util/caller.ts';
-import { isMap } from '../../util/kinds.ts';
+import { isMap } from '../../util/is-map.ts';
 import { secretsIn } from '../../util/secrets/secret.ts';
+import type { ObjectShape, Shape } from '../../util/shapes/shape.ts';
 import { ownPlace } from '../../util/stack.ts';
 import type { CheckContext } from '../mistakes/unknown-keys.ts';
 import type { Schema, VarsSchema } from '../vars/schema.ts';
@@ -10,7 +11,6 @@ import { isStandardSchema, issuesOf, jsonSchemaOf, type StandardSchema } from '.
 import { checkValues } from '../vars/values.ts';
 import { ArgumentError, redacted } from './argument-error.ts';
 import { type Checked, checkShape } from './check.ts';
-import type { ObjectShape, Shape } from './shape.ts';
 
 interface Prepared {
   readonly shape: ObjectShape;

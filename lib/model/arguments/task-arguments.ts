@@ -1,12 +1,12 @@
 import { UnsetValue } from '../../util/unset-value.ts';
 import { checkEnvironment } from '../environment.ts';
 import { asHandler } from '../flow/task-handler.ts';
+import { keysOfShapes } from '../keys.ts';
 import { checkKeys, isPlainObject } from '../mistakes/unknown-keys.ts';
 import type { GivenTaskOptions, TaskOptions, TaskType, WrittenTaskOptions } from '../task.ts';
 import { type Checked, checkShape } from './check.ts';
 import { checkSchema } from './custom-schema.ts';
 import { OPTION_SHAPES } from './option-shapes.ts';
-import { keysOfShapes } from './shape.ts';
 
 type Declared = Pick<TaskType<unknown, unknown>, 'name' | 'keys' | 'argumentShape' | 'argumentSchema'>;
 

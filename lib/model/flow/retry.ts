@@ -1,4 +1,4 @@
-import type { NonNegativeNumber, PositiveInteger } from '../arguments/scalars.ts';
+import type { NonNegativeNumber, PositiveInteger } from '../../util/shapes/scalars.ts';
 import type { Reply } from '../fact.ts';
 
 /** How often to try a task. */

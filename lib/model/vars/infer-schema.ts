@@ -1,4 +1,4 @@
-import { isMap } from '../../util/kinds.ts';
+import { isMap } from '../../util/is-map.ts';
 import { isDecrypted } from '../../util/secrets/decrypted-secret.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import type { Schema } from './schema.ts';

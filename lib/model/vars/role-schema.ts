@@ -1,5 +1,5 @@
 import { inputError, type Place } from '../../util/errors.ts';
-import { isMap } from '../../util/kinds.ts';
+import { isMap } from '../../util/is-map.ts';
 import type { CheckedVars } from '../host-view.ts';
 import { inferSchema } from './infer-schema.ts';
 import type { VarsSchema } from './schema.ts';

@@ -1,4 +1,4 @@
-import { isMap } from '../../util/kinds.ts';
+import { isMap } from '../../util/is-map.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import type { Schema, VarsSchema } from './schema.ts';
 

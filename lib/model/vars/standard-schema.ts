@@ -1,7 +1,7 @@
 // Schemas of other libraries, through Standard JSON Schema: https://standardschema.dev/json-schema
 
 import { inputError, messageOf, type Place } from '../../util/errors.ts';
-import { isMap } from '../../util/kinds.ts';
+import { isMap } from '../../util/is-map.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import type { CheckedVars, RoleHost } from '../host-view.ts';

@@ -1,5 +1,5 @@
 import type { ErrorObject } from 'ajv';
-import { isMap } from '../../util/kinds.ts';
+import { isMap } from '../../util/is-map.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 

@@ -1,7 +1,7 @@
 import type { ValidateFunction } from 'ajv';
 import { recordCredentials } from '../../inventory/vars/credentials.ts';
 import { quickAjv } from '../../util/ajv.ts';
-import { isMap } from '../../util/kinds.ts';
+import { isMap } from '../../util/is-map.ts';
 import { isPlainlyValid } from '../../util/plainly-valid.ts';
 import { isDecrypted, namedSecret, originOf } from '../../util/secrets/decrypted-secret.ts';
 import type { Origin } from '../../util/secrets/origin.ts';

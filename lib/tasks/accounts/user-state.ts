@@ -1,5 +1,5 @@
-import type { NonNegativeInteger } from '../../model/arguments/scalars.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
+import type { NonNegativeInteger } from '../../util/shapes/scalars.ts';
 
 /** If you omit an argument, an existing user keeps the current value and a new user gets the host's default. */
 export interface UserWant {

@@ -1,9 +1,9 @@
-import type { PositiveNumber } from '../../model/arguments/scalars.ts';
 import { defineTask } from '../../model/define-task.ts';
 import type { Reply } from '../../model/fact.ts';
 import type { TaskType } from '../../model/task.ts';
 import { fromUser, verdictOf } from '../../model/user-pipes.ts';
 import type { Script } from '../../util/sh.ts';
+import type { PositiveNumber } from '../../util/shapes/scalars.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
-import type { PositiveInteger } from '../../model/arguments/scalars.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
+import type { PositiveInteger } from '../../util/shapes/scalars.ts';
 import { validateName } from '../support/names.ts';
 import { hostPath } from '../support/paths.ts';
 

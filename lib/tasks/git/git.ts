@@ -1,9 +1,9 @@
-import type { PositiveInteger } from '../../model/arguments/scalars.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { withSelinux } from '../../model/new-path.ts';
 import { lacking } from '../../model/programs.ts';
 import type { Change, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import type { PositiveInteger } from '../../util/shapes/scalars.ts';
 import { newPathWithParents } from '../files/support/home-parents.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { losses } from '../support/losses.ts';

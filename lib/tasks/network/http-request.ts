@@ -1,8 +1,8 @@
 import { checkShape } from '../../model/arguments/check.ts';
-import type { PositiveNumber } from '../../model/arguments/scalars.ts';
 import type { Fact, Reply } from '../../model/fact.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import type { PositiveNumber } from '../../util/shapes/scalars.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import {
   type CurlOption,

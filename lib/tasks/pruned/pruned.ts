@@ -1,6 +1,4 @@
 import { checkShape } from '../../model/arguments/check.ts';
-import type { NonNegativeInteger } from '../../model/arguments/scalars.ts';
-import type { ObjectShape } from '../../model/arguments/shape.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { type PrunedBlock, prunedBlockOf } from '../../model/flow/pruning.ts';
 import { isUnmade } from '../../model/flow/renewal.ts';
@@ -10,6 +8,8 @@ import { requireRemovable } from '../../model/pruned/items.ts';
 import type { Handler, Task, TaskHandler } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
 import { sha256Of } from '../../util/sha256.ts';
+import type { NonNegativeInteger } from '../../util/shapes/scalars.ts';
+import type { ObjectShape } from '../../util/shapes/shape.ts';
 import type { WithUndefined } from '../../util/with-undefined.ts';
 import { validateName } from '../support/names.ts';
 import { StepPruner } from './pruner.ts';

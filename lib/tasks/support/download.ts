@@ -1,6 +1,6 @@
-import type { PositiveInteger } from '../../model/arguments/scalars.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import type { PositiveInteger } from '../../util/shapes/scalars.ts';
 import type { Login } from './curl-config.ts';
 import { requireProgram } from './programs.ts';
 import { followRedirects } from './redirects.ts';

@@ -1,10 +1,10 @@
-import type { Integer } from '../../model/arguments/scalars.ts';
 import { defineTask } from '../../model/define-task.ts';
 import type { Reply } from '../../model/fact.ts';
 import { newPath } from '../../model/new-path.ts';
 import { pendingStates } from '../../model/resources/predicted.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import type { Integer } from '../../util/shapes/scalars.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { validateName } from '../support/names.ts';
 import { hostPath } from '../support/paths.ts';

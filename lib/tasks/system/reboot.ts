@@ -1,10 +1,10 @@
-import type { PositiveNumber } from '../../model/arguments/scalars.ts';
 import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
 import { pendingStates } from '../../model/resources/predicted.ts';
 import type { Apply, Change, GivenTaskOptions, Handler, Pending, Task, TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
+import type { PositiveNumber } from '../../util/shapes/scalars.ts';
 import type { WithUndefined } from '../../util/with-undefined.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 

@@ -1,5 +1,5 @@
-import type { NonNegativeInteger } from '../../model/arguments/scalars.ts';
 import { type Script, sh } from '../../util/sh.ts';
+import type { NonNegativeInteger } from '../../util/shapes/scalars.ts';
 import { requireProgram } from '../support/programs.ts';
 
 /** Which members of an archive are unpacked, and under which names. */

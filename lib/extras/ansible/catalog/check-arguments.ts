@@ -1,6 +1,7 @@
 // Accepts what Ansible converts without a doubt, such as '80' for a number: values from INI inventories are text.
 import { inputError, type PlayError } from '../../../util/errors.ts';
-import { isMap, type Kind } from '../../../util/kinds.ts';
+import { isMap } from '../../../util/is-map.ts';
+import type { Kind } from '../../../util/kinds.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
 import { Secret } from '../../../util/secrets/secret.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';

@@ -1,7 +1,7 @@
 import type { Called } from '../../../model/call.ts';
 import type { Change } from '../../../model/task.ts';
 import { splitLines } from '../../../template/filters/text-filters.ts';
-import { isMap } from '../../../util/kinds.ts';
+import { isMap } from '../../../util/is-map.ts';
 import { MASK } from '../../../util/secrets/conversions.ts';
 import { runRedactor } from '../../../util/secrets/redact.ts';
 import { failureOf, messageOf } from './failure.ts';

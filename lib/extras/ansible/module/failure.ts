@@ -1,5 +1,5 @@
 import type { Called } from '../../../model/call.ts';
-import { isMap } from '../../../util/kinds.ts';
+import { isMap } from '../../../util/is-map.ts';
 import type { Answer } from './result.ts';
 
 /** Lines that an error shows of each text. */

@@ -1,5 +1,4 @@
 import { dirname } from 'node:path';
-import { pickFields } from '../../../model/arguments/shape.ts';
 import { defineTask } from '../../../model/define-task.ts';
 import type { Reply } from '../../../model/fact.ts';
 import type { Retry } from '../../../model/flow/retry.ts';
@@ -9,6 +8,7 @@ import { SHAPES } from '../../../tasks/support/argument-shapes.ts';
 import { currentStack } from '../../../util/caller.ts';
 import { shortenedTitle } from '../../../util/secrets/plain-values.ts';
 import { sh } from '../../../util/sh.ts';
+import { pickFields } from '../../../util/shapes/shape.ts';
 import { callerFile } from '../../../util/stack.ts';
 import { checkArguments } from '../catalog/check-arguments.ts';
 import { resolveModule } from '../catalog/resolve.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Value } from '../../../inventory/inventory.ts';
 import { readYaml } from '../../../inventory/yaml/yaml-file.ts';
 import { inputError, type Place } from '../../../util/errors.ts';
-import { isMap } from '../../../util/kinds.ts';
+import { isMap } from '../../../util/is-map.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 
 /** What the hosts of a lab have in addition to what the lab itself needs. */

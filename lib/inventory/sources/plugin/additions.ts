@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { isMap } from '../../../util/kinds.ts';
+import { isMap } from '../../../util/is-map.ts';
 import { UNSAFE } from '../marked-json.ts';
 import type { Earlier } from './earlier.ts';
 

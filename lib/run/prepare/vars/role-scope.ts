@@ -15,7 +15,7 @@ import { withUnsetSecrets } from '../../../model/vars/unset-secret.ts';
 import { withSecrets } from '../../../model/vars/values.ts';
 import { watchAbsentReads } from '../../../util/absent-reads.ts';
 import { PlayError } from '../../../util/errors.ts';
-import { isMap } from '../../../util/kinds.ts';
+import { isMap } from '../../../util/is-map.ts';
 import { revealValue } from '../../../util/secrets/secret.ts';
 import { externalDefinitions, isSetByTask, reportUnseen } from './external-vars.ts';
 import { allFiles, type FileLayer, firstFile, readFile, roleFiles, type VarsFile } from './role-files.ts';

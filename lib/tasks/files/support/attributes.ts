@@ -1,6 +1,6 @@
-import { isMode, type Mode } from '../../../model/arguments/scalars.ts';
 import type { Change } from '../../../model/task.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
+import { isMode, type Mode } from '../../../util/shapes/scalars.ts';
 import type { Existing } from './entry.ts';
 import { chmodWord, directoryMode, modeAfter } from './mode.ts';
 

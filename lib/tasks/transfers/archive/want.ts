@@ -1,5 +1,5 @@
-import type { Mode } from '../../../model/arguments/scalars.ts';
 import { type Script, sh } from '../../../util/sh.ts';
+import type { Mode } from '../../../util/shapes/scalars.ts';
 import { sha256Of } from '../../files/support/checksum.ts';
 import { hostPath } from '../../support/paths.ts';
 import { knownSum, type Sourced } from '../source.ts';

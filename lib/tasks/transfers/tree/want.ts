@@ -1,4 +1,4 @@
-import type { Mode } from '../../../model/arguments/scalars.ts';
+import type { Mode } from '../../../util/shapes/scalars.ts';
 import { type Attributes, octal } from '../../files/support/attributes.ts';
 import type { BackupLocation } from '../../files/support/backup.ts';
 import type { Existing } from '../../files/support/entry.ts';

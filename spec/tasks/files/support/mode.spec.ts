@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
-import { isMode } from '../../../../lib/model/arguments/scalars.ts';
 import { modeAfter } from '../../../../lib/tasks/files/support/mode.ts';
+import { isMode } from '../../../../lib/util/shapes/scalars.ts';
 import { pick, seeded } from '../../../oracle/random.ts';
 import { Sandbox } from '../../../support/sandbox.ts';
 

@@ -1,8 +1,8 @@
 // The types of single values. An interface that uses one of these aliases gets its check at run time.
 import { types } from 'node:util';
-import { isMap } from '../../util/kinds.ts';
-import { Secret } from '../../util/secrets/secret.ts';
-import { Script } from '../../util/sh.ts';
+import { isMap } from '../is-map.ts';
+import { Secret } from '../secrets/secret.ts';
+import { Script } from '../sh.ts';
 
 /** A whole number. */
 export type Integer = number;

@@ -1,5 +1,4 @@
 // TypeScript types as data. `npm run generate` writes the shapes of the built-in interfaces.
-import type { Keys } from '../keys.ts';
 import { SCALARS } from './scalars.ts';
 
 /** The members of a union. */
@@ -37,22 +36,4 @@ function describeMember(member: Member): string {
   if ('fields' in member)
     return member.required?.length ? `an object with ${member.required.join(' and ')}` : 'an object';
   return typeof member.literal === 'string' ? `'${member.literal}'` : JSON.stringify(member.literal);
-}
-
-/** The keys that one of these objects may have, with the keys of nested objects. */
-export function keysOfShapes(...shapes: readonly ObjectShape[]): Keys {
-  const fields = shapes.flatMap(({ fields }) => Object.entries(fields));
-  return new Map(
-    fields.map(([key, shape]): [string, true | Keys] => {
-      const nested = objectsIn(shape);
-      return [key, nested.length === 0 || nested.some(({ rest }) => rest) || keysOfShapes(...nested)];
-    }),
-  );
-}
-
-function objectsIn(shape: Shape): readonly ObjectShape[] {
-  return shape.flatMap((member) => {
-    if (isObjectShape(member)) return [member];
-    return typeof member === 'object' && 'items' in member ? objectsIn(member.items) : [];
-  });
 }
