@@ -113,7 +113,7 @@ describe('the manual’s move from Ansible @ci', function () {
   });
 
   it('generates the types, with which the role with steps compiles', async () => {
-    writeFiles(manual('guide/ansible.md', 'Ported roles'), place.folder);
+    writeFiles(manual('guide/porting.md', 'Commands that only read'), place.folder);
     place.write({
       'db.ts': `import { definePlaybook } from 'ts-play';
 import { db } from './roles/db/index.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
-import { Workplace } from '../cli/command.ts';
+import { Repository } from '../cli/init/repository.ts';
 import { manual } from '../support/manual.ts';
 import { pictureOf } from '../support/picture.ts';
 import { onTerminal } from '../support/terminal.ts';
@@ -13,9 +13,9 @@ const TITLE = 'ts-play drift finds a manual edit, and a run corrects it';
 
 describe('the output that the manual shows, on a terminal @ci', function () {
   this.timeout('3m');
-  let place: Workplace;
+  let place: Repository;
   beforeEach(() => {
-    place = new Workplace();
+    place = new Repository();
   });
   afterEach(() => place.dispose());
 
@@ -35,10 +35,17 @@ describe('the output that the manual shows, on a terminal @ci', function () {
     assert.deepEqual(await followPage(walkthrough), [0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 2]);
   });
 
-  it('is what the playbook at the top of the README prints', async () => {
+  it("is what the README's first example prints in the README's project", async () => {
     const [top = ''] = manual('../README.md').split(/^## /m);
-    writeFiles(walkthrough.slice(0, walkthrough.indexOf('```ts')), place.folder);
-    assert.deepEqual(await followPage(top), [0]);
+    const [, setup = 'false'] = /^```sh\n(.*?)\n```/ms.exec(top) ?? [];
+    const offline = setup
+      .replace(/npx (--\S+ )+/, 'npx ')
+      .replace('npm install', `mkdir node_modules && ln -s ${packageRoot} node_modules/ts-play`);
+    const created = type(relocated(offline));
+    assert.equal(created.code, 0, created.stdout);
+    const codes = await follow(relocated(top), place.path('site'), async (line) => type(`cd site; ${line}`));
+    assert.deepEqual(codes, [0]);
+    assert.equal(readFileSync(place.path('shop/shop.conf'), 'utf8'), 'port = 8080\n');
   });
 
   it('is in docs/live.svg, which UPDATE_PICTURE=1 draws again', () => {

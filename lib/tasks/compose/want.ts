@@ -32,7 +32,7 @@ export interface ComposeWant {
   readonly profiles?: readonly string[] | undefined;
   /** Services that exit when their work is done. The task waits for exit code 0. Dependencies with `service_completed_successfully` need not be listed. */
   readonly jobs?: readonly string[] | undefined;
-  /** Services to [replace beside their old containers](../../../docs/guide/compose.md#rolling-releases): their jobs run first, and new containers get traffic when they are healthy, before the old ones stop. Their clients must resolve names at least every 3 seconds. */
+  /** Services to [replace beside their old containers](../../../docs/guide/compose.md#release-without-an-outage): their jobs run first, and new containers get traffic when they are healthy, before the old ones stop. Their clients must resolve names at least every 3 seconds. */
   readonly rolling?: readonly string[] | undefined;
   /** For services in `rolling`: shell code that drains an old container before its stop signal, as in `{ app: 'touch /tmp/drain; sleep 10' }`. It runs in the container, like the `pre_stop` hook of Compose 2.30 and later. */
   readonly preStop?: Readonly<Record<string, string>> | undefined;
