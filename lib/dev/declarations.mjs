@@ -125,9 +125,9 @@ export class Declarations {
     }
   }
 
-  /** @param {string} code a name, also in `Pick` or `Partial` */
+  /** @param {string} code a name, also with type arguments, or in `Pick` or `Partial` */
   #referenced(code) {
-    const [, utility, name = code, keys = ''] = /^(Pick|Partial)<(\w+)(.*)>$/.exec(code) ?? [];
+    const [, utility, name = code, keys = ''] = /^(?:(Pick|Partial)<\s*)?(\w+)(.*)$/s.exec(code) ?? [];
     return this.forms(name).map((form) =>
       form
         .filter((property) => utility !== 'Pick' || keys.includes(`'${property.name}'`))

@@ -11,7 +11,7 @@ import { supportTable, warningTables } from './compiled-tables.mjs';
 import { factReference, flowReference, playReference } from './flow-reference.mjs';
 import { withRecordedFigures, withRecordedRuns } from './recorded-runs.mjs';
 import { allVariables, MAIN_ROLES, roleIndex, roleReadme, shippedFolders } from './role-index.mjs';
-import { argumentShapes, optionShapes } from './shapes.mjs';
+import { argumentShapes, optionShapes, temporalShapes } from './shapes.mjs';
 import { postgresReference, taskReference } from './task-reference.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -19,11 +19,13 @@ const checkOnly = process.argv.includes('--check');
 const stale = [];
 const SUPPORT = 'docs/reference/support.md';
 const SHAPES = 'lib/tasks/support/argument-shapes.ts';
-const OPTION_SHAPES = 'lib/model/arguments/option-shapes.ts';
+const OPTION_SHAPES = 'lib/util/shapes/option-shapes.ts';
+const TEMPORAL_SHAPES = 'lib/extras/temporal/option-shapes.ts';
 
 put('roles/program/shipped.ts', tidy('roles/program/shipped.ts', roleIndex(root)));
 put(SHAPES, tidy(SHAPES, argumentShapes(root)));
 put(OPTION_SHAPES, tidy(OPTION_SHAPES, optionShapes(root)));
+put(TEMPORAL_SHAPES, tidy(TEMPORAL_SHAPES, temporalShapes(root)));
 putTable('docs/reference/tasks.md', 'tasks', taskReference(root));
 putTable('docs/reference/postgres.md', 'tasks', postgresReference(root));
 putTable('docs/reference/control-flow.md', 'flow', flowReference(root));

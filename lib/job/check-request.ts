@@ -1,25 +1,15 @@
+import { BECOME_METHODS } from '../host/become/become-user.ts';
 import type { InventoryData, InventoryFunction, Row, WithRows } from '../inventory/define-inventory.ts';
 import type { Inventory } from '../inventory/inventory.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import type { Reporter } from '../report/options.ts';
-import { kindsIn, RUN_OPTIONS } from '../run/option-table.ts';
 import type { RunOptions } from '../run/options.ts';
-import { callback, checkKinds, either, filled, having, listOf, object } from '../util/kinds.ts';
+import { inputError } from '../util/errors.ts';
+import { checkOptions } from '../util/shapes/check-options.ts';
+import { OPTION_SHAPES } from '../util/shapes/option-shapes.ts';
+import type { NonEmptyString } from '../util/shapes/scalars.ts';
 import type { WithUndefined } from '../util/with-undefined.ts';
-
-/** The options of a run that are no data, or that are secret. */
-const PASSED = [
-  'signal',
-  'onEvent',
-  'vault',
-  'password',
-  'becomePassword',
-  'ask',
-  'confirm',
-  'connections',
-  'connect',
-] as const;
 
 /**
  * Does the work of a run, here or elsewhere. It passes all events to `options.onEvent`, from `run` to `recap`, and stops when
@@ -33,9 +23,21 @@ export type Executor = (
 ) => Promise<unknown>;
 
 /** What a run needs beside its request. None of it is stored. */
-export interface RequestContext extends Pick<RunOptions, (typeof PASSED)[number]> {
+export interface RequestContext
+  extends Pick<
+    RunOptions,
+    | 'signal'
+    | 'onEvent'
+    | 'vault'
+    | 'password'
+    | 'becomePassword'
+    | 'ask'
+    | 'confirm'
+    | 'connections'
+    | 'connect'
+  > {
   /** The directory in which relative paths start, and in which `ansible.cfg` is found. Default: the directory of the process. */
-  readonly cwd?: string | undefined;
+  readonly cwd?: NonEmptyString | undefined;
   /** They get all events, and are ended with the run. */
   readonly reporters?: readonly Reporter[] | undefined;
   /** A playbook that the program has made. The `playbook` of the request is then only its name. */
@@ -50,20 +52,17 @@ export interface RequestContext extends Pick<RunOptions, (typeof PASSED)[number]
 export type Given<T> = WithUndefined<T, Row>;
 export type GivenContext = WithUndefined<WithRows<RequestContext>>;
 
-export const FIELDS = kindsIn('request');
-
-export const CONTEXT = {
-  ...Object.fromEntries(PASSED.map((key) => [key, RUN_OPTIONS[key]])),
-  cwd: filled,
-  reporters: listOf(having('a reporter', 'onEvent', 'end')),
-  playbook: object,
-  inventory: either(object, callback),
-  executor: callback,
+const ADVICE = {
+  version: 'this is the only version that this ts-play reads',
+  inventory: 'an inventory from data goes into the argument after the request',
+  extraVars: "write a list such as ['name=value']; vars takes an object",
 };
 
 /** @throws PlayError `input` for unknown fields and wrong values */
 export function checkRequest(request: RunRequest): void {
-  checkKinds(request, 'a request', FIELDS, 'playbook');
+  checkOptions(request, 'a request', OPTION_SHAPES.RunRequest, ADVICE);
+  if (![undefined, ...BECOME_METHODS].some((each) => each === request.becomeMethod))
+    throw inputError(`the option becomeMethod of a request must be ${BECOME_METHODS.join(' or ')}`);
 }
 
 /** Reads a request from a journal, a plan or a Temporal history. @throws PlayError `input` */
@@ -76,7 +75,7 @@ export function storedRequest(stored: RunRequest & { readonly strict?: unknown }
 
 /** @throws PlayError `input` for unknown fields and wrong values */
 export function checkContext(context: GivenContext): void {
-  checkKinds(context, "a request's context", CONTEXT);
+  checkOptions(context, "a request's context", OPTION_SHAPES.RequestContext);
 }
 
 /** The values of flags or settings that are fields of a request, without those that are not set. */
@@ -84,7 +83,9 @@ export function fieldsIn(values: object): Partial<RunRequest> {
   return Object.fromEntries(
     Object.entries(values).filter(
       ([key, value]) =>
-        Object.hasOwn(FIELDS, key) && value !== undefined && !(Array.isArray(value) && value.length === 0),
+        Object.hasOwn(OPTION_SHAPES.RunRequest.fields, key) &&
+        value !== undefined &&
+        !(Array.isArray(value) && value.length === 0),
     ),
   );
 }

@@ -6,8 +6,8 @@ import { overlay } from '../inventory/vars/templates.ts';
 import type { ProjectConfig } from '../model/config.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
-import { RUN_OPTIONS } from '../run/option-table.ts';
 import { defaultCacheDir, type RunOptions } from '../run/options.ts';
+import { OPTION_SHAPES } from '../util/shapes/option-shapes.ts';
 import { withoutUndefined } from '../util/with-undefined.ts';
 import type { VaultOptions } from '../vault/identities.ts';
 import { fieldsIn } from './check-request.ts';
@@ -45,13 +45,13 @@ export function optionsOf(request: RunRequest, settings: ProjectConfig = {}): Pa
     privateKeyFile: request.privateKey,
     cacheDir: defaultCacheDir(),
   } satisfies { [K in keyof RunOptions]?: RunOptions[K] | undefined };
-  return pick(options, RUN_OPTIONS);
+  return pick(options, OPTION_SHAPES.RunOptions.fields);
 }
 
-/** The values that are set and that a table of options has. */
-export function pick(values: object, kinds: object): object {
+/** The values that are set and that `fields` has a key for. */
+export function pick(values: object, fields: object): object {
   return Object.fromEntries(
-    Object.entries(values).filter(([name, value]) => name in kinds && value !== undefined),
+    Object.entries(values).filter(([name, value]) => name in fields && value !== undefined),
   );
 }
 

@@ -1,65 +1,68 @@
-import { isPromise } from 'node:util/types';
 import { readAnsibleConfig, withLoginUser } from '../inventory/ansible-cfg/config.ts';
-import type { WithRows } from '../inventory/define-inventory.ts';
+import type { InventoryData, InventoryFunction, WithRows } from '../inventory/define-inventory.ts';
 import type { Inventory } from '../inventory/inventory.ts';
-import { type InventorySource, loadInventory } from '../inventory/load.ts';
+import { loadInventory } from '../inventory/load.ts';
 import { type ExtraVars, noExtraVars, parseExtraVars } from '../inventory/vars/extra-vars.ts';
 import { inPlaybook } from '../inventory/vars/templates.ts';
 import { originOf } from '../model/mistakes/unknown-keys.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { asRun } from '../run/as-run.ts';
-import { RUN_OPTIONS } from '../run/option-table.ts';
 import type { Offered, RunOptions } from '../run/options.ts';
 import { execute, type RunResult } from '../run/run.ts';
 import { runCall } from '../run/schedule/hosts/playbook-source.ts';
 import { currentStack } from '../util/caller.ts';
 import { inputError } from '../util/errors.ts';
-import { callback, checkKinds, either, type Kinds, object, someFilled, texts } from '../util/kinds.ts';
+import { checkOptions, hasShape, type ShapeOf } from '../util/shapes/check-options.ts';
+import { OPTION_SHAPES } from '../util/shapes/option-shapes.ts';
+import type { NonEmptyStrings } from '../util/shapes/scalars.ts';
 import { type WithUndefined, withoutUndefined } from '../util/with-undefined.ts';
 import { useWorkingDirectory, workingDirectory } from '../util/working-directory.ts';
-import { useRunPasswords } from '../vault/current.ts';
-import { CONTEXT, FIELDS, fieldsIn, type RequestContext } from './check-request.ts';
+import { fieldsIn, type RequestContext } from './check-request.ts';
 import type { Job } from './job.ts';
-import { isLoaded, namesPasswords, optionsOf, pick, vaultOf, withSettings, withVars } from './options.ts';
+import { openRun } from './open.ts';
+import { isLoaded, pick } from './options.ts';
 import { performOpened } from './perform.ts';
 import type { Recorded } from './records.ts';
 
-/** The fields of a request that the engine has no option for. */
-const REQUEST_FIELDS = [
-  'vars',
-  'privateKey',
-  'becomeUser',
-  'vaultId',
-  'vaultPasswordFile',
-  'askVaultPass',
-  'journal',
-  'report',
-  'junit',
+/** The fields of a request and of its context that need a playbook file, a terminal or a stored request. */
+const NOT_IN_RUN = [
+  'version',
+  'playbook',
+  'ownInventory',
+  'redacted',
+  'ansibleArgs',
+  'resume',
+  'typeCheck',
+  'askPass',
+  'askBecomePass',
 ] as const;
 
 /** What `run` accepts: the options of a run, and the options of `runRequest` that do not concern a playbook file. */
 export interface RunInput
-  extends Omit<RunOptions, 'inventory' | 'extraVars'>,
-    Pick<RunRequest, (typeof REQUEST_FIELDS)[number]>,
-    Pick<RequestContext, 'cwd' | 'reporters' | 'executor'> {
+  extends RunSources,
+    Omit<RunOptions, keyof RunSources>,
+    Omit<RunRequest & RequestContext, keyof RunOptions | (typeof NOT_IN_RUN)[number]> {}
+
+interface RunSources {
   /** A loaded inventory is used unchanged. Paths and data get the `group_vars` and the `ansible.cfg` of the working directory. */
-  readonly inventory: Inventory | InventorySource | readonly string[];
+  readonly inventory: Inventory | NonEmptyStrings | InventoryData | InventoryFunction;
   /** The arguments of `-e`, or the result of `parseExtraVars`. Pass untrusted input in `vars` instead. */
   readonly extraVars?: ExtraVars | readonly string[];
 }
 
-const [isInventory] = either(someFilled, either(object, callback));
-const INPUT: Kinds<RunOptions> = {
-  ...RUN_OPTIONS,
-  ...Object.fromEntries(REQUEST_FIELDS.map((name) => [name, FIELDS[name]])),
-  ...{ cwd: CONTEXT.cwd, reporters: CONTEXT.reporters, executor: CONTEXT.executor },
-  inventory: [
-    (value) => isInventory(value) && !isPromise(value),
-    'the result of await loadInventory(…), a path, or inventory data',
-  ],
-  extraVars: either(RUN_OPTIONS.extraVars, FIELDS.extraVars),
-};
+/** @throws PlayError `input` */
+function checkInput(input: RunInput): void {
+  const { RunRequest, RequestContext, RunOptions, RunSources } = OPTION_SHAPES;
+  const all: ShapeOf<RunInput>['fields'] = {
+    ...RunRequest.fields,
+    ...RequestContext.fields,
+    ...RunOptions.fields,
+    ...RunSources.fields,
+  };
+  const fields = Object.entries(all).filter(([name]) => !NOT_IN_RUN.some((each) => each === name));
+  checkOptions<object>(input, 'a run', { ...RunOptions, fields: Object.fromEntries(fields) });
+}
 
 /**
  * Runs a playbook on the hosts of an inventory. Both can be used again, also by runs at the same time.
@@ -74,31 +77,36 @@ export function run(
   return asRun(async () => {
     const own = playbook as Playbook | ParametricPlaybook;
     const input = withoutUndefined<RunInput>(options as RunInput);
-    checkKinds(input, 'a run', INPUT, 'inventory');
+    checkInput(input);
     useWorkingDirectory(input.cwd);
     runCall().given = { call, definition: originOf(own), label: input.playbookName, isNamed: !!own?.name };
-    if (needsNoJob(input)) return execute(own, input);
+    if (isOpen(input)) return execute(own, input);
     const name = input.playbookName ?? playbook?.name ?? 'playbook';
-    return performOpened(name, () => jobOf(name, own, input), pick(input, CONTEXT));
+    return performOpened(
+      name,
+      () => jobOf(name, own, input),
+      pick(input, OPTION_SHAPES.RequestContext.fields),
+    );
   });
 }
 
 /** The inventory and the variables that `run` would use for this input. @throws PlayError `input` */
 export function loadInput(playbook: Playbook, input: RunInput): Promise<RunOptions> {
   return asRun(async () => {
-    checkKinds(input, 'a run', INPUT, 'inventory');
+    checkInput(input);
     useWorkingDirectory(input.cwd);
-    return needsNoJob(input) ? input : (await jobOf('playbook', playbook, input)).options;
+    return isOpen(input) ? input : (await jobOf('playbook', playbook, input)).options;
   });
 }
 
-function needsNoJob(input: RunInput): input is RunOptions {
-  const hasOnlyOptions = Object.keys(input).every((name) => name in RUN_OPTIONS);
-  return hasOnlyOptions && RUN_OPTIONS.inventory[0](input.inventory) && !Array.isArray(input.extraVars);
+/** Whether the input is what opening a run would return, such as the options from `loadProject`. */
+function isOpen(input: RunInput): input is RunOptions {
+  const hasOnlyOptions = Object.keys(input).every((name) => name in OPTION_SHAPES.RunOptions.fields);
+  return hasOnlyOptions && hasShape(input.inventory, ['Inventory']) && !Array.isArray(input.extraVars);
 }
 
 function isTextList(value: unknown): value is readonly string[] {
-  return texts[0](value);
+  return hasShape(value, [{ items: ['string'] }]);
 }
 
 async function jobOf(name: string, playbook: Playbook | ParametricPlaybook, input: RunInput): Promise<Job> {
@@ -117,25 +125,17 @@ async function jobOf(name: string, playbook: Playbook | ParametricPlaybook, inpu
     }),
   };
   const ansible = isLoaded(source) ? undefined : readAnsibleConfig();
-  const request = withSettings(asked, ansible?.settings);
-  // A loaded inventory brings its own passwords.
-  if (vault || ansible || namesPasswords(request)) await useRunPasswords(vault ?? vaultOf(request));
-  const cwd = workingDirectory();
-  const inventory = isLoaded(source)
-    ? source
-    : inPlaybook(
-        await loadInventory(source, {
-          ansible: ansible && withLoginUser(ansible, request.user),
-          playbookFolder: cwd,
-        }),
-        cwd,
-      );
-  const extra = isTextList(extraVars) ? await parseExtraVars(extraVars, cwd, ansible?.settings) : extraVars;
-  const options: RunOptions = {
-    ...optionsOf(request),
-    ...pick(others, RUN_OPTIONS),
-    inventory,
-    extraVars: withVars(extra, request.vars ?? {}, playbook),
-  };
-  return { asked, request, playbook, options };
+  return openRun(asked, { settings: ansible?.settings, vault }, async ({ request }) => {
+    const cwd = workingDirectory();
+    const loading = { ansible: ansible && withLoginUser(ansible, request.user), playbookFolder: cwd };
+    const inventory = isLoaded(source) ? source : inPlaybook(await loadInventory(source, loading), cwd);
+    const extra = isTextList(extraVars) ? await parseExtraVars(extraVars, cwd, ansible?.settings) : extraVars;
+    return {
+      playbook,
+      inventory,
+      extra,
+      vars: request.vars,
+      options: pick(others, OPTION_SHAPES.RunOptions.fields),
+    };
+  });
 }

@@ -5,6 +5,7 @@ import { isHostList } from '../inventory/sources/host-list.ts';
 import { readInput } from '../inventory/sources/read-input.ts';
 import { readYaml } from '../inventory/yaml/yaml-file.ts';
 import type { ProjectConfig } from '../model/config.ts';
+import { withTrait } from '../run/option-table.ts';
 import { inputError } from '../util/errors.ts';
 import { findConfig } from '../util/files/find-config.ts';
 import { expandHome } from '../util/files/home.ts';
@@ -51,16 +52,14 @@ function refuseUntrusted(file: string): void {
 /** The settings with paths that start in the folder of the file. */
 function inFolder(settings: ProjectConfig, folder: string): ProjectConfig {
   const path = (given: string) => shortPath(resolve(folder, expandHome(given)));
-  const { inventory, privateKey, vaultId, journal } = settings;
-  return {
-    ...settings,
-    ...(inventory === undefined
-      ? {}
-      : { inventory: [inventory].flat().map((each) => (isHostList(each) ? each : path(each))) }),
-    ...(privateKey === undefined ? {} : { privateKey: path(privateKey) }),
-    ...(typeof journal === 'string' ? { journal: path(journal) } : {}),
-    ...(vaultId === undefined ? {} : { vaultId: [vaultId].flat().map((id) => vaultIdIn(id, path)) }),
+  const moved = (name: string, value: unknown): unknown => {
+    const texts = [value].flat().map(String);
+    if (name === 'inventory') return texts.map((each) => (isHostList(each) ? each : path(each)));
+    if (name === 'vaultId') return texts.map((id) => vaultIdIn(id, path));
+    return Array.isArray(value) ? texts.map(path) : typeof value === 'string' ? path(value) : value;
   };
+  const paths = withTrait('path', settings).map(([name, value]) => [name, moved(name, value)]);
+  return { ...settings, ...Object.fromEntries(paths) };
 }
 
 /** `NAME@FILE` with the path of the file; `NAME@prompt` stays as it is. */

@@ -1,12 +1,13 @@
 import type { ProjectConfig } from '../model/config.ts';
-import { kindsIn } from '../run/option-table.ts';
 import { inputError, type Place } from '../util/errors.ts';
 import { isMap } from '../util/is-map.ts';
-import { adviceFor, misfitsOf } from '../util/kinds.ts';
+import { adviceFor, hasShape, misfitsOf, type ShapeOf } from '../util/shapes/check-options.ts';
+import { OPTION_SHAPES } from '../util/shapes/option-shapes.ts';
+import { describeShape } from '../util/shapes/shape.ts';
 
 /** Every setting of a project. */
-const SETTINGS = kindsIn('config');
-export const settingNames = Object.keys(SETTINGS) as readonly (keyof ProjectConfig)[];
+const SETTINGS: ShapeOf<ProjectConfig> = OPTION_SHAPES.ProjectConfig;
+export const settingNames = Object.keys(SETTINGS.fields) as readonly (keyof ProjectConfig)[];
 
 /** The environment variable of a setting: `TS_PLAY_BECOME_USER` for `becomeUser`. */
 export function variableOf(name: string): string {
@@ -16,7 +17,7 @@ export function variableOf(name: string): string {
 /** The first reading of an environment variable that its setting accepts. The commas of an inventory belong to a list of hosts. */
 function valueIn(text: string, name: keyof ProjectConfig): unknown {
   const list = name === 'inventory' ? [text] : text.split(',').map((each) => each.trim());
-  const [test] = SETTINGS[name];
+  const test = (value: unknown) => hasShape(value, SETTINGS.fields[name]);
   return test(['item']) ? list : [{ true: true, false: false }[text], Number(text), text].find(test);
 }
 
@@ -28,9 +29,9 @@ export function settingsIn(env: Readonly<Record<string, string | undefined>>): P
       const given = env[variable];
       if (given === undefined || given === '') return [];
       const value = valueIn(given, name);
-      const [test, mustBe] = SETTINGS[name];
-      if (test(value)) return [[name, value]];
-      throw inputError(`${variable} must be ${mustBe}, but it is ${JSON.stringify(given)}`, {
+      const shape = SETTINGS.fields[name];
+      if (hasShape(value, shape)) return [[name, value]];
+      throw inputError(`${variable} must be ${describeShape(shape)}, but it is ${JSON.stringify(given)}`, {
         next: 'correct it, or remove it to use the default',
       });
     }),

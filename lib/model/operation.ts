@@ -1,12 +1,13 @@
 import { callerPlace } from '../util/caller.ts';
 import { inputError } from '../util/errors.ts';
 import { Mistakes } from '../util/mistakes.ts';
+import { OPTION_SHAPES } from '../util/shapes/option-shapes.ts';
 import { didYouMean } from '../util/text/nearest.ts';
 import type { WithUndefined } from '../util/with-undefined.ts';
 import { shippedMark } from './built-at.ts';
 import type { Gate } from './flow/gate.ts';
 import type { HostView } from './host-view.ts';
-import { keysOf } from './keys.ts';
+import { keysOfShapes } from './keys.ts';
 import { checkKeys } from './mistakes/unknown-keys.ts';
 import { checkAllow } from './results/strict.ts';
 import {
@@ -41,17 +42,7 @@ export interface OperationDefinition<S extends VarsSchema, T = Step<NoVars>> ext
   steps(params: VarsOf<S>): readonly T[];
 }
 
-const KEYS = keysOf<OperationDefinition<VarsSchema>>({
-  name: true,
-  description: true,
-  params: true,
-  validate: true,
-  gates: true,
-  steps: true,
-  selfContained: true,
-  removedVars: true,
-  allow: true,
-});
+const KEYS = keysOfShapes(OPTION_SHAPES.OperationDefinition);
 
 type Options = { readonly tags?: readonly string[] | undefined };
 
@@ -129,7 +120,7 @@ export function playSteps(
   steps: readonly WrittenStep<NoVars>[],
   options: WithUndefined<RoleOptions> = {},
 ): RoleUse {
-  const keys = keysOf<RoleOptions>({ selfContained: true, removedVars: true, allow: true });
+  const keys = keysOfShapes(OPTION_SHAPES.RoleOptions);
   const warnings = checkKeys(options, { keys, subject: name });
   const selfContained = isSelfContained(options, name);
   return partOf(name, steps, {

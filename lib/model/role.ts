@@ -2,17 +2,17 @@ import { brand, isBranded } from '../util/brand.ts';
 import { callerPlace } from '../util/caller.ts';
 import { inputError } from '../util/errors.ts';
 import { isMap } from '../util/is-map.ts';
+import { OPTION_SHAPES } from '../util/shapes/option-shapes.ts';
 import { pickFields } from '../util/shapes/shape.ts';
 import type { WithUndefined } from '../util/with-undefined.ts';
 import { checkShape } from './arguments/check.ts';
-import { OPTION_SHAPES } from './arguments/option-shapes.ts';
 import { shippedMark } from './built-at.ts';
 import type { External } from './external.ts';
 import type { BranchPart } from './flow/branch.ts';
-import { GATE_KEYS, type Gate } from './flow/gate.ts';
+import type { Gate } from './flow/gate.ts';
 import type { OptionalTasks, TaskFunction, TaskList } from './flow/task-list.ts';
 import type { CheckedVars, DefaultsContext, HostView, RoleHost, RoleSettings } from './host-view.ts';
-import { keysOf } from './keys.ts';
+import { keysOfShapes } from './keys.ts';
 import { inRoleFolder } from './local-path.ts';
 import { checkKeys } from './mistakes/unknown-keys.ts';
 import type { Finding, Spot } from './results/finding.ts';
@@ -174,26 +174,7 @@ export function asRoleUse(made: RoleUse): RoleUse {
 
 type AnyRole = RoleInput<VarsSchema, never, VarsFiles | CheckedVars, VarsFiles, string>;
 
-const KEYS = keysOf<AnyRole>({
-  name: true,
-  description: true,
-  prefix: true,
-  otherPrefixes: true,
-  vars: true,
-  appliesTo: true,
-  defaults: true,
-  validate: true,
-  lint: true,
-  gates: GATE_KEYS,
-  steps: true,
-  tasks: true,
-  varsFiles: true,
-  source: true,
-  selfContained: true,
-  removedVars: true,
-  allow: true,
-  runsWith: true,
-});
+const KEYS = keysOfShapes(OPTION_SHAPES.RoleInput);
 
 /** Checks the second argument of a role or an operation. @throws PlayError `input` for a wrong value or a misspelt key */
 export function checkUseOptions(

@@ -1,6 +1,7 @@
 /** The views of the command line. A reporter shows one run, by default on the streams of the process. */
 
-import { callback, checkKinds, flag, having, type Kinds } from '../util/kinds.ts';
+import { checkOptions } from '../util/shapes/check-options.ts';
+import { OPTION_SHAPES } from '../util/shapes/option-shapes.ts';
 import type { WithUndefined } from '../util/with-undefined.ts';
 import { adHocReporter as adHoc } from './ad-hoc.ts';
 import { driftReporter as drift } from './drift.ts';
@@ -41,20 +42,9 @@ export function adHocReporter(options: Given = {}): Reporter {
   return started(options, (all) => forTerminal(adHoc(all, false)));
 }
 
-const stream = having('a writable stream', 'write');
-const KINDS: Kinds<ReporterOptions> = {
-  stdout: stream,
-  stderr: stream,
-  verbosity: [(value) => [0, 1, 2, 3].some((each) => each === value), '0, 1, 2 or 3'],
-  diff: flag,
-  colour: flag,
-  expected: callback,
-  clock: callback,
-};
-
 /** The reporter starts with the first event, so a run that is refused leaves no listener on the streams. */
 function started(options: Given, create: (all: ReporterOptions) => Reporter): Reporter {
-  checkKinds(options, 'a reporter', KINDS);
+  checkOptions(options, 'a reporter', { fields: OPTION_SHAPES.ReporterOptions.fields });
   const {
     stdout = process.stdout,
     stderr = process.stderr,

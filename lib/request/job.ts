@@ -1,18 +1,17 @@
 import { inPlaybook } from '../inventory/vars/templates.ts';
 import { checkRequest, type RequestContext } from '../job/check-request.ts';
 import type { Job } from '../job/job.ts';
-import { optionsOf, withVars } from '../job/options.ts';
+import { openRun, type Settled, type Sources } from '../job/open.ts';
 import { findPlaybook, isAnsiblePlaybook, playbookFolder } from '../load/find-playbook.ts';
 import { openPlaybook } from '../load/load-playbook.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
-import type { RunOptions } from '../run/options.ts';
 import { earlierRuns, withEarlierRuns } from '../run/prepare/earlier-runs.ts';
 import { inputError } from '../util/errors.ts';
 import { readAll } from '../util/mistakes.ts';
 import { quote } from '../util/sh.ts';
 import { finishedBy } from './resume.ts';
-import { readSources, restoredVars, type Settled, type Sources, settle } from './sources.ts';
+import { projectDefaults, readSources, restoredVars } from './sources.ts';
 
 /** How to open a request. */
 export interface Opening
@@ -34,22 +33,21 @@ export async function openJob(wanted: RunRequest, opening: Opening): Promise<Job
   const asked = opening.inventory === undefined ? wanted : { ...wanted, ownInventory: true };
   const { playbook: given } = asked;
   const { usage = `ts-play ${quote(given)}`, origin = 'the request' } = opening;
-  const settled = await settle(asked, opening.vault);
-  opening.onSettled?.(settled);
-  const { request } = settled;
   const isYaml = opening.playbook === undefined && isAnsiblePlaybook(given);
-  const open = isYaml ? (await import('./yaml-playbook.ts')).openYamlPlaybook : openTypedPlaybook;
-  const [playbook, { inventory, extra }] = await open(settled, usage, opening);
-  const options: RunOptions = {
-    ...optionsOf(request, settled.settings),
-    inventory: inPlaybook(inventory, playbookFolder(given)),
-    extraVars: withVars(extra, restoredVars(request, extra, origin, usage), playbook),
-    ...(request.resume !== undefined && (await finishedBy(request.resume, given, request.journal))),
-  };
-  const readFailed = async (plays: readonly string[]) =>
-    (await import('../journal/failed-hosts.ts')).failedHosts(request, plays);
-  const { results = new Map() } = earlierRuns(options);
-  return { asked, request, playbook, options: withEarlierRuns(options, { readFailed, results }) };
+  return openRun(asked, await projectDefaults(asked, opening.vault), async (settled) => {
+    opening.onSettled?.(settled);
+    const { request } = settled;
+    const open = isYaml ? (await import('./yaml-playbook.ts')).openYamlPlaybook : openTypedPlaybook;
+    const [playbook, { inventory, extra }] = await open(settled, usage, opening);
+    const vars = restoredVars(request, extra, origin, usage);
+    const resumed =
+      request.resume === undefined ? {} : await finishedBy(request.resume, given, request.journal);
+    const readFailed = async (plays: readonly string[]) =>
+      (await import('../journal/failed-hosts.ts')).failedHosts(request, plays);
+    const { results = new Map() } = earlierRuns(resumed);
+    const options = withEarlierRuns(resumed, { readFailed, results });
+    return { playbook, inventory: inPlaybook(inventory, playbookFolder(given)), extra, vars, options };
+  });
 }
 
 function openTypedPlaybook(

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
-import type { Inventory, Vars } from '../inventory/inventory.ts';
-import { publicVars } from '../inventory/vars/decrypted-strings.ts';
+import type { Vars } from '../inventory/inventory.ts';
 import { type ExtraVars, parseExtraVars } from '../inventory/vars/extra-vars.ts';
 import { duplicateKeys } from '../inventory/yaml/duplicate-keys.ts';
 import type { RequestContext } from '../job/check-request.ts';
 import { isHidden } from '../job/hidden.ts';
-import { isLoaded, vaultOf, withSettings } from '../job/options.ts';
+import { applyDefaults, type Defaults, type Settled, type Sources } from '../job/open.ts';
+import { isLoaded } from '../job/options.ts';
 import { projectSettings } from '../load/configuration.ts';
 import { isAnsiblePlaybook, playbookFolder } from '../load/find-playbook.ts';
 import { warnOnce } from '../load/loader.ts';
@@ -16,35 +16,26 @@ import { inputError } from '../util/errors.ts';
 import { requestedInventory } from '../util/inventory-option.ts';
 import { readAll } from '../util/mistakes.ts';
 import { workingDirectory } from '../util/working-directory.ts';
-import { useRunPasswords } from '../vault/current.ts';
 import type { VaultOptions } from '../vault/identities.ts';
 
 const ANSIBLE_HOSTS = '/etc/ansible/hosts';
 
-/** A request with the settings of its project. */
-export interface Settled {
-  readonly request: RunRequest;
-  readonly settings: Awaited<ReturnType<typeof projectSettings>>;
+/** The defaults of a request's project. @throws PlayError `input` */
+export async function projectDefaults(
+  { playbook, typeCheck }: RunRequest,
+  vault?: VaultOptions,
+): Promise<Defaults> {
+  useTypeCheck(typeCheck);
+  return {
+    settings: await projectSettings(playbookFolder(playbook)),
+    vault,
+    readsStdin: isAnsiblePlaybook(playbook),
+  };
 }
 
-/** The inventory, and the variables of `-e`. */
-export interface Sources {
-  readonly inventory: Inventory;
-  readonly extra: ExtraVars;
-}
-
-/**
- * Completes a request with the settings of its project, and gives the current run its vault passwords.
- * @param vault replaces those of the request
- * @throws PlayError `input`
- */
-export async function settle(asked: RunRequest, vault?: VaultOptions): Promise<Settled> {
-  useTypeCheck(asked.typeCheck);
-  const settings = await projectSettings(playbookFolder(asked.playbook));
-  for (const name of settings.publicVars ?? []) publicVars().add(name);
-  const request = withSettings(asked, settings);
-  await useRunPasswords(vault ?? vaultOf(request), isAnsiblePlaybook(request.playbook));
-  return { request, settings };
+/** For commands that need no playbook: see {@link applyDefaults}. @throws PlayError `input` */
+export async function settle(asked: RunRequest): Promise<Settled> {
+  return applyDefaults(asked, await projectDefaults(asked));
 }
 
 /** Reads the inventory and the variables of `-e`. @param usage what to type before `-i` @throws PlayError `input` */

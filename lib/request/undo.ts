@@ -11,6 +11,7 @@ import type { Playbook } from '../model/play.ts';
 import type { RecordPlace } from '../model/resources/undo.ts';
 import type { RecordedRun, RunStart } from '../model/results/recorded-run.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
+import { withTrait } from '../run/option-table.ts';
 import { attemptsOf, type Journal, numberOf, placesOf } from '../undo/restore/attempts.ts';
 import type { SeenRuns, UndoOptions } from '../undo/restore/options.ts';
 import { type Target, undoPlays } from '../undo/restore/playbook.ts';
@@ -28,11 +29,6 @@ import { runsFolder } from './runs-folder.ts';
 import { requestOf, temporalOf } from './stored.ts';
 import { findTaskHandlers } from './task-handlers.ts';
 import { candidatesBeside, selectLast, selectNamed } from './undo-selection.ts';
-
-/** The fields of a run's request that say how to reach its hosts. */
-const ACCESS =
-  `inventory user privateKey become becomeUser becomeMethod askPass askBecomePass vaultId vaultPasswordFile
-  askVaultPass undo`.split(/\s+/);
 
 interface Undoing extends Opening, Omit<UndoOptions, 'id' | 'store'>, Pick<RequestContext, 'executor'> {
   /** Overrides the run's settings. With `false`, this machine connects to the hosts. */
@@ -252,7 +248,7 @@ async function lastOf(changes: Partial<RunRequest>): Promise<Journal | undefined
 function accessOf({ start }: RecordedRun, changes: Partial<RunRequest>): RunRequest {
   const stored = requestOf(start);
   const kept = fieldsIn({
-    ...Object.fromEntries(Object.entries(stored).filter(([key]) => ACCESS.includes(key))),
+    ...Object.fromEntries(withTrait('login', stored)),
     extraVars: stored.extraVars?.filter((each) => !isHidden(each)),
     vars: Object.fromEntries(Object.entries(stored.vars ?? {}).filter(([, value]) => !isHidden(value))),
   });

@@ -1,4 +1,5 @@
 // Opens the request of a YAML playbook. Ansible reads the inventory and the variables, unless only ts-play can read them.
+
 import { existsSync } from 'node:fs';
 import type { Inventory } from '../inventory/inventory.ts';
 import { draftOf, inventoryOf } from '../inventory/parts.ts';
@@ -7,13 +8,14 @@ import { findSource, type Source } from '../inventory/sources/sources.ts';
 import { parseExtraVars } from '../inventory/vars/extra-vars.ts';
 import { duplicateKeys } from '../inventory/yaml/duplicate-keys.ts';
 import type { RequestContext } from '../job/check-request.ts';
+import type { Settled, Sources } from '../job/open.ts';
 import { wholeYamlPlaybook } from '../load/load-playbook.ts';
 import { ansibleConfig, openInventory } from '../load/open-inventory.ts';
 import type { Playbook } from '../model/play.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { isRegularPath } from '../util/files/folders.ts';
 import { absolutePath, processPath, workingDirectory } from '../util/working-directory.ts';
-import { readSources, type Settled, type Sources } from './sources.ts';
+import { readSources } from './sources.ts';
 
 type Caller = Pick<RequestContext, 'inventory' | 'connect' | 'connections'> & {
   readonly needsInventory?: boolean;

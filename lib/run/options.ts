@@ -8,6 +8,13 @@ import type { Change, Task } from '../model/task.ts';
 import type { PlayError } from '../util/errors.ts';
 import { userCacheDirectory } from '../util/files/cache-directory.ts';
 import type { Secret } from '../util/secrets/secret.ts';
+import type {
+  Count,
+  NonEmptyStrings,
+  NonNegativeNumber,
+  Seconds,
+  UndoSetting,
+} from '../util/shapes/scalars.ts';
 import type { WithUndefined } from '../util/with-undefined.ts';
 import type { VaultOptions } from '../vault/identities.ts';
 import type { PredictedChange } from './predict/basis.ts';
@@ -51,7 +58,7 @@ export interface RunOptions extends Selection, OmitOptions {
     readonly isCertain?: (proposal: Proposal) => boolean;
   };
   /** False: hosts keep no records for `ts-play undo`. An absolute path: the folder for them on the hosts. Default: `TS_PLAY_UNDO`, or true. */
-  readonly undo?: boolean | string;
+  readonly undo?: UndoSetting;
   /** Add unified diffs to `task` events. */
   readonly diff?: boolean;
   /** In the diff of a dry run, also show scripts and arguments. Default `true`. */
@@ -59,7 +66,7 @@ export interface RunOptions extends Selection, OmitOptions {
   /** In a dry run, check each new content with its `validate` command, in a temporary directory. */
   readonly runValidators?: boolean;
   /** The `pruned` blocks that may exceed `maxRemoved`, or remove the resources of another inventory host. */
-  readonly confirmRemoval?: string | readonly string[];
+  readonly confirmRemoval?: NonEmptyStrings;
   /** Emit a `script` event for each script that ran on a host. */
   readonly scripts?: boolean;
   /** False: don't write files on the controller, such as the inventory; show what would be written. */
@@ -67,7 +74,7 @@ export interface RunOptions extends Selection, OmitOptions {
   /** Extra variables (`-e`). They override all others. */
   readonly extraVars?: ExtraVars;
   /** The maximum number of hosts in parallel. Default 20. */
-  readonly forks?: number;
+  readonly forks?: Count;
   /** Become this user (`true` is root) if neither the play nor the inventory sets one. */
   readonly become?: boolean | string;
   /** How to become another user if the inventory does not set it: `sudo` (default), `su` or `doas`. */
@@ -94,9 +101,9 @@ export interface RunOptions extends Selection, OmitOptions {
    * How long to try to connect again after a connection was lost, in seconds. Default 30. A change continues on its host
    * meanwhile, and the run then waits for its end.
    */
-  readonly reconnectSeconds?: number;
+  readonly reconnectSeconds?: Seconds;
   /** How many seconds to retry the first login to each host, for example to a new machine. Default: no retries. */
-  readonly waitForLogin?: number;
+  readonly waitForLogin?: NonNegativeNumber;
   /** If another run is changing a host, wait for its end. By default this run changes no host, unless that host is local. */
   readonly wait?: boolean;
   /** Like `wait`, and show the output of the other run's change meanwhile. */

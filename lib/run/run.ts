@@ -6,11 +6,12 @@ import { asPlayError, PlayError } from '../util/errors.ts';
 import { unlessAborted } from '../util/interrupt.ts';
 import { repeatLateWarnings } from '../util/late-warnings.ts';
 import { runRedactor } from '../util/secrets/redact.ts';
+import { checkOptions } from '../util/shapes/check-options.ts';
+import { OPTION_SHAPES } from '../util/shapes/option-shapes.ts';
 import { conclude } from './conclude.ts';
 import { temporaryStates } from './converge/temporary-states.ts';
 import { eventError, redacting } from './emit.ts';
 import { closeRunning, openRunning, runEvent } from './open-running.ts';
-import { checkOptions } from './option-table.ts';
 import type { RunOptions } from './options.ts';
 import { withExternalPrograms } from './prepare/external-playbooks.ts';
 import { type PreparedRun, prepareRun } from './prepare/prepare.ts';
@@ -32,7 +33,7 @@ export async function execute(
   given: RunOptions,
 ): Promise<RunResult> {
   const started = performance.now();
-  checkOptions(given);
+  checkOptions(given, 'a run', OPTION_SHAPES.RunOptions);
   taskCache().enable();
   repeatLateWarnings();
   return resultOf([given.onEvent], given.signal, (listener, signal) =>

@@ -1,9 +1,10 @@
 import { inputError } from '../util/errors.ts';
-import { checkKinds, either, flag, hidden, listOf, text, texts } from '../util/kinds.ts';
 import { perRun } from '../util/run-scope.ts';
 import { askSecret } from '../util/secrets/ask-secret.ts';
 import { reveal, type Secret } from '../util/secrets/secret.ts';
 import { loadSecrets } from '../util/secrets/slow-secrets.ts';
+import { checkOptions } from '../util/shapes/check-options.ts';
+import { OPTION_SHAPES } from '../util/shapes/option-shapes.ts';
 import { isExecutable, passwordFile, readPassword, runPasswordScript } from './passwords.ts';
 import { type Identity, Vault } from './vault.ts';
 
@@ -82,12 +83,7 @@ export function environmentOptions(env: NodeJS.ProcessEnv = process.env): VaultO
 
 /** Both; those of the environment come first, as in Ansible. */
 export function withEnvironment(options: VaultOptions): VaultOptions {
-  checkKinds(options, 'the vault', {
-    vaultIds: texts,
-    passwordFiles: texts,
-    ask: flag,
-    passwords: listOf(either(text, hidden)),
-  });
+  checkOptions(options, 'the vault', OPTION_SHAPES.VaultOptions);
   const { vaultIds = [], passwordFiles = [] } = environmentOptions();
   return {
     ...options,

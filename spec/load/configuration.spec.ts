@@ -58,7 +58,7 @@ describe('the configuration of a project @ci', () => {
 
   it('can have its defaults in JSON', async () => {
     place.write({ 'playbooks/ts-play.config.json': '{\n  "inventory": ["json1,"],\n  "forks": 0\n}\n' });
-    await refused(/"forks" must be a positive whole number/, /ts-play\.config\.json:3:3/);
+    await refused(/"forks" must be a whole number above 0/, /ts-play\.config\.json:3:3/);
     place.write({ 'playbooks/ts-play.config.json': '{ "inventory": ["json1,"] }\n' });
     assert.equal((await place.run(...args)).stdout, 'play p (all): 1 host\n  json1\n');
     rmSync(place.path('playbooks/ts-play.config.json'));

@@ -22,7 +22,7 @@ describe('the settings of a project @ci', () => {
       vaultId: ['dev@prompt', '~/.vault'],
     });
     assert.throws(() => settingsIn({ TS_PLAY_FORKS: 'many' }), {
-      what: 'TS_PLAY_FORKS must be a positive whole number, but it is "many"',
+      what: 'TS_PLAY_FORKS must be a whole number above 0, but it is "many"',
     });
     assert.throws(() => settingsIn({ TS_PLAY_BECOME: 'yes' }), /TS_PLAY_BECOME must be true or false/);
   });
@@ -37,9 +37,13 @@ describe('the settings of a project @ci', () => {
     [
       'a value of another type',
       { forks: '5' },
-      { what: 'the setting "forks" must be a positive whole number' },
+      { what: 'the setting "forks" must be a whole number above 0' },
     ],
-    ['an unknown output', { output: 'xml' }, { what: 'the setting "output" must be live, plain, json' }],
+    [
+      'an unknown output',
+      { output: 'xml' },
+      { what: "the setting \"output\" must be 'live' or 'plain' or 'json'" },
+    ],
     ['an empty list', { inventory: [] }, { what: /"inventory" must be a string or a list of strings/ }],
     ['no settings', undefined, { what: 'the configuration has no settings' }],
   ] as const) {

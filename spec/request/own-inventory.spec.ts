@@ -49,10 +49,9 @@ export default { plays: [{ name: 'p', hosts: 'all', tasks: ({ vars }) => [
       loadInventory({ all: { vars: { at: new Date() as never } } }),
       /all.vars.at is an object of the class Date/,
     );
-    await assert.rejects(
-      runRequest({ ...request, inventory: inventory as never }),
-      /goes into the argument after/,
-    );
+    await assert.rejects(runRequest({ ...request, inventory: inventory as never }), {
+      next: /goes into the argument after/,
+    });
     assert.throws(() => moveHost(inventory, 'db1', { from: 'web' }), /the inventory is generated/);
   });
 

@@ -118,8 +118,10 @@ export default { name: word, plays: [{ name: 'p', hosts: 'all', tasks: ({ vars }
   it('is refused with unknown or wrong fields', async () => {
     for (const [fields, message] of [
       [{ dryRun: true }, /has check/],
-      [{ version: 2 }, /only version/],
+      [{ version: 2 }, { what: 'the option version of a request must be 1', next: /only version/ }],
       [{ inventory: [] }, /not empty/],
+      [{ becomeMethod: 'pbrun' }, /sudo or su or doas/],
+      [{ check: 'false' }, /check of a request must be true or false/],
       [{ askPass: true }, /needs a password/],
     ] as const)
       await assert.rejects(runRequest({ ...request, ...(fields as object) }), message);

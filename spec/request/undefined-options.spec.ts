@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { file, packageUpgrade, type RunEvent, run } from '../../lib/index.ts';
-import { CONTEXT, FIELDS } from '../../lib/job/check-request.ts';
-import { OPTION_SHAPES } from '../../lib/model/arguments/option-shapes.ts';
-import { RUN_OPTIONS } from '../../lib/run/option-table.ts';
+import { OPTION_SHAPES } from '../../lib/util/shapes/option-shapes.ts';
 import { resumeRun, runRequest } from '../../roles/program/project.ts';
 import { Workplace } from '../cli/command.ts';
 
@@ -25,9 +23,9 @@ export default { plays: [{ name: 'p', hosts: 'all', tasks: ({ vars }) => [file({
   afterEach(() => place.dispose());
 
   it('overrides neither the configuration, nor the inventory, nor the resumed run', async () => {
-    const context = { ...unset(CONTEXT), cwd: place.folder };
+    const context = { ...unset(OPTION_SHAPES.RequestContext.fields), cwd: place.folder };
     const request = {
-      ...unset(FIELDS),
+      ...unset(OPTION_SHAPES.RunRequest.fields),
       playbook: 'site.js',
       journal: 'runs',
       vars: { name: 'new/out', word: undefined },
@@ -38,7 +36,7 @@ export default { plays: [{ name: 'p', hosts: 'all', tasks: ({ vars }) => [file({
     mkdirSync(place.path('new'));
     const { errors } = await resumeRun(
       journal.file,
-      { ...unset(FIELDS), vars: { name: undefined } },
+      { ...unset(OPTION_SHAPES.RunRequest.fields), vars: { name: undefined } },
       context,
     );
     assert.deepEqual(errors, []);
@@ -51,7 +49,10 @@ export default { plays: [{ name: 'p', hosts: 'all', tasks: ({ vars }) => [file({
       const tasks = [file({ path: place.path('out'), content: '' }, keys(OPTION_SHAPES.TaskOptions.fields))];
       const plays = [{ ...keys(OPTION_SHAPES.Play.fields), name: 'p', hosts: 'all', tasks }];
       const options = { inventory: 'hosts.ini', cwd: place.folder, check: true };
-      await run({ plays }, { ...keys(RUN_OPTIONS), ...options, onEvent: (event) => void events.push(event) });
+      await run(
+        { plays },
+        { ...keys(OPTION_SHAPES.RunOptions.fields), ...options, onEvent: (event) => void events.push(event) },
+      );
       return events.map((event) => [
         event.type,
         ...['status', 'code', 'task'].map((key) => Reflect.get(event, key)),

@@ -1,15 +1,16 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { API } from 'typescript/sync';
 import { runProgram } from '../../lib/cli/options/program.ts';
 import { requestFields } from '../../lib/cli/options/request.ts';
 import { optionsOf, withSettings } from '../../lib/job/options.ts';
-import { checkOptions, RUN_OPTIONS } from '../../lib/run/option-table.ts';
 import type { RunOptions } from '../../lib/run/options.ts';
 import { PlayError } from '../../lib/util/errors.ts';
 import { packageRoot } from '../../lib/util/package.ts';
+import { checkOptions } from '../../lib/util/shapes/check-options.ts';
+import { OPTION_SHAPES } from '../../lib/util/shapes/option-shapes.ts';
 
 const INTERNAL = ['basis', 'basisOf', 'finished', 'hashKey', 'made', 'refuse'];
 
@@ -51,23 +52,22 @@ describe('the options of a run', () => {
 
   it('are suggested in errors unless they are internal', () => {
     const inventory = { sources: [], hosts: new Map(), groups: new Map() };
-    checkOptions({ inventory, basis: true });
+    checkOptions({ inventory, basis: true }, 'a run', OPTION_SHAPES.RunOptions);
     assert.throws(
-      () => checkOptions(Object.assign({ inventory }, { unheardOf: 1 })),
+      () =>
+        checkOptions<object>(
+          Object.assign({ inventory }, { unheardOf: 1 }),
+          'a run',
+          OPTION_SHAPES.RunOptions,
+        ),
       (error) => {
         assert.ok(error instanceof PlayError);
         const listed = /the options are: (.*)/.exec(error.next ?? '')?.[1]?.split(', ') ?? [];
-        const omitted = Object.keys(RUN_OPTIONS).filter((name) => !listed.includes(name));
+        const omitted = Object.keys(OPTION_SHAPES.RunOptions.fields).filter((name) => !listed.includes(name));
         assert.deepEqual(omitted.sort(), INTERNAL);
         return true;
       },
     );
-  });
-
-  it('have the tag @internal exactly if the table marks them', () => {
-    const source = readFileSync(join(packageRoot, 'lib/run/options.ts'), 'utf8');
-    const tagged = [...source.matchAll(/@internal[^/]*(?:\/(?!\n)[^/]*)*\/\n +readonly (\w+)/g)];
-    assert.deepEqual(tagged.map(([, name]) => name).sort(), INTERNAL);
   });
 
   it('are completed by editors unless they are internal, which still pass the type check', function () {

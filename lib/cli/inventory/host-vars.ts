@@ -6,8 +6,8 @@ import {
 } from '../../inventory/vars/credentials.ts';
 import { extraVarPlace, withExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { writtenVar } from '../../inventory/vars/templates.ts';
+import type { Sources } from '../../job/open.ts';
 import { withSecrets } from '../../model/vars/values.ts';
-import type { Sources } from '../../request/sources.ts';
 import { findOrigin } from '../../util/secrets/plain-values.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import type { VarSchema } from '../project/role-vars.ts';

@@ -1,8 +1,8 @@
 import type { Vars } from '../../inventory/inventory.ts';
+import type { Sources } from '../../job/open.ts';
 import type { LoadedPlaybook } from '../../load/load-playbook.ts';
 import { type HostView, hostDefaults } from '../../model/host-view.ts';
 import { isRoleUse, type RoleUse } from '../../model/role.ts';
-import type { Sources } from '../../request/sources.ts';
 import { playHosts } from '../../run/prepare/hosts-of.ts';
 import { makePlaybook } from '../../run/prepare/make.ts';
 import { HostViews } from '../../run/prepare/vars/host-views.ts';

@@ -1,7 +1,7 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { limitHosts } from '../../inventory/patterns/patterns.ts';
 import { isTemplate, numberWarnings } from '../../inventory/vars/templates.ts';
-import type { Sources } from '../../request/sources.ts';
+import type { Sources } from '../../job/open.ts';
 import { inputError, PlayError } from '../../util/errors.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import { writeErr } from '../process/terminal.ts';

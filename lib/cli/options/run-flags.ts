@@ -1,18 +1,20 @@
 // Converts the table of a run's options to flags of the command line.
+
 import { InvalidArgumentError, Option } from 'commander';
 import { BECOME_METHODS } from '../../host/become/become-user.ts';
-import { OPTIONS, type OptionName } from '../../run/option-table.ts';
-import { count, filled, type Kind, someFilled, texts } from '../../util/kinds.ts';
+import { OPTIONS } from '../../run/option-table.ts';
+import { OPTION_SHAPES } from '../../util/shapes/option-shapes.ts';
+import type { Shape } from '../../util/shapes/shape.ts';
 
 type Reader = (option: Option) => Option;
 
-/** How a flag reads its value, by the validation of the option. Without an entry, the value is the given text. */
-const BY_KIND = new Map<Kind, Reader>([
-  [filled, (option) => option.argParser(named)],
-  [count, (option) => option.argParser(positive)],
-  [texts, (option) => option.argParser(several).default([])],
-  [someFilled, (option) => option.argParser(several)],
-]);
+/** How a flag reads its value, by the type of its field. Without an entry, the value is the given text. */
+const BY_TYPE: Readonly<Record<string, Reader>> = {
+  NonEmptyString: (option) => option.argParser(named),
+  NonEmptyStrings: (option) => option.argParser(several),
+  Count: (option) => option.argParser(positive),
+  list: (option) => option.argParser(several).default([]),
+};
 
 /** The flags with their own syntax. */
 const BY_NAME: Readonly<Record<string, Reader>> = {
@@ -20,16 +22,17 @@ const BY_NAME: Readonly<Record<string, Reader>> = {
   limit: (option) => option.argParser(oneLimit),
   tags: (option) => option.argParser(someTags).default([]),
   skipTags: (option) => option.argParser(collectList).default([]),
-  extraVars: (option) => option.argParser(several).default([]),
   waitForLogin: (option) => option.argParser(wholeSeconds),
   becomeMethod: (option) => option.choices(BECOME_METHODS),
-} satisfies { [Name in OptionName]?: Reader };
+} satisfies { [Name in keyof typeof OPTIONS]?: Reader };
 
 /** The flag of each field of a request that has one. */
 export function runFlags(): readonly (readonly [name: string, option: Option])[] {
-  return Object.entries(OPTIONS).flatMap(([name, [, validation, flag, help]]) => {
+  const fields: Readonly<Record<string, Shape>> = OPTION_SHAPES.RunRequest.fields;
+  return Object.entries(OPTIONS).flatMap(([name, [, flag, help]]) => {
     if (!flag) return [];
-    const read = BY_NAME[name] ?? BY_KIND.get(Reflect.get(validation, 'request') ?? validation);
+    const [type = 'string'] = fields[name] ?? [];
+    const read = BY_NAME[name] ?? BY_TYPE[typeof type === 'string' ? type : 'items' in type ? 'list' : ''];
     const option = new Option(flag, help);
     return [[name, read?.(option) ?? option] as const];
   });

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
-import { readSources, type Sources, settle } from '../../request/sources.ts';
+import type { Sources } from '../../job/open.ts';
+import { readSources, settle } from '../../request/sources.ts';
 import type { RunFlags } from '../context.ts';
 import { runProgram } from '../options/program.ts';
 import { requestFields } from '../options/request.ts';

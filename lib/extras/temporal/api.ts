@@ -4,10 +4,11 @@ import type { RunRequest } from '../../model/results/run-request.ts';
 import { asRun } from '../../run/as-run.ts';
 import { inputError } from '../../util/errors.ts';
 import { interruptible } from '../../util/interrupt.ts';
-import { checkKinds, either, text } from '../../util/kinds.ts';
+import type { ShapeOf } from '../../util/shapes/check-options.ts';
 import { openForWorkers } from './client/open.ts';
 import { attachedJob, detach, executorOn, type Records } from './client/runs.ts';
-import { FLEET_OPTIONS, type FleetOptions, TEMPORAL_OPTIONS, type TemporalOptions } from './options.ts';
+import { TEMPORAL_SHAPES } from './option-shapes.ts';
+import { checkTemporalOptions, type FleetOptions, type TemporalOptions } from './options.ts';
 
 export type { PlaybookSummary } from './summary.ts';
 export type { ActivityOptions, PlaybookActivities } from './worker/run-playbook.ts';
@@ -39,7 +40,7 @@ export function runOnTemporal(
   context: Given<FleetContext> = {},
 ): Promise<RequestResult> {
   return asRun(async () => {
-    check(options, FLEET_OPTIONS, context);
+    check(options, TEMPORAL_SHAPES.FleetOptions, context);
     const open = () => openForWorkers(request as RunRequest, context, options);
     return performOpened(request?.playbook, open, { ...context, executor: executorOn(options) });
   });
@@ -66,7 +67,7 @@ export function startOnTemporal(
   context: Given<Pick<FleetContext, 'signal' | 'vault'>> = {},
 ): Promise<string> {
   return asRun(async () => {
-    check(options, FLEET_OPTIONS, context);
+    check(options, TEMPORAL_SHAPES.FleetOptions, context);
     return detach(
       await interruptible(context.signal, () => openForWorkers(request as RunRequest, context, options)),
       options,
@@ -75,24 +76,27 @@ export function startOnTemporal(
   });
 }
 
+type AttachOptions = TemporalOptions & Records;
+
 /** Like `ts-play attach`: follows an active or finished run from its first event. @throws PlayError `input` */
 export function attachRun(
   id: string,
-  options: Given<TemporalOptions & Records> = {},
+  options: Given<AttachOptions> = {},
   context: Given<FleetContext> = {},
 ): Promise<RequestResult> {
   return asRun(async () => {
-    const journal = either(text, [(value) => value === false, 'false']);
-    check(options, { ...TEMPORAL_OPTIONS, journal, report: text, junit: text }, context);
+    check(options, TEMPORAL_SHAPES.AttachOptions, context);
     const { address, namespace, queue: _queue, ...records } = options;
     return perform(await attachedJob(id, { address, namespace }, records as Records), context);
   });
 }
 
-type Kinds = Parameters<typeof checkKinds>[2];
-
-function check(options: unknown, kinds: Kinds, context: object): asserts context is FleetContext {
-  checkKinds(options, 'a run on Temporal', kinds);
+function check<T extends FleetOptions>(
+  options: T,
+  shape: ShapeOf<NoInfer<T>>,
+  context: object,
+): asserts context is FleetContext {
+  checkTemporalOptions(options, 'a run on Temporal', shape);
   checkContext(context);
   const local = Object.entries(context).find(
     ([name, value]) => value !== undefined && !['reporters', 'onEvent', 'signal', 'vault'].includes(name),

@@ -1,4 +1,6 @@
-import { count, type Kind, type Kinds, text } from '../../util/kinds.ts';
+import { inputError } from '../../util/errors.ts';
+import { checkOptions, type ShapeOf } from '../../util/shapes/check-options.ts';
+import type { Count } from '../../util/shapes/scalars.ts';
 
 /** A server and a task queue. TLS and an API key come from Temporal's variables of the environment, or from its profile. */
 export interface TemporalOptions {
@@ -13,21 +15,27 @@ export interface TemporalOptions {
 /** How a run is spread over workers. */
 export interface FleetOptions extends TemporalOptions {
   /** The hosts of one activity. Default: the forks, or about 100 for a large inventory. */
-  readonly slice?: number | undefined;
+  readonly slice?: Count | undefined;
   /** After so many seconds without a heartbeat, another worker continues a slice. Default 20. */
   readonly workerTimeout?: number | undefined;
 }
 
-/** A name that commands can show without quotes. */
-export const queueName: Kind = [
-  (value) => typeof value === 'string' && /^\w[\w.:@/-]{0,199}$/.test(value),
-  'a name of letters, digits and . : @ / - _',
-];
+export const QUEUE_NAME = 'a name of letters, digits and . : @ / - _';
 
-export const TEMPORAL_OPTIONS: Kinds<TemporalOptions> = { address: text, namespace: text, queue: queueName };
+/** Whether commands can show the name without quotes. */
+export function isQueueName(name: string): boolean {
+  return /^\w[\w.:@/-]{0,199}$/.test(name);
+}
 
-export const FLEET_OPTIONS: Kinds<FleetOptions> = {
-  ...TEMPORAL_OPTIONS,
-  slice: count,
-  workerTimeout: [(value) => typeof value === 'number' && value >= 3, 'at least 3 seconds'],
-};
+/** Like {@link checkOptions}, with the rules that the types do not state. @throws PlayError `input` */
+export function checkTemporalOptions<T extends FleetOptions>(
+  given: T,
+  owner: string,
+  shape: ShapeOf<NoInfer<T>>,
+): void {
+  checkOptions(given, owner, shape);
+  const { queue, workerTimeout = Infinity } = given;
+  if (queue !== undefined && !isQueueName(queue))
+    throw inputError(`the option queue of ${owner} must be ${QUEUE_NAME}`);
+  if (workerTimeout < 3) throw inputError(`the option workerTimeout of ${owner} must be at least 3 seconds`);
+}

@@ -1,10 +1,11 @@
 // Advice for names and keys that don't exist or are missing.
+
 import * as library from '../../index.ts';
-import { OPTION_SHAPES } from '../../model/arguments/option-shapes.ts';
 import { OPTIONS } from '../../model/arguments/task-arguments.ts';
 import { forKey, forModule } from '../../model/mistakes/ansible-names.ts';
 import { SHAPES } from '../../tasks/support/argument-shapes.ts';
-import { adviceFor } from '../../util/kinds.ts';
+import { adviceFor } from '../../util/shapes/check-options.ts';
+import { OPTION_SHAPES } from '../../util/shapes/option-shapes.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import { settingNames } from '../settings.ts';
 import type { Complaint, Rule } from './advice.ts';

@@ -1,3 +1,4 @@
+import { OPTION_SHAPES } from '../../util/shapes/option-shapes.ts';
 import { UnsetValue } from '../../util/unset-value.ts';
 import { checkEnvironment } from '../environment.ts';
 import { asHandler } from '../flow/task-handler.ts';
@@ -6,7 +7,6 @@ import { checkKeys, isPlainObject } from '../mistakes/unknown-keys.ts';
 import type { GivenTaskOptions, TaskOptions, TaskType, WrittenTaskOptions } from '../task.ts';
 import { type Checked, checkShape } from './check.ts';
 import { checkSchema } from './custom-schema.ts';
-import { OPTION_SHAPES } from './option-shapes.ts';
 
 type Declared = Pick<TaskType<unknown, unknown>, 'name' | 'keys' | 'argumentShape' | 'argumentSchema'>;
 

@@ -1,7 +1,7 @@
+import { OPTION_SHAPES } from '../../util/shapes/option-shapes.ts';
 import { type ObjectShape, pickFields } from '../../util/shapes/shape.ts';
 import type { WithUndefined } from '../../util/with-undefined.ts';
 import { checkShape } from '../arguments/check.ts';
-import { OPTION_SHAPES } from '../arguments/option-shapes.ts';
 import { checkEnvironment, type Environment } from '../environment.ts';
 import { oddTexts } from '../mistakes/odd-texts.ts';
 import type { BlockPart, Task } from '../task.ts';

@@ -1,5 +1,4 @@
 import type { HostView } from '../host-view.ts';
-import { keysOf } from '../keys.ts';
 import type { AllowOption } from '../results/strict.ts';
 import type { StrictCode } from '../results/warning-codes.ts';
 import type { StepContext } from '../step.ts';
@@ -41,5 +40,3 @@ export interface Gate extends AllowOption {
   /** Returns the reasons why the condition doesn't hold, one sentence each. An empty list means that it holds. */
   check(context: GateContext): Promise<readonly string[]> | readonly string[];
 }
-
-export const GATE_KEYS = keysOf<Gate>({ name: true, within: true, at: true, allow: true, check: true });

@@ -1,4 +1,11 @@
 import type { Vars } from '../../inventory/inventory.ts';
+import type {
+  Count,
+  NonEmptyString,
+  NonEmptyStrings,
+  NonNegativeNumber,
+  UndoSetting,
+} from '../../util/shapes/scalars.ts';
 
 /**
  * What to run, as data that survives JSON. A field means the same as the option of the command line with its name. Missing ones
@@ -9,7 +16,7 @@ export interface RunRequest {
   readonly version?: 1;
   /** The path of a playbook, or the name of a shipped one. */
   readonly playbook: string;
-  readonly inventory?: string | readonly string[];
+  readonly inventory?: NonEmptyStrings;
   /** True if a program has passed the inventory beside the request. The request runs only if an inventory is given again. */
   readonly ownInventory?: boolean;
   /** As for `-e`: `name=value`, `{json}` or `@file`. Templates in them are evaluated. */
@@ -24,9 +31,9 @@ export interface RunRequest {
   readonly roles?: readonly string[];
   readonly tags?: readonly string[];
   readonly skipTags?: readonly string[];
-  readonly startAtTask?: string;
+  readonly startAtTask?: NonEmptyString;
   /** The number or the journal of an earlier run, whose finished roles are skipped. */
-  readonly resume?: string;
+  readonly resume?: NonEmptyString;
   readonly check?: boolean;
   /** Like `ts-play drift`. */
   readonly drift?: boolean;
@@ -36,37 +43,37 @@ export interface RunRequest {
   /** In a dry run, check each new content with its `validate` command, in a temporary directory. */
   readonly runValidators?: boolean;
   /** The `pruned` blocks that may exceed `maxRemoved`, and remove all of their resources, or those of another inventory host. */
-  readonly confirmRemoval?: string | readonly string[];
+  readonly confirmRemoval?: NonEmptyStrings;
   /** Emit the scripts that ran, like `-vvv`. */
   readonly scripts?: boolean;
   /** False is `--no-write`. */
   readonly write?: boolean;
-  readonly forks?: number;
+  readonly forks?: Count;
   /** False: the playbook, the inventory and the configuration are loaded without a type check. */
   readonly typeCheck?: boolean;
   readonly wait?: boolean;
   readonly follow?: boolean;
-  readonly user?: string;
-  readonly privateKey?: string;
+  readonly user?: NonEmptyString;
+  readonly privateKey?: NonEmptyString;
   readonly acceptNew?: boolean;
   /** How many seconds to retry the first login to each host, for example to a new machine. Default: no retries. */
-  readonly waitForLogin?: number;
+  readonly waitForLogin?: NonNegativeNumber;
   readonly become?: boolean;
-  readonly becomeUser?: string;
+  readonly becomeUser?: NonEmptyString;
   readonly becomeMethod?: string;
   /** The run needs a login password: the command line asks for it, and a program passes `password`. */
   readonly askPass?: boolean;
   /** The same for `becomePassword`. */
   readonly askBecomePass?: boolean;
-  readonly vaultId?: string | readonly string[];
-  readonly vaultPasswordFile?: string | readonly string[];
+  readonly vaultId?: NonEmptyStrings;
+  readonly vaultPasswordFile?: NonEmptyStrings;
   readonly askVaultPass?: boolean;
   /** The folder for the journal, or false for none. */
-  readonly journal?: string | false;
+  readonly journal?: NonEmptyString | false;
   /** False: hosts keep no records for `ts-play undo`. An absolute path: the folder for them on the hosts. */
-  readonly undo?: boolean | string;
+  readonly undo?: UndoSetting;
   /** The file for the HTML page of the run. */
-  readonly report?: string;
+  readonly report?: NonEmptyString;
   /** The file for its JUnit report. */
-  readonly junit?: string;
+  readonly junit?: NonEmptyString;
 }

@@ -20,11 +20,12 @@ import { runRedactor } from '../../util/secrets/redact.ts';
 import { redactConsole } from '../../util/secrets/redacted-console.ts';
 import { secretsIn } from '../../util/secrets/secret.ts';
 import { loadSecrets } from '../../util/secrets/slow-secrets.ts';
+import { checkOptions } from '../../util/shapes/check-options.ts';
+import { OPTION_SHAPES } from '../../util/shapes/option-shapes.ts';
 import { secretArguments } from '../../util/shell/secret-arguments.ts';
 import type { WithUndefined } from '../../util/with-undefined.ts';
 import { inheritPasswords, useRunPasswords } from '../../vault/current.ts';
 import { asRun } from '../as-run.ts';
-import { checkOptions } from '../option-table.ts';
 import type { Offered, RunOptions } from '../options.ts';
 import { type CheckedInput, checkInput } from './check-input.ts';
 import { readEarlierRuns } from './earlier-runs.ts';
@@ -63,7 +64,7 @@ export function prepare(
 ): Promise<Prepared> {
   const options = runOptions as RunOptions;
   return asRun(async () => {
-    checkOptions(options);
+    checkOptions(options, 'a run', OPTION_SHAPES.RunOptions);
     return interruptible(options.signal, async () => {
       const prepared = await prepareRun(playbook as Playbook, { ...options, write: false }, false, 'prepare');
       return { plays: await listPlays(prepared), warnings: prepared.warnings.events };
@@ -89,7 +90,7 @@ export async function prepareRun(
   purpose: Purpose = asked.syntaxCheck ? 'check' : 'run',
 ): Promise<PreparedRun> {
   const isList = purpose === 'hosts' || purpose === 'tasks';
-  checkOptions(asked);
+  checkOptions(asked, 'a run', OPTION_SHAPES.RunOptions);
   if (typeof requested !== 'object' || requested === null)
     throw inputError('the playbook must be the result of definePlaybook', {
       next: "to run a file, use runRequest of 'ts-play/project'",

@@ -1,8 +1,9 @@
 // Texts that are made of several secrets. Each is put together when a task uses it, because its secrets may have to be read first.
 
 import { stringify } from 'yaml';
-import { checkKinds, oneOf } from '../kinds.ts';
 import { refuseDeep } from '../limits.ts';
+import { checkOptions } from '../shapes/check-options.ts';
+import { OPTION_SHAPES } from '../shapes/option-shapes.ts';
 import { UnsetValue } from '../unset-value.ts';
 import { ComposedSecret, reveal, Secret } from './secret.ts';
 
@@ -34,6 +35,10 @@ export function secretYaml(value: unknown): Secret {
 /** Characters that JSON leaves unescaped, but YAML 1.1 rejects or reads as line breaks. */
 const YAML_CONTROLS = /[\u007f-\u009f\u2028\u2029\ufffe\uffff]/g;
 
+interface SecretEnvOptions {
+  readonly format?: 'shell' | 'docker' | 'compose' | undefined;
+}
+
 /**
  * Formats variables as `NAME=value` lines, quoted for a shell and for systemd's `EnvironmentFile`. Undefined values are
  * left out. The format `'docker'` writes no quotes, as `docker run --env-file` requires. The format `'compose'` is
@@ -41,11 +46,10 @@ const YAML_CONTROLS = /[\u007f-\u009f\u2028\u2029\ufffe\uffff]/g;
  */
 export function secretEnv(
   variables: Readonly<Record<string, string | number | boolean | Secret | undefined>>,
-  options: { readonly format?: 'shell' | 'docker' | 'compose' | undefined } = {},
+  options: SecretEnvOptions = {},
 ): Secret {
   // `list.map(secretEnv)` passes an index.
-  if (typeof options !== 'number')
-    checkKinds(options, 'secretEnv', { format: oneOf(['shell', 'docker', 'compose']) });
+  if (typeof options !== 'number') checkOptions(options, 'secretEnv', OPTION_SHAPES.SecretEnvOptions);
   if (kindOf(variables) !== 'Object' || variables instanceof Secret)
     throw new Error('secretEnv takes an object: write secretEnv({ NAME: value })');
   const lines = Object.entries(variables).flatMap(([name, value]) => {

@@ -1,4 +1,4 @@
-// The types of single values. An interface that uses one of these aliases gets its check at run time.
+// The types that are checked as a whole. An interface that uses one of these names gets its check at run time.
 import { types } from 'node:util';
 import { isMap } from '../is-map.ts';
 import { Secret } from '../secrets/secret.ts';
@@ -18,6 +18,16 @@ export type PositiveNumber = number;
 export type Port = number;
 /** An octal file mode such as `'0644'`, or a symbolic one such as `'u=rw,go=r'`. */
 export type Mode = string;
+/** A whole number above 0, or `Infinity`. */
+export type Count = number;
+/** A number of seconds, 0 or more, or `Infinity`. */
+export type Seconds = number;
+/** A string that is not empty. */
+export type NonEmptyString = string;
+/** One string or several, but not none: that would stand for a default, such as the project's whole inventory. */
+export type NonEmptyStrings = string | readonly string[];
+/** True, false or an absolute path. */
+export type UndoSetting = boolean | string;
 
 export const OCTAL_MODE = /^0?[0-7]{3,4}$/;
 /** Without `u`, `g`, `o` or `a`, chmod follows the umask. That is accepted only where 022 makes no difference, as in `+x`. */
@@ -37,6 +47,9 @@ interface Scalar {
 const scalar = (description: string, accepts: Scalar['accepts']): Scalar => ({ description, accepts });
 const numeric = (description: string, accepts: (value: number) => boolean): Scalar =>
   scalar(description, (value) => typeof value === 'number' && accepts(value));
+const having = (description: string, ...keys: readonly string[]): Scalar =>
+  scalar(description, (value) => isMap(value) && keys.every((key) => key in value));
+const isFilled = (value: unknown): boolean => typeof value === 'string' && value.trim() !== '';
 
 /** By the name of the type in TypeScript. */
 export const SCALARS = {
@@ -60,4 +73,21 @@ export const SCALARS = {
     "an octal string such as '0644' or a symbolic mode such as 'u=rw,go=r'",
     (value) => typeof value === 'string' && isMode(value),
   ),
+  Count: numeric('a positive whole number', (value) => value > 0 && value === Math.floor(value)),
+  Seconds: numeric('a number of seconds', (value) => value >= 0),
+  NonEmptyString: scalar('a string that is not empty', isFilled),
+  NonEmptyStrings: scalar(
+    'a string or a list of strings, not empty',
+    (value) => [value].flat().length > 0 && [value].flat().every(isFilled),
+  ),
+  UndoSetting: scalar(
+    'true, false or an absolute path without a final slash',
+    (value) => typeof value === 'boolean' || (typeof value === 'string' && /^\/.*[^/]$/.test(value)),
+  ),
+  AbortSignal: having('an AbortSignal', 'aborted'),
+  Stream: having('a writable stream', 'write'),
+  Reporter: having('a reporter', 'onEvent', 'end'),
+  Inventory: having('the result of await loadInventory(…)', 'hosts', 'groups'),
+  InventoryData: scalar('inventory data', (value) => isMap(value) && !types.isPromise(value)),
+  ExtraVars: having("the result of await parseExtraVars(['name=value'])", 'vars'),
 } as const;

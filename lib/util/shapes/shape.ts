@@ -15,6 +15,8 @@ export interface ObjectShape {
   readonly required?: readonly string[];
   /** The values of all other keys. Without it, they are unknown keys. */
   readonly rest?: Shape;
+  /** The fields that errors do not suggest. */
+  readonly internal?: readonly string[];
 }
 
 export function isObjectShape(member: Member): member is ObjectShape {

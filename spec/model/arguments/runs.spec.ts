@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import * as library from '../../../lib/index.ts';
 import { noExtraVars } from '../../../lib/inventory/vars/extra-vars.ts';
-import { OPTION_SHAPES } from '../../../lib/model/arguments/option-shapes.ts';
 import { plan } from '../../../lib/run/prepare/plan.ts';
+import { OPTION_SHAPES } from '../../../lib/util/shapes/option-shapes.ts';
 import { emptyFolder, runHere, statuses } from '../../support/local-contract.ts';
 
 const { definePlaybook, directory, file, parseInventory, run, secret, sh, touch } = library;

@@ -1,7 +1,6 @@
 // Accepts what Ansible converts without a doubt, such as '80' for a number: values from INI inventories are text.
 import { inputError, type PlayError } from '../../../util/errors.ts';
 import { isMap } from '../../../util/is-map.ts';
-import type { Kind } from '../../../util/kinds.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
 import { Secret } from '../../../util/secrets/secret.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
@@ -13,7 +12,7 @@ const matching =
   (value: unknown): boolean =>
     isScalar(value) && pattern.test(String(value).trim());
 
-const KINDS: Readonly<Record<string, Kind>> = {
+const KINDS: Readonly<Record<string, readonly [test: (value: unknown) => boolean, name: string]>> = {
   str: [isScalar, 'a string'],
   path: [isScalar, 'a path'],
   bool: [matching(/^(?:y|yes|on|1|t|true|n|no|off|0|f|false)$/i), 'true or false'],

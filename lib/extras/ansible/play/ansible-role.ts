@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { asWritten } from '../../../inventory/vars/as-written.ts';
-import { keysOf } from '../../../model/keys.ts';
+import { keysOfShapes } from '../../../model/keys.ts';
 import { JINJA } from '../../../model/mistakes/odd-texts.ts';
 import { checkKeys, LITERAL_JINJA } from '../../../model/mistakes/unknown-keys.ts';
 import type { TaskHost } from '../../../model/play.ts';
@@ -10,6 +10,7 @@ import { ansibleProgram } from '../../../util/ansible-program.ts';
 import { callerPlace } from '../../../util/caller.ts';
 import { inputError, type Place } from '../../../util/errors.ts';
 import { Secret, secretsIn } from '../../../util/secrets/secret.ts';
+import { OPTION_SHAPES } from '../../../util/shapes/option-shapes.ts';
 import type { WithUndefined } from '../../../util/with-undefined.ts';
 import { workingDirectory } from '../../../util/working-directory.ts';
 import { projectFolders } from '../catalog/folders.ts';
@@ -36,15 +37,7 @@ export interface AnsibleRoleOptions {
   readonly gatherFacts?: boolean;
 }
 
-const KEYS = keysOf<AnsibleRoleOptions>({
-  vars: true,
-  varsFiles: true,
-  when: true,
-  become: true,
-  as: true,
-  tags: true,
-  gatherFacts: true,
-});
+const KEYS = keysOfShapes(OPTION_SHAPES.AnsibleRoleOptions);
 
 /**
  * Includes an Ansible role in the `roles` of a play. The `ansible-playbook` of this machine runs it unchanged, over the

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { NAMES, rejectedVars } from '../../../connection/known-vars.ts';
 import type { Written } from '../../../inventory/vars/as-written.ts';
 import type { ExternalContext } from '../../../model/external.ts';
+import { withTrait } from '../../../run/option-table.ts';
 import { defaultCacheDir } from '../../../run/options.ts';
 import { type AnsibleCommand, ansibleTerminal, ansibleVerbosity } from '../../../util/ansible-program.ts';
 import { isLinuxController } from '../../../util/linux-controller.ts';
@@ -33,22 +34,16 @@ export function optionsOf({ options, inventory }: ExternalContext, isPlaybook: b
     inventory: inventory.sources,
     // The hosts of roles are already limited.
     limit: isPlaybook && options.limit,
-    forks: options.forks,
-    check: options.check,
-    diff: options.diff,
+    ...Object.fromEntries(withTrait('ansible', options)),
     verbose: Array.from({ length: ansibleVerbosity().level }, () => true),
-    tags: options.tags,
-    'skip-tags': options.skipTags,
-    'start-at-task': options.startAtTask,
-    user: options.user,
-    'private-key': options.privateKeyFile,
+    privateKey: options.privateKeyFile,
     become: Boolean(become),
-    'become-user': typeof become === 'string' && become,
-    'become-method': options.becomeMethod,
+    becomeUser: typeof become === 'string' && become,
   };
-  return Object.entries(all).flatMap(([name, values]) =>
-    [values].flat().flatMap((value) => (value === true ? `--${name}` : value ? `--${name}=${value}` : [])),
-  );
+  return Object.entries(all).flatMap(([name, values]) => {
+    const flag = `--${name.replaceAll(/[A-Z]/g, '-$&').toLowerCase()}`;
+    return [values].flat().flatMap((value) => (value === true ? flag : value ? `${flag}=${value}` : []));
+  });
 }
 
 /** The data for the hooks in `python/`. */

@@ -1,4 +1,5 @@
 // A rollback compares the records of all hosts and asks the operator, so it runs in the client. Workers relay its connections.
+
 import { randomBytes } from 'node:crypto';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { hider, storedRequest } from '../../../job/hidden.ts';
@@ -10,9 +11,9 @@ import { type PreparedRun, prepareRun } from '../../../run/prepare/prepare.ts';
 import { execute } from '../../../run/run.ts';
 import { attempts } from '../../../util/attempts.ts';
 import { asPlayError, PlayError } from '../../../util/errors.ts';
-import { checkKinds } from '../../../util/kinds.ts';
 import { programPrint } from '../fingerprint.ts';
-import { TEMPORAL_OPTIONS } from '../options.ts';
+import { TEMPORAL_SHAPES } from '../option-shapes.ts';
+import { checkTemporalOptions } from '../options.ts';
 import { DEFAULT_QUEUE, noWorker, type Ticket, WORKER_WAIT } from '../protocol.ts';
 import { Mailboxes } from '../relay/mailboxes.ts';
 import { loginOverrides, Relays } from '../relay/relays.ts';
@@ -43,7 +44,7 @@ type QueueFor = (host: InventoryHost) => string | undefined;
  */
 export async function throughWorkers(job: Job, fleet: FleetRollback): Promise<Job> {
   const { temporal, controllerQueue, isExplicit } = fleet;
-  checkKinds(temporal, 'the option temporal', TEMPORAL_OPTIONS);
+  checkTemporalOptions(temporal, 'the option temporal', TEMPORAL_SHAPES.TemporalOptions);
   const { queue = DEFAULT_QUEUE } = temporal;
   const queueFor: QueueFor = (host) => (isController(host) ? controllerQueue : queueOf(host, queue));
   // The SSH keys are on the workers.

@@ -3,11 +3,11 @@ import { ignoresHangUp, writeErr, writeOut } from '../../../cli/process/terminal
 import type { Executor } from '../../../job/check-request.ts';
 import type { Job } from '../../../job/job.ts';
 import type { openJob } from '../../../request/job.ts';
-import { checkKinds } from '../../../util/kinds.ts';
 import { openForWorkers } from '../client/open.ts';
 import { detach, executorOn } from '../client/runs.ts';
 import { refuseLocal } from '../client/submit.ts';
-import { FLEET_OPTIONS, type FleetOptions } from '../options.ts';
+import { TEMPORAL_SHAPES } from '../option-shapes.ts';
+import { checkTemporalOptions, type FleetOptions } from '../options.ts';
 import { sdk } from '../sdk.ts';
 
 /** What `--temporal` changes in a command that runs a playbook. @throws PlayError `input` */
@@ -17,7 +17,7 @@ export function onTemporal(
 ): { readonly open: typeof openJob; readonly executor: Executor; detach(job: Job): Promise<void> } {
   const { temporal: address, namespace, queue, slice, workerTimeout } = flags;
   const options: FleetOptions = { address, namespace, queue, slice, workerTimeout };
-  checkKinds(options, 'a run on Temporal', FLEET_OPTIONS);
+  checkTemporalOptions(options, 'a run on Temporal', TEMPORAL_SHAPES.FleetOptions);
   refuseLocal({ ...flags, askVaultPass: false, vaultId: [], vaultPasswordFile: [] });
   sdk('client');
   const announce = (id: string) =>

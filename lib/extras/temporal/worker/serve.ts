@@ -6,13 +6,14 @@ import { codeCache } from '../../../load/code-cache.ts';
 import { defaultCacheDir } from '../../../run/options.ts';
 import { onAbort } from '../../../util/abort.ts';
 import { storeInCache } from '../../../util/files/cache-files.ts';
-import { callback, checkKinds, count, having, object } from '../../../util/kinds.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
 import { packageRoot } from '../../../util/package.ts';
+import type { Count } from '../../../util/shapes/scalars.ts';
 import type { WithUndefined } from '../../../util/with-undefined.ts';
 import { reach } from '../client/reach.ts';
 import { digest, programPrint } from '../fingerprint.ts';
-import { TEMPORAL_OPTIONS, type TemporalOptions } from '../options.ts';
+import { TEMPORAL_SHAPES } from '../option-shapes.ts';
+import { checkTemporalOptions, type TemporalOptions } from '../options.ts';
 import { controlQueue, DEFAULT_QUEUE } from '../protocol.ts';
 import { sdk, unusable } from '../sdk.ts';
 import { fleetActivities } from './activities.ts';
@@ -30,7 +31,7 @@ const SANDBOX = { isolateExecutionTimeout: '2 minutes' };
 /** The options of a worker. Its project is the working directory. */
 export interface WorkerOptions extends TemporalOptions, ActivityOptions {
   /** How many slices it runs at the same time. Those of one run share its forks. Default 2. */
-  readonly slots?: number | undefined;
+  readonly slots?: Count | undefined;
   /** Called when it takes work, with a line that says where. */
   readonly onReady?: ((text: string) => void) | undefined;
 }
@@ -41,8 +42,7 @@ export interface WorkerOptions extends TemporalOptions, ActivityOptions {
  */
 export async function runWorker(settings: WithUndefined<WorkerOptions> = {}): Promise<void> {
   const options = settings as WorkerOptions;
-  const own = { slots: count, onReady: callback, vault: object, signal: having('an AbortSignal', 'aborted') };
-  checkKinds(options, 'a worker', { ...TEMPORAL_OPTIONS, ...own });
+  checkTemporalOptions(options, 'a worker', TEMPORAL_SHAPES.WorkerOptions);
   const { queue = DEFAULT_QUEUE, slots = SLOTS, vault, signal = new AbortController().signal } = options;
   const { Worker, NativeConnection } = sdk('worker');
   // This client tells the reasons apart, and does not try for long.

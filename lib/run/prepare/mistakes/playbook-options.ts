@@ -1,6 +1,5 @@
 import { checkShape } from '../../../model/arguments/check.ts';
 import { parseBoolean } from '../../../model/arguments/convert.ts';
-import { OPTION_SHAPES } from '../../../model/arguments/option-shapes.ts';
 import { argumentCode, originOf } from '../../../model/mistakes/unknown-keys.ts';
 import type { Play, Playbook } from '../../../model/play.ts';
 import { type AllowOption, unlessAllowed } from '../../../model/results/strict.ts';
@@ -9,6 +8,7 @@ import { asRoleUse, isRoleUse } from '../../../model/role.ts';
 import { asPlayError } from '../../../util/errors.ts';
 import { isMap } from '../../../util/is-map.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
+import { OPTION_SHAPES } from '../../../util/shapes/option-shapes.ts';
 import type { ObjectShape } from '../../../util/shapes/shape.ts';
 import { withAbsoluteVarsFiles } from '../vars/play-files.ts';
 

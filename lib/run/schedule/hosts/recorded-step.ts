@@ -7,7 +7,7 @@ import { StepRecords } from '../../../undo/record/step-records.ts';
 import { unfinishedRecords } from '../../../undo/record/unfinished.ts';
 import { undoSetting } from '../../../undo/store/location.ts';
 import { inputError } from '../../../util/errors.ts';
-import { UNDO } from '../../option-table.ts';
+import { SCALARS } from '../../../util/shapes/scalars.ts';
 import { isPosixOnly } from '../../prepare/posix-controller.ts';
 import type { LoginTarget, Running } from '../running.ts';
 import { logIn, userOf, withLogin } from './login.ts';
@@ -22,7 +22,8 @@ export async function stepRecords(
 ): Promise<StepRecords> {
   const { author, playbook, options } = running;
   const setting = undoSetting(options.undo);
-  if (!UNDO[0](setting)) throw inputError(`TS_PLAY_UNDO must be ${UNDO[1]}, not '${setting}'`);
+  const { accepts, description } = SCALARS.UndoSetting;
+  if (!accepts(setting)) throw inputError(`TS_PLAY_UNDO must be ${description}, not '${setting}'`);
   const host = (on?: string, becomesRoot = false) =>
     hostLogin({ ...target(on), ...(becomesRoot && { become: 'root' }) }, running);
   const warn = (text: string, code: WarningCode = 'undo-record', on?: string) =>
