@@ -1,5 +1,5 @@
 # Alerts for a RabbitMQ cluster: an example to copy to Prometheus (`rule_files`) and to adapt.
-# The rules expect one cluster, with the jobs of prometheus.yml. rabbitmq/monitoring.md shows how to enable the metrics.
+# The rules expect one cluster, with the jobs of prometheus.yml. rabbitmq/runbook.md shows how to enable the metrics.
 groups:
   - name: rabbitmq
     rules:

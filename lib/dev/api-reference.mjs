@@ -3,12 +3,14 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { Declarations } from './declarations.mjs';
-import { prose, table, taskTypes } from './task-reference.mjs';
+import { codeList, prose, table, taskTypes } from './task-reference.mjs';
 
 /** @typedef {ReturnType<Declarations['find']>} Found */
 
 const MAIN_NAMES =
   'definePlaybook definePlay defineRole defineTask block withResult sh secret loadInventory run';
+/** The code with which a sentence ends. */
+const EXAMPLE = /(?<!`): `.*`\.$/;
 /** The sections of the module `ts-play`. An export is in the first section that matches its source file below lib/. */
 const PURPOSES = Object.entries({
   'Plays, roles and steps': /^model\/(flow\/|play|operation|step|config)|^tasks\/commands\//,
@@ -27,7 +29,7 @@ export function apiReference(root) {
   const entries = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).exports;
   const tasks = new Set(taskTypes(root).map(({ name }) => name));
   const sections = Object.entries(entries).flatMap(([specifier, { types }]) => {
-    if (types === undefined) return [];
+    if (types === undefined || specifier === './postgres') return [];
     const source = join(root, types.replace(/^\.\/dist\/(.*)\.d\.ts$/, '$1.ts'));
     const [folder = '', rest] = source.split('*');
     const names = rest === undefined ? [''] : readdirSync(folder).map((name) => name.replace(/\.ts$/, ''));
@@ -38,17 +40,15 @@ export function apiReference(root) {
       return exportsOf(path).map((each) => ({ ...each, module }));
     });
     const listed = exports.filter(({ name, isType }) => !isType && name !== 'default' && !tasks.has(name));
+    const title = `## ts-play${specifier.slice(1).replace('*', 'NAME')}`;
+    if (rest !== undefined) return [title, listByModule(listed)];
+    if (specifier === './proof') return [title, codeList(listed.map(({ name }) => name))];
     const tableOf = (/** @type {typeof listed} */ group) =>
       table(
-        [...(rest === undefined ? [] : ['NAME']), 'export', 'description'],
-        group.map(({ module, heading, summary }, index) => [
-          // Only the first row of a module names it.
-          ...(module ? [module === group[index - 1]?.module ? '' : `\`${module}\``] : []),
-          `\`${heading}\``,
-          summary,
-        ]),
+        ['export', 'description'],
+        group.map(({ heading, summary }) => [`\`${heading}\``, summary]),
       );
-    if (specifier !== '.') return [`## ts-play${specifier.slice(1).replace('*', 'NAME')}`, tableOf(listed)];
+    if (specifier !== '.') return [title, tableOf(listed)];
     const main = MAIN_NAMES.split(' ').flatMap((name) => listed.filter((each) => each.name === name));
     const purposeOf = (/** @type {string} */ path) =>
       PURPOSES.find(([, files]) => files.test(relative(join(root, 'lib'), path)))?.[0];
@@ -61,6 +61,13 @@ export function apiReference(root) {
   return sections.join('\n\n');
 }
 
+/** @param {readonly { module: string, name: string }[]} exports */
+function listByModule(exports) {
+  return [...Map.groupBy(exports, ({ module }) => module)]
+    .map(([module, own]) => `- **${module}**: ${codeList(own.map(({ name }) => name))}`)
+    .join('\n');
+}
+
 /** The public exports of a module, each with the first sentence of its doc comment. @param {string} path */
 function exportsOf(path) {
   return [...new Declarations(path).exports]
@@ -69,7 +76,8 @@ function exportsOf(path) {
     .map(([name, found]) => {
       const text = prose(found.doc.split(/(?:^|\s)@[a-z]\w*(?=\s)/)[0] ?? '');
       if (text === '') throw new Error(`${path}: the export ${name} needs a doc comment`);
-      const [summary = text] = text.split(/(?<=\.) (?=[A-Z`])/);
+      const [sentence = text] = text.split(/(?<=\.) (?=[A-Z`])/);
+      const summary = sentence.replace(EXAMPLE, '.');
       const isType = ['TSInterfaceDeclaration', 'TSTypeAliasDeclaration'].includes(found.node.type);
       return { name, heading: headingOf(name, found), summary, isType, path: found.file.path };
     });

@@ -7,24 +7,21 @@ const FILE = new URL('../../spec/bench/results.json', import.meta.url);
 const FORMAT = 1;
 /** How the rows of a benchmark with `--baseline` or `--commit` name the other version or commit. */
 const BASELINE = /(^|, (compared )?with )([0-9a-f]{8,}|\d+\.\d+\.\d+[\w.-]*)(:|$)/;
-const RERUN = 'Converged rerun against Ansible';
-/** The rows of the first table, by `what`, with their titles there. */
+const RERUN = 'Rerun on the cluster of `init`, 0 ms latency';
+const WEBAPP_RERUN = '`webapp` template: rerun without changes';
+/** The published rows, by `what`, with their titles. */
 const MAIN_ROWS = new Map([
-  ['First run on fresh hosts', 'Build the cluster, with two programs compiled from source'],
-  ['First run with cached builds', 'Build the cluster with cached builds'],
-  [RERUN, 'Rerun on the cluster, without changes'],
-  ['Converged rerun with 2,000 queues', 'Rerun on a cluster with 2,000 queues'],
+  ["The README's first run, with packages on empty hosts", 'Build the cluster of `init` on empty hosts'],
+  [RERUN, 'Rerun on that cluster, without changes'],
+  ['Converged rerun against Ansible', 'Rerun on a cluster with compiled proxies'],
   ['20 converged tasks on 10 hosts', '20 tasks without changes on 10 hosts'],
   ['20 converged tasks on 500 hosts', '20 tasks without changes on 500 hosts'],
   ['200 `file` tasks that all change, 0 ms latency', 'Change 200 files on one host'],
   ['`webapp` template: new release, excluding the build', 'Deploy a release of the `webapp` template'],
-  ['`webapp` template: rerun without changes', 'Rerun the `webapp` template, without changes'],
+  [WEBAPP_RERUN, 'Rerun the `webapp` template, without changes'],
   ['Converged Ansible playbook through `ts-play site.yml`, 0 ms latency', 'Rerun an Ansible playbook'],
+  ['Rerun with 100 PostgreSQL roles and 20 databases', 'Rerun with 100 PostgreSQL roles and 20 databases'],
 ]);
-/** The rows that repeat the job of another row on one side. They show no times, so that each job has one. */
-const REPEATED = /against the floor|with undo records|500 hosts, through Temporal/;
-/** The comparison that repeats the job of the headline. */
-const REPEATED_COMPARISON = /^without queues/;
 /** A time, a size or a count, at the start of a cell or after the name of a comparison. */
 const QUANTITY = /(?:^|: )(\d+(?:\.\d+)?)(?: (ms|s|MB)\b|$)/;
 
@@ -64,36 +61,28 @@ export function saveResult(name, part) {
   writeFileSync(FILE, `${JSON.stringify({ format: FORMAT, parts }, null, 2)}\n`);
 }
 
-/** The main rows, the other comparisons, the remaining rows, and their versions and machines. @param {Part[]} parts */
+/** The main rows, each with its benchmark and version. @param {Part[]} parts */
 export function benchmarkTable(parts) {
-  const lines = parts.flatMap(({ name, rows }) =>
-    rows.map(({ what, measured, against, rounds }) => {
-      const method = `\`${name}\`, ${rounds} ${rounds === 1 ? 'round' : 'rounds'}`;
-      const isRepeated = REPEATED.test(what);
-      const other = isRepeated || REPEATED_COMPARISON.test(against) ? against.split(': ')[0] : against;
-      const comparison = against ? [other ?? '', `**${ratios(measured, against)}**`] : [];
-      return { what, against, cells: [isRepeated ? '–' : measured, ...comparison, method] };
-    }),
+  const rows = [...MAIN_ROWS].flatMap(([key, title]) =>
+    rowsNamed(parts, key).map(({ measured, against, rounds, name, version }) => [
+      title,
+      withoutDetails(measured),
+      withoutDetails(against) || 'nothing',
+      against ? `**${ratios(measured, against)}**` : '–',
+      `\`${name}\`, ${rounds} ${rounds === 1 ? 'round' : 'rounds'}, ${version}`,
+    ]),
   );
-  const compared = lines.filter(({ against }) => against);
-  const main = [...MAIN_ROWS].flatMap(([key, title]) =>
-    compared.filter(({ what }) => what === key).map(({ cells }) => [title, ...cells.map(withoutDetails)]),
-  );
-  const [others = [], single = []] = [
-    compared.filter(({ what }) => !MAIN_ROWS.has(what)),
-    lines.filter(({ against }) => !against),
-  ].map((some) => some.map(({ what, cells }) => [what, ...cells]));
-  const titles = ['job', 'ts-play', 'compared with', 'ratio', 'benchmark'];
   return [
-    "Each ratio is ts-play's figure divided by the compared figure, so lower is better: 0.10 means a tenth of the time.",
-    table(titles, main),
-    '### Other comparisons',
-    table(titles, others),
-    '### Figures without a comparison',
-    table(['job', 'ts-play', 'benchmark'], single),
-    '### Versions and machines',
-    versionTable(parts),
+    "Each ratio is ts-play's figure divided by the compared figure, so 0.10 means a tenth of the time.",
+    table(['job', 'ts-play', 'compared with', 'ratio', 'benchmark and version'], rows),
   ].join('\n\n');
+}
+
+/** @param {Part[]} parts @param {string} what */
+function rowsNamed(parts, what) {
+  return parts.flatMap(({ rows, ...part }) =>
+    rows.filter((row) => row.what === what).map((row) => ({ ...part, ...row })),
+  );
 }
 
 /** The ratio for each comparison of a row. It is computed from the cells, so that all have one direction. @param {string} measured @param {string} against */
@@ -109,25 +98,13 @@ function quantityOf(cell) {
   return Number(number) * (unit === 's' ? 1000 : 1);
 }
 
-/** @param {Part[]} parts */
-function versionTable(parts) {
-  const groups = Map.groupBy(parts, ({ version, machine }) => `${version}\n${machine}`);
-  const rows = [...groups].map(([key, some]) => [
-    some.map(({ name }) => `\`${name}\``).join(', '),
-    ...key.split('\n'),
-  ]);
-  return table(['benchmarks', 'version', 'machine'], rows);
-}
-
 /** The README's sentence about speed. @param {Part[]} parts */
 export function speedSentence(parts) {
-  for (const { version, rows } of parts)
-    for (const { measured, against, figure } of rows.filter(({ what }) => what === RERUN)) {
-      const [ansible, mitogen] = against.split('<br>').map((cell) => cell.split(':')[0]);
-      const [first, second] = figure.split('<br>');
-      return `With compiled proxies, a rerun without changes takes ${withoutDetails(measured)}, which is **${first}** than ${ansible}, and ${second} than Ansible with ${mitogen} ([measured](docs/measurements.md#speed) with ${version}, all hosts on one machine).`;
-    }
-  throw new Error(`spec/bench/results.json has no row "${RERUN}"`);
+  const [cluster, webapp] = [RERUN, WEBAPP_RERUN].map((what) => rowsNamed(parts, what)[0]);
+  if (!cluster || !webapp) throw new Error(`spec/bench/results.json lacks "${RERUN}" or "${WEBAPP_RERUN}"`);
+  const [ansible, time] = withoutDetails(webapp.against).split(': ');
+  const versions = [...new Set([cluster.version, webapp.version])].join(' and ');
+  return `A rerun without changes takes ${withoutDetails(cluster.measured)} on the cluster of \`init\`, and ${withoutDetails(webapp.measured)} for the \`webapp\` template, where ${ansible} takes ${time} ([measured](docs/measurements.md#speed) with ${versions}, all hosts on one machine).`;
 }
 
 /** Removes the ranges of times, and the phases of a run. @param {string} cell */

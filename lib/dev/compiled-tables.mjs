@@ -58,15 +58,21 @@ export async function warningTables(root) {
   const others = [];
   for (const [code, row] of Object.entries(WARNING_CODES)) {
     const { cause } = row;
-    if (isStrictCode(code)) rules.push([`\`${code}\``, cause, WARNING_CODES[code].declaration]);
+    if (isStrictCode(code))
+      rules.push([`\`${code}\``, cause, otherWayOf(code, WARNING_CODES[code].declaration)]);
     else others.push([`\`${code}\``, 'declaration' in row ? `${cause} \`allow\` silences it.` : cause]);
   }
   return [
     '## Rules',
-    table(['code', 'cause', 'how to declare your intent'], rules),
+    table(['code', 'cause', 'instead of `allow`'], rules),
     '## Warnings',
     table(['code', 'cause'], others),
   ].join('\n\n');
+}
+
+/** A rule's declaration, unless that is `allow` with its code. @param {string} code @param {string} declaration */
+function otherWayOf(code, declaration) {
+  return declaration.includes(`allow: ['${code}']`) ? '' : declaration;
 }
 
 /** Imports a compiled module. @param {string} root @param {string} path below dist */

@@ -1,5 +1,5 @@
 // @ts-check
-// The references in docs/reference/control-flow.md, plays.md and facts.md, generated from types and doc comments.
+// The references in docs/reference/plays.md, generated from types and doc comments.
 import { join } from 'node:path';
 import { Declarations } from './declarations.mjs';
 import { argumentTable, prose, table } from './task-reference.mjs';
@@ -18,7 +18,9 @@ export function flowReference(root) {
 /** @param {string} root */
 export function playReference(root) {
   const forms = new Declarations(join(root, 'lib/model/play.ts')).forms('Play');
-  return argumentTable(forms, 'key').replaceAll('| `T` |', '| `TaskList \\| TaskFunction` |');
+  // Only `parallel` sets the branches.
+  const written = forms.map((form) => form.filter(({ name }) => name !== 'branches'));
+  return argumentTable(written, 'key').replaceAll('| `T` |', '| `TaskList \\| TaskFunction` |');
 }
 
 /** @param {string} root */
@@ -26,9 +28,13 @@ export function factReference(root) {
   const facts = new Declarations(join(root, 'lib/model/vars/fact-types.ts'));
   return [
     '## facts',
-    'A function of tasks gets these values as `facts`: `tasks: ({ facts }) => [ … ]`. Sizes are in bytes.',
+    'A function of tasks gets these values as `facts`: `tasks: ({ facts }) => [ … ]`. Sizes are in bytes, and a field with `?` may be undefined. [Roles and steps](../guide/roles.md#facts) explains other facts.',
     fieldTable(facts, 'HostFacts'),
-    functionSection(root, 'facts/files.ts', 'stat', 'StatOptions', 'FileInfo'),
+    functionSection(root, 'facts/files.ts', 'stat', 'StatOptions', 'FileInfo').replace(
+      '`exists` (`true`)',
+      '`exists` (`boolean`)',
+    ),
+    'A missing path has only `path` and `exists`.',
     functionSection(root, 'facts/files.ts', 'find', 'FindOptions'),
     'Its result is a list with the fields of [`stat`](#stat).',
   ].join('\n\n');
@@ -38,7 +44,7 @@ export function factReference(root) {
 function functionSection(root, path, name, given, result) {
   const file = new Declarations(join(root, 'lib', path));
   const [text = '', ...tags] = file.find(name).doc.split(/^(?=@)/m);
-  const options = tags.flatMap((tag) => /^@param (\w+) (.*)/s.exec(tag)?.slice(1).join(': ') ?? []);
+  const options = tags.flatMap((tag) => /^@param \w+ (.*)/s.exec(tag)?.[1] ?? []);
   return [
     `## ${name}`,
     ...[text, ...options].map(prose),
@@ -66,5 +72,8 @@ function fieldTable(file, type) {
           ],
         ];
       });
-  return table(['field', 'type', 'description'], rowsOf(type, ''));
+  const rows = rowsOf(type, '');
+  const plain = rows.filter(([, , description]) => !description).map(([name, kind]) => `${name} (${kind})`);
+  const described = rows.filter(([, , description]) => description);
+  return `${table(['field', 'type', 'description'], described)}\n\nThe other fields are ${plain.join(', ')}.`;
 }

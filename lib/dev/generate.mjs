@@ -1,5 +1,5 @@
 // `npm run generate` writes the files and tables that are generated from others. With `--check` it only lists stale
-// ones. With `--sources` it skips the roles' READMEs and variables, which need compiled code.
+// ones. With `--sources` it skips the tables that need compiled code.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { benchmarkTable, publishedResults, speedSentence } from './benchmark-res
 import { supportTable, warningTables } from './compiled-tables.mjs';
 import { factReference, flowReference, playReference } from './flow-reference.mjs';
 import { withRecordedFigures, withRecordedRuns } from './recorded-runs.mjs';
-import { allVariables, MAIN_ROLES, roleIndex, roleReadme, shippedFolders } from './role-index.mjs';
+import { allVariables, roleIndex } from './role-index.mjs';
 import { argumentShapes, optionShapes, temporalShapes } from './shapes.mjs';
 import { postgresReference, taskReference } from './task-reference.mjs';
 
@@ -28,9 +28,9 @@ put(OPTION_SHAPES, tidy(OPTION_SHAPES, optionShapes(root)));
 put(TEMPORAL_SHAPES, tidy(TEMPORAL_SHAPES, temporalShapes(root)));
 putTable('docs/reference/tasks.md', 'tasks', taskReference(root));
 putTable('docs/reference/postgres.md', 'tasks', postgresReference(root));
-putTable('docs/reference/control-flow.md', 'flow', flowReference(root));
+putTable('docs/reference/plays.md', 'flow', flowReference(root));
 putTable('docs/reference/plays.md', 'play', playReference(root));
-putTable('docs/reference/facts.md', 'facts', factReference(root));
+putTable('docs/reference/plays.md', 'facts', factReference(root));
 putTable('docs/reference/api.md', 'api', apiReference(root));
 putTable('docs/measurements.md', 'benchmark', benchmarkTable(publishedResults()));
 putTable('README.md', 'speed', speedSentence(publishedResults()));
@@ -41,10 +41,8 @@ put('docs/measurements.md', withRecordedFigures(read('docs/measurements.md'), la
 // Schemas and descriptions are read from compiled code.
 if (!process.argv.includes('--sources') && (stale.length === 0 || !checkOnly)) {
   await prepareClone({ specs: true });
-  putTable('docs/reference/task-kinds.md', 'support', await supportTable(root));
+  putTable('docs/reference/tasks.md', 'support', await supportTable(root));
   putTable('docs/reference/warnings.md', 'warnings', await warningTables(root));
-  for (const folder of shippedFolders(root))
-    if (!MAIN_ROLES.includes(folder.name)) put(`${folder.path}/README.md`, await roleReadme(root, folder));
   putTable('docs/reference/variables.md', 'variables', await allVariables(root));
 }
 

@@ -1,30 +1,8 @@
-// Generated from the folders in roles: the index of the shipped modules, their READMEs, and the reference of their variables.
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+// Generated from the folders in roles: the index of the shipped modules, and the reference of their variables.
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { importCompiled } from './compiled-tables.mjs';
-
-/** The page in docs/rabbitmq, where it is not `configuration` for a role or `runbook` for an operation. */
-const GUIDES = {
-  'rabbit-adopt': 'existing-clusters',
-  'rabbit-status': 'runbook',
-  'rabbit-blue-green': 'migration',
-  'rabbit-migrate': 'migration',
-  'rabbit-forget': 'troubleshooting',
-  'rabbit-clients': 'site',
-  'proxy-leave': 'proxies',
-  'rabbit-backup': 'backups',
-  'rabbit-resend': 'queues',
-  'rabbit-restore': 'backups',
-  'rabbit-drain': 'maintenance',
-  'rabbit-reboot': 'maintenance',
-  'rabbit-grow': 'scaling',
-  'rabbit-leave': 'scaling',
-  'rabbit-restart': 'restarts',
-  'rabbit-start': 'restarts',
-  'rabbit-stop': 'restarts',
-  'rabbit-upgrade': 'upgrades',
-  proof: 'fault-injection',
-};
+import { codeList, table } from './task-reference.mjs';
 
 /** Folders with an index, as `{ name, path }`; the path is relative to the root. */
 function folders(root, under) {
@@ -36,7 +14,7 @@ function folders(root, under) {
 }
 
 /** All shipped folders: roles, then operations. */
-export function shippedFolders(root) {
+function shippedFolders(root) {
   return [
     ...folders(root, 'roles').filter(({ name }) => name !== 'proof'),
     ...folders(root, 'roles/operations'),
@@ -75,78 +53,30 @@ async function definitions(root, { name, path }) {
     .sort((a, b) => Number(b.name === name) - Number(a.name === name));
 }
 
-/** The roles whose README is written by hand. */
-export const MAIN_ROLES = ['erlang-cookie', 'rabbit-join', 'ha-policy', 'haproxy-build', 'keepalived-build'];
-
-/** The file names of the shipped playbooks. */
-function playbookFiles(root) {
-  return readdirSync(join(root, 'playbooks'))
-    .filter((name) => name.endsWith('.ts'))
-    .sort();
-}
-
-/** The README of a role or operation: its purpose, its import, and links to the manual and to its callers. */
-export async function roleReadme(root, folder) {
-  const [{ description, exported, params }] = await definitions(root, folder);
-  const docs = relative(folder.path, 'docs');
-  const callers = playbookFiles(root)
-    .filter((file) => readFileSync(join(root, 'playbooks', file), 'utf8').includes(`'${moduleOf(folder)}'`))
-    .map((file) => `[${file}](${relative(folder.path, 'playbooks')}/${file})`);
-  const usage = callers.length === 0 ? '' : `\nFor a complete call, see ${callers.join(', ')}.\n`;
-  return `# ${folder.name}
-
-${description} See the [reference](${docs}/reference/variables.md#${folder.name}) and the [guide](${docs}/rabbitmq/${GUIDES[folder.name] ?? (params ? 'runbook' : 'configuration')}.md).
-
-\`\`\`ts
-import { ${exported} } from '${moduleOf(folder)}';
-\`\`\`
-${usage}`;
-}
-
-/** The variables of all roles and the parameters of all operations. A shared variable is listed under the first role. */
+/** The variables of all roles, and the names of the operations' parameters. A shared variable is listed under the first role. */
 export async function allVariables(root) {
   const { varsTable } = await importCompiled(root, 'spec/support/vars-table.js');
   const parts = [];
+  const operations = [];
   const seen = new Set();
   for (const folder of shippedFolders(root)) {
-    const [main, ...others] = await definitions(root, folder);
-    parts.push(`## ${folder.name}`, main.description);
+    const all = await definitions(root, folder);
+    const [main] = all;
+    for (const { exported, params } of all)
+      if (params) operations.push([`\`${exported}\``, codeList(Object.keys(params.properties))]);
     const own = Object.entries(main.vars?.properties ?? {}).filter(
       ([key]) => !seen.has(key) && seen.add(key),
     );
-    if (!main.params && own.length > 0)
-      parts.push(varsTable({ ...main.vars, properties: Object.fromEntries(own) }));
-    const operations = [main, ...others].filter(
-      ({ params }) => Object.keys(params?.properties ?? {}).length > 0,
-    );
-    // Operations with the same parameters share a table.
-    for (const table of new Set(operations.map(({ params }) => varsTable(params)))) {
-      const users = operations.filter(({ params }) => varsTable(params) === table);
-      const names = users.map(({ exported }) => `\`${exported}\``).join(' and ');
-      parts.push(varsTable(users[0].params, `parameter of ${names}`));
-    }
+    if (main.params || own.length === 0) continue;
+    const variables = varsTable({ ...main.vars, properties: Object.fromEntries(own) });
+    parts.push(`## ${folder.name}`, main.description, variables);
   }
   return [
     ...parts,
-    '## Further options of playbooks',
-    ...(await playbookOptions(root, varsTable, parts)),
+    '## Parameters of operations',
+    'The [maintenance playbooks](../rabbitmq/runbook.md) use operations, which take parameters instead of variables. `ts-play PLAYBOOK --help` explains those that are options, and your editor shows the others.',
+    table(['operation', 'parameters'], operations),
   ].join('\n\n');
-}
-
-/** A table for each shipped playbook with parameters that the `listed` tables of the operations lack. */
-async function playbookOptions(root, varsTable, listed) {
-  const rows = new Set(listed.flatMap((table) => table.split('\n')));
-  const tables = [];
-  for (const file of playbookFiles(root)) {
-    const compiled = await importCompiled(root, `playbooks/${file.replace(/ts$/, 'js')}`);
-    const { params = { properties: {} } } = compiled.default;
-    const [heading, rule, ...all] = varsTable(params, `option of \`${file}\``).split('\n');
-    const own = all
-      .filter((row) => !rows.has(row))
-      .map((row) => row.replace(/\w+/, (name) => `--${name.replaceAll('_', '-')}`));
-    if (own.length > 0) tables.push([heading, rule, ...own].join('\n'));
-  }
-  return tables;
 }
 
 /** Converts the kebab-case name of a folder or file to camelCase. */

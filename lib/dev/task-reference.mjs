@@ -10,6 +10,8 @@ import { Declarations } from './declarations.mjs';
 const TASK = /^\w+ = defineTask\b|^function \w+(?:<[^>]*>)?\([^)]*\): (?:Script)?Task\b/;
 /** The sentence of a doc comment that gives the default. */
 const DEFAULT = / ?\bDefault:? (.*?)\.(?= |$)/;
+/** The row of the argument that all PostgreSQL tasks have. */
+const SERVER_ROW = /\n\| `server` .*/;
 /** Maps a task type to a related type, whose section describes the arguments that both have in common. */
 const RELATED = new Map([
   ['action', 'command'],
@@ -26,14 +28,13 @@ const RELATED = new Map([
 ]);
 
 /**
- * A table of the task types, and a section for each with its example and arguments.
+ * A list of the task types, and a section for each with its example and arguments.
  * @param {string} root
  */
 export function taskReference(root) {
   const tasks = taskTypes(root);
-  const rows = tasks.map(({ name, summary }) => [`[\`${name}\`](#${name.toLowerCase()})`, summary]);
   return [
-    table(['task', 'description'], rows),
+    tasks.map(({ name }) => `[${name}](#${name.toLowerCase()})`).join(' · '),
     ...tasks.map(({ name, section }) => {
       const related = tasks.find((task) => task.name === RELATED.get(name));
       return related ? linkSharedArguments(section, related) : section;
@@ -52,8 +53,9 @@ export function postgresReference(root) {
   const server = new Declarations(join(root, 'lib/extras/postgres/server.ts')).forms('PostgresServer');
   const peer = new Declarations(join(root, 'lib/extras/postgres/peer.ts')).forms('PostgresPeer');
   return [
-    ...tasks.map(({ section }) => section),
+    ...tasks.map(({ section }) => section.replace(SERVER_ROW, '')),
     '## The argument `server`',
+    'Every task has this argument, which names the server and its administrator.',
     argumentTable(server),
     '## The arguments `primary` and `replicas`',
     argumentTable(peer),
@@ -116,7 +118,6 @@ function tasksIn(path, types, module = 'ts-play') {
       const code = `\`\`\`ts\nimport { ${used} } from '${module}';\n\n${example.trim()};\n\`\`\``;
       return {
         name,
-        summary,
         section: [`## ${name}`, code, ...(parts.length > 0 ? parts : [summary])].join('\n\n'),
       };
     });
@@ -158,6 +159,11 @@ export function table(head, rows) {
   return [head, head.map(() => '---'), ...rows]
     .map((cells) => `| ${cells.map((cell) => cell.trim().replaceAll('|', '\\|')).join(' | ')} |`)
     .join('\n');
+}
+
+/** @param {readonly string[]} names */
+export function codeList(names) {
+  return names.map((name) => `\`${name}\``).join(', ');
 }
 
 /** @param {string} doc */

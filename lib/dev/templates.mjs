@@ -113,7 +113,7 @@ function role(name) {
 export const ${fn} = defineRole({
   name: '${name}',
   selfContained: true,
-  description: 'A file with one line of text. Replace this sentence: it appears in README.md.',
+  description: 'A file with one line of text. Replace this sentence: it appears in docs/reference/variables.md.',
   prefix: '${prefix}',
   vars: {
     type: 'object',

@@ -81,9 +81,8 @@ export interface Play<T = readonly Task[] | ((host: TaskHost) => readonly Task[]
    */
   readonly ignoreUnreachable?: boolean;
   /**
-   * With `free`, a host does not wait for the others before steps that have no context, `() => (host) => [ … ]`, and before
-   * the play's own tasks. All other steps look at the hosts, so they begin when all hosts have finished the step before.
-   * Default `linear`: this is so for every step.
+   * With `linear`, hosts wait for each other after every step. With `free`, they wait only before a step that can read
+   * other hosts. Default `'linear'`.
    */
   readonly strategy?: 'linear' | 'free';
   /** Conditions that must hold before the first batch, between batches and after the last one. */
@@ -91,9 +90,8 @@ export interface Play<T = readonly Task[] | ((host: TaskHost) => readonly Task[]
   /** Rollback tasks that run on all hosts of a batch if one host fails. They are unrelated to `ts-play undo`. */
   readonly undo?: T;
   /**
-   * If a host fails or its connection is lost, the run ends. Only plays with
-   * `always` still start. As in Ansible's `any_errors_fatal`, with one difference: a host that was unreachable from the start
-   * doesn't end the run. Set `maxFailed: 0` if the run needs all hosts.
+   * If a host fails or its connection is lost, the run ends. Only plays with `always` still start. A host that was
+   * unreachable from the start ends the run only with `maxFailed: 0`.
    */
   readonly anyErrorsFatal?: boolean;
   /** Also run on hosts that failed in an earlier play, because this play doesn't depend on earlier ones. */

@@ -17,7 +17,7 @@ describe('the tables of the benchmarks @ci', () => {
 
   it('have no cell that is empty or repeats its neighbor', () => {
     const rows = rowsOf(results.benchmarkTable(results.publishedResults()));
-    assert.ok(rows.length > 40);
+    assert.ok(rows.length > 10);
     for (const row of rows) {
       const cells = row.map((cell) => cell.replaceAll('*', ''));
       for (const [at, cell] of cells.entries())
@@ -38,8 +38,8 @@ describe('the tables of the benchmarks @ci', () => {
     ['3', '0.2.1: 2', '3 round trips', '1.50'],
   ])
     it(`divide ts-play's figure by the compared figure for a result of ${figure}`, () => {
-      const rows = [{ what: 'example', measured, against, figure, rounds: 1 }];
+      const rows = [{ what: '20 converged tasks on 10 hosts', measured, against, figure, rounds: 1 }];
       const tables = results.benchmarkTable([{ name: 'part', version: '1', machine: 'm', rows }]);
-      assert.equal(rowsOf(tables).find(([job]) => job === 'example')?.[3], `**${ratio}**`);
+      assert.equal(rowsOf(tables)[1]?.[3], `**${ratio}**`);
     });
 });

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { packageRoot } from '../../lib/util/package.ts';
 import { issue } from '../roles/domain/certificates/issue.ts';
+import { manual } from '../support/manual.ts';
 import { reports } from './migration/support/playbooks.ts';
 import { BROKERS, mainPids, untilBackendsUp } from './support/cluster.ts';
 import { build, play, remove, setInventory } from './support/init-cluster.ts';
@@ -13,19 +14,16 @@ import { command, on, type Played, troubles } from './support/lab.ts';
 import { assertRejected, endedWith, succeeded } from './support/outcomes.ts';
 import { IN_LAB } from './support/project.ts';
 
-const PAGES = ['tls', 'certificates']
-  .map((name) => readFileSync(join(packageRoot, `docs/rabbitmq/${name}.md`), 'utf8'))
-  .join('\n');
+const PAGE = manual('rabbitmq/tls.md');
 
 /** The code in this language below a heading, with the lab's host names. */
 function block(heading: string, language: string): string {
-  const [, code] =
-    new RegExp(`^## ${heading}\\n.*?^\`\`\`${language}\\n(.*?)^\`\`\``, 'ms').exec(PAGES) ?? [];
+  const [, code] = new RegExp(`^## ${heading}\\n.*?^\`\`\`${language}\\n(.*?)^\`\`\``, 'ms').exec(PAGE) ?? [];
   assert.ok(code, `no ${language} block below "${heading}"`);
   return code.replaceAll('\\\n', '').replaceAll(/DNS:mq(\d)/g, 'DNS:hadoop00$1');
 }
 
-describe('the TLS pages of the manual, on real hosts @full', function () {
+describe('the TLS page of the manual, on real hosts @full', function () {
   this.timeout('15m');
   this.bail(true);
 

@@ -23,7 +23,8 @@ describe("the manual's way from RabbitMQ 3.10 to 4 @ci", () => {
   }
 
   it("has commands that accept the quick start's inventory with the new hosts", async () => {
-    const [, green = ''] = /```yaml\n(.*?)```/s.exec(manual('rabbitmq/to-rabbitmq-4.md')) ?? [];
+    const [, green = ''] =
+      /```yaml\n(.*?)```/s.exec(manual('rabbitmq/upgrades.md', 'Prepare the new hosts')) ?? [];
     await assertValid('Prepare the new hosts', inventory + green);
     await assertValid('Move the clients and messages', inventory + green);
   });

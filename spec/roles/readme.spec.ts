@@ -9,9 +9,8 @@ describe('the reference of the shipped roles and operations', () => {
 
   for (const [specifier, exported] of Object.entries(shippedModules)) {
     it(`lists the variables and parameters of ${specifier}`, () => {
-      const tables = tablesOf(exported);
-      assert.ok(tables.length > 0);
-      const rows = tables.flatMap((table) => table.split('\n').slice(2));
+      const rows = rowsOf(exported);
+      assert.ok(Object.values(exported).some((value) => isRole(value) || isOperation(value)));
       assert.deepEqual(
         rows.filter((row) => !page.includes(row)),
         [],
@@ -57,12 +56,15 @@ describe('the table of variables', () => {
   });
 });
 
-/** One table for each operation of a module, or one for all its roles, which share their variables. */
-function tablesOf(exported: object): readonly string[] {
-  const values: readonly unknown[] = Object.values(exported);
-  const operations = values.filter(isOperation).map(({ params }) => varsTable(params));
-  const roles = values.filter(isRole).map(({ definition }) => varsTable(definition.vars));
-  return operations.length > 0 ? operations : roles.slice(0, 1);
+/** One row for each operation of a module, or the rows of its roles, which share their variables. */
+function rowsOf(exported: object): readonly string[] {
+  const operations = Object.entries(exported).flatMap(([name, value]) => {
+    if (!isOperation(value)) return [];
+    const names = Object.keys(value.params.properties).map((key) => `\`${key}\``);
+    return `| \`${name}\` | ${names.join(', ')} |`;
+  });
+  const role = Object.values(exported).find(isRole);
+  return operations.length > 0 || !role ? operations : varsTable(role.definition.vars).split('\n').slice(2);
 }
 
 function isOperation(value: unknown): value is Operation<VarsSchema> {

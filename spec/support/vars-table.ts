@@ -1,8 +1,8 @@
 import type { Schema, VarsSchema } from '../../lib/index.ts';
 
-/** The table of a role's variables or an operation's parameters, for docs/reference/variables.md. */
-export function varsTable({ properties, required = [] }: VarsSchema, what = 'variable'): string {
-  const heading = [what, 'type', 'default', 'meaning'];
+/** The table of a role's variables, for docs/reference/variables.md. */
+export function varsTable({ properties, required = [] }: VarsSchema): string {
+  const heading = ['variable', 'type', 'default', 'meaning'];
   const rows = Object.entries(properties).map(([name, schema]) => [
     `\`${name}\``,
     typeOf(schema),

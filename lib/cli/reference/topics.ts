@@ -14,24 +14,33 @@ export interface Topic {
   readonly layout: 'arguments' | 'row' | 'table';
 }
 
-/** Each page, what it describes, and the first column's heading in its tables of names. Without a heading, each section is an entry. */
-const PAGES = [
-  ['tasks.md', 'task type'],
-  ['postgres.md', 'task type'],
-  ['control-flow.md', 'function'],
-  ['facts.md', 'fact'],
-  ['variables.md', 'cluster variable', 'variable'],
-  ['plays.md', 'key of a play', 'key'],
-  ['tasks.md', 'option of every task', 'option'],
-  ['warnings.md', 'warning', 'code'],
-  ['lint.md', 'lint rule', 'rules'],
-  ['cli.md', 'setting', 'setting'],
-] as const;
+interface Source {
+  readonly file: string;
+  readonly kind: string;
+  /** The first column's heading in its tables of names. Without it, each section is an entry. */
+  readonly heading?: string;
+  /** Only the generated part with this name has the entries. */
+  readonly part?: string;
+}
+
+const SOURCES: readonly Source[] = [
+  { file: 'tasks.md', kind: 'task type' },
+  { file: 'postgres.md', kind: 'task type' },
+  { file: 'plays.md', kind: 'function', part: 'flow' },
+  { file: 'plays.md', kind: 'fact', part: 'facts' },
+  { file: 'variables.md', kind: 'cluster variable', heading: 'variable' },
+  { file: 'plays.md', kind: 'key of a play', heading: 'key' },
+  { file: 'tasks.md', kind: 'option of every task', heading: 'option' },
+  { file: 'warnings.md', kind: 'warning', heading: 'code' },
+  { file: 'warnings.md', kind: 'lint rule', heading: 'rules' },
+  { file: 'cli.md', kind: 'setting', heading: 'setting' },
+];
 
 export function topics(): readonly Topic[] {
-  return PAGES.flatMap(([file, kind, heading]) => {
+  return SOURCES.flatMap(({ file, kind, heading, part }) => {
     const page = join(packageRoot, 'docs/reference', file);
-    const text = readFileSync(page, 'utf8');
+    const whole = readFileSync(page, 'utf8');
+    const text = part ? whole.slice(whole.indexOf(`<!-- ${part} -->`), whole.indexOf(`/${part} -->`)) : whole;
     const found = heading === undefined ? sectionsIn(text) : rowsIn(text, heading);
     const entries = found.map(
       ([name, markdown]): Topic => ({
@@ -42,8 +51,8 @@ export function topics(): readonly Topic[] {
         layout: heading === undefined ? 'arguments' : 'row',
       }),
     );
-    if (file !== 'plays.md') return entries;
-    const markdown = text.replaceAll(/^(?:# |<!--).*\n/gm, '');
+    if (heading !== 'key') return entries;
+    const markdown = text.slice(0, text.indexOf('<!-- /play -->')).replaceAll(/^(?:#+ |<!--).*\n/gm, '');
     return [...entries, { name: 'play', kind: 'all keys', page, markdown, layout: 'table' }];
   });
 }

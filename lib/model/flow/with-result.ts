@@ -19,7 +19,7 @@ const SHARED = Symbol.for('ts-play.shared-result');
  * `...withResult(action({ … }), ({ stdout }) => [file({ path, content: stdout })])`. The follow-up tasks have the
  * task's tags and blocks, and share the handlers of its step. Check mode runs no script, so it reports them as
  * `unknown`, unless the task has nothing to do.
- * @param options with `shared`, every host gets the result of a task with `once`, and runs its own follow-up tasks
+ * @param options With the option `shared`, every host gets the result of a task with `once`, and runs its own follow-up tasks.
  * @throws PlayError `input` if it does not get one task and a function
  */
 export function withResult<T extends Task>(

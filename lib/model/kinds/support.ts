@@ -1,7 +1,7 @@
 import type { Task } from '../task.ts';
 import { type Kind, kindOf } from './kind.ts';
 
-/** `docs/reference/task-kinds.md` explains the values. */
+/** `docs/reference/tasks.md` explains the values. */
 type Cells = [
   check: 'yes' | 'unknown',
   drift: 'yes' | 'no need' | 'skipped' | 'counted',

@@ -14,25 +14,20 @@ import { keyFileAfter, keyFileLeaves, refuseWholeFile } from './key-resources.ts
 import { describeKey, formatKey, isComplete, type PublicKey, parseKey } from './public-key.ts';
 
 /**
- * When the task looks for an existing key, it ignores the key's options and comment. Whenever the task changes a key,
- * it sets `~/.ssh` to mode 0700 and `authorized_keys` to mode 0600. The task also corrects their permissions if sshd
- * would reject them, and warns if sshd would reject the owner or mode of the home directory.
- * Symbolic links in the home directory are followed with the permissions of `user`, so a link cannot make root
- * overwrite another file.
+ * An existing key matches regardless of its options and comment. A change sets `~/.ssh` to mode 0700 and
+ * `authorized_keys` to 0600. Symbolic links in the home directory are followed with the permissions of `user`, so a
+ * link cannot make root overwrite another file.
  */
 export interface AuthorizedKeyWant {
   /** The account that the keys give access to. */
   readonly user: string;
-  /**
-   * Public keys, one on each line, as in a `.pub` file. A key that is listed twice with different options is written
-   * twice.
-   */
+  /** Public keys, one on each line, as in a `.pub` file. */
   readonly key: string | Secret | readonly (string | Secret)[];
   /** Key options, such as `'restrict,from="192.0.2.0/24"'`. Default: taken from `key`. */
   readonly options?: string | undefined;
   /** The comment at the end of each key's line. Default: taken from `key`. */
   readonly comment?: string | undefined;
-  /** Remove all keys that are not in `key`; with `key: []`, remove every key. It has no effect with `state: 'absent'`. The output lists the removed keys. */
+  /** Remove all keys that are not in `key`; with `key: []`, remove every key. */
   readonly exclusive?: boolean | undefined;
   /** The desired state. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;

@@ -19,7 +19,10 @@ import { inContext, type ScriptContext, validateContext } from './script-context
 interface CommandBase extends ScriptContext, ResultRules {
   /** The script, which runs with `set -eu`. A failure inside a pipe fails it too. */
   readonly run: Script;
-  /** The only exit codes of `unless` that mean "not done", such as `[3]`. Any other code but 0 fails the task. A guard that is a single command may then print an error. */
+  /**
+   * The only exit codes of `unless` that mean "run the command", such as `[3]`. Any other code but 0 fails the task. A
+   * guard that is a single command may then print an error.
+   */
   readonly unlessExitCodes?: readonly number[] | undefined;
 }
 
@@ -35,8 +38,7 @@ interface Guards {
 /**
  * `unless`, `creates` and `removes` are guards: conditions for skipping the command. If you set several guards, the
  * command is skipped only when all are met. After running the command, the task checks the guards again and fails if
- * any is not met. For example, the task fails if the `creates` path still does not exist. Without a guard, the command
- * runs every time, and you must set `changedWhen` or `failedWhen`.
+ * any is not met. Without a guard, the command runs every time, and you must set `changedWhen` or `failedWhen`.
  */
 export type CommandWant = CommandBase &
   (

@@ -51,10 +51,8 @@ interface CronLine {
 }
 
 /**
- * Like Ansible, the task identifies a job by the comment `#Ansible: NAME` on the line above it. Sorting a crontab can
- * separate this comment from its job. If the task finds a misplaced comment, it moves the comment back above the job.
- * The task fails if it cannot tell which job the comment belongs to. When the task replaces or removes a job, the
- * output shows the old command without its arguments.
+ * Like Ansible, the task identifies a job by the comment `#Ansible: NAME` on the line above it. If sorting has
+ * separated the two, the task moves the comment back.
  */
 export type CronWant = CronEntry &
   (Pick<CronLine, 'schedule' | 'run'> | Pick<CronLine, 'value'> | { readonly state: 'absent' }) &

@@ -11,15 +11,9 @@ import type { HostText } from './host-text.ts';
 
 /** The task works like Ansible's `lineinfile`. Patterns are JavaScript regular expressions. */
 export interface LineWant extends EditedFile {
-  /**
-   * The line, without a line ending. With `state: 'absent'`, every occurrence of this line is removed. You can omit
-   * `line` only if you set both `match` and `state: 'absent'`.
-   */
+  /** The line, without a line ending. With `state: 'absent'`, every occurrence of this line is removed. */
   readonly line?: string | Secret | undefined;
-  /**
-   * A pattern to search for. `line` replaces the last matching line. With `state: 'absent'`, all matching lines are
-   * removed.
-   */
+  /** `line` replaces the last matching line. With `state: 'absent'`, all matching lines are removed. */
   readonly match?: string | RegExp | undefined;
   /**
    * Replace `\1` and `\g<name>` in `line` with the groups that `match` captured. If nothing matches, the task does not

@@ -9,8 +9,8 @@ import { type EditedFile, editType, type FileEdit, ifMissing, isSecretText } fro
 import type { HostText } from './host-text.ts';
 
 /**
- * The default markers match Ansible's `blockinfile`, so both tools find the same block. The task fails if a `BEGIN` or
- * `END` marker lacks its counterpart. If the block occurs several times, only the last copy is kept.
+ * The default markers match Ansible's `blockinfile`, so both tools find the same block. If the block occurs several
+ * times, only the last copy is kept.
  */
 export interface TextBlockWant extends EditedFile {
   /** The text between the markers. Required unless `state` is `absent`. An empty string removes the block. */

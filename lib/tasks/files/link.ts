@@ -17,10 +17,7 @@ export interface LinkWant {
   readonly path: string;
   /** The link's target, absolute or relative to the link's directory. */
   readonly to: string;
-  /**
-   * Replace an existing file or an empty directory at the path. To replace a non-empty directory, first remove it with
-   * a `directory` task.
-   */
+  /** Replace an existing file or an empty directory at the path. */
   readonly force?: boolean | undefined;
 }
 

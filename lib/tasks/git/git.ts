@@ -25,19 +25,12 @@ import { localFilesFact, untrackedPaths } from './local-files.ts';
 /**
  * The cloned files belong to the user who runs the task; choose that user with the `as` option. Each run queries the
  * remote unless `ref` is a full commit hash. The task fails if tracked files have local changes, or if local commits
- * would be lost. Untracked and ignored files are kept, and the task fails if the checkout would overwrite one. If `ref`
- * names a tag, the task updates that tag from the remote. Other existing tags stay unchanged.
+ * would be lost. Untracked and ignored files are kept, and the task fails if the checkout would overwrite one.
  */
 export interface GitWant extends GitSource {
-  /**
-   * Discard local changes and local commits. Also delete untracked files that the checkout would overwrite. The output
-   * lists what was discarded.
-   */
+  /** Discard local changes and local commits. Also delete untracked files that the checkout would overwrite. */
   readonly force?: boolean | undefined;
-  /**
-   * Fetch only this many commits. If `ref` is an abbreviated commit hash, the task ignores `depth` and fetches the full
-   * history.
-   */
+  /** Fetch only this many commits. An abbreviated commit hash needs the full history. */
   readonly depth?: PositiveInteger | undefined;
   /** Also check out the submodules. Default `true`. */
   readonly submodules?: boolean | undefined;

@@ -16,10 +16,8 @@ import { entriesOf, type FstabEntry, type FstabKey, formatEntry, masked, withEnt
 import { isAutomatic, isConfined, mountCommand } from './mount-command.ts';
 
 /**
- * The fstab entry is written only after the mount has succeeded, so a mistake can't stop the next boot. If SELinux is
- * enforcing, the task mounts through systemd to test that SELinux will allow the mount at boot. Check mode skips this
- * test. If the file system is already mounted, the task warns that it could not run the test. Changing `options`
- * remounts the file system. The task fails if a different file system is mounted at `path`.
+ * The fstab entry is written only after the mount has succeeded, so a mistake can't stop the next boot. Changing
+ * `options` remounts the file system.
  */
 export interface MountWant {
   /**

@@ -49,10 +49,7 @@ export interface HttpRequest {
   readonly insecure?: boolean | undefined;
   /** Follow up to 10 redirects. Default: true for GET and HEAD. */
   readonly followRedirects?: boolean | undefined;
-  /**
-   * Ask for a compressed response, and unpack it. If this argument is unset and unpacking fails, a GET or HEAD is
-   * retried without compression. Default: true for GET, HEAD and requests with `Accept-Encoding`.
-   */
+  /** Ask for a compressed response, and unpack it. Default: true for GET, HEAD and requests with `Accept-Encoding`. */
   readonly decompress?: boolean | undefined;
   /** The URL of a proxy, or `false` for none. Default: from the host's environment. */
   readonly proxy?: string | Secret | false | undefined;

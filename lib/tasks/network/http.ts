@@ -18,11 +18,10 @@ import {
 } from './http-request.ts';
 
 /**
- * The host needs curl. GET and HEAD requests are treated as read-only, so they are also sent in check mode. ts-play may
- * send such a request several times. Some of these requests can arrive before earlier tasks have run, because ts-play
- * reads the state for many tasks at once. ts-play sends the request for the last time after all notified handlers have
- * run. A request that uses another method or sets `changedWhen` is sent once per run, and never in check mode. If your
- * code needs the response, call `query(httpFact({ url }))` in a task list, or `query(hosts, httpFact({ url }))` in a step.
+ * The host needs curl. GET and HEAD requests are treated as read-only, so they are also sent in check mode. They may be
+ * sent several times, also before earlier tasks have run, and last after the handlers. A request that uses another
+ * method or sets `changedWhen` is sent once per run, and never in check mode. To use the response, query `httpFact({
+ * url })`.
  */
 export interface HttpWant extends HttpRequest {
   /** The accepted status codes. Default: 200 to 299. */

@@ -12,10 +12,7 @@ import { packageType } from './package.ts';
 
 /** All files are installed together, so the packages can depend on each other. */
 export interface PackageFilesWant {
-  /**
-   * The package files, each with a `path` or a `url`. With apt, the task fails if installing them would remove another
-   * package.
-   */
+  /** The package files, each with a `path` or a `url`. */
   readonly files: readonly PackageFileWant[];
 }
 

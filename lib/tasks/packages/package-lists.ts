@@ -11,13 +11,10 @@ import { managerIn, withManager } from './managers/managers.ts';
 
 /**
  * Regardless of `maxAge`, the task refreshes the package lists after a repository definition has changed or apt's lists
- * were deleted. On Debian, the first run always refreshes them, because apt does not record whether an update succeeded.
+ * were deleted.
  */
 export interface PackageListsWant {
-  /**
-   * The maximum age of the package lists, in seconds. Use 0 to refresh on every run. Any other value must be at least
-   * 60. Default 3600.
-   */
+  /** The maximum age of the package lists, in seconds. Use 0 to refresh on every run. Default 3600. */
   readonly maxAge?: number | undefined;
 }
 

@@ -6,9 +6,7 @@ import { SHAPES } from '../support/argument-shapes.ts';
 import type { ManagerName } from './managers/manager.ts';
 import { plannedType } from './planned-change.ts';
 
-/**
- * Run `packageLists` first: the task fails if apt's lists are missing or older than a week. Packages on hold are not upgraded. The default timeout (`timeLimit`) is one hour.
- */
+/** Run `packageLists` first. Packages on hold are not upgraded. The default timeout (`timeLimit`) is one hour. */
 export interface PackageUpgradeWant {
   /** apt: allow the upgrade to remove packages, like `apt full-upgrade`. */
   readonly full?: boolean | undefined;

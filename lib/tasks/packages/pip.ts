@@ -14,10 +14,9 @@ import { printedLines, requireProgram } from '../support/programs.ts';
 import { PIP_PROBE } from './pip-probe.ts';
 
 /**
- * The host needs Python 3.8 or later, and `state: 'latest'` needs pip 22.2 or later. With `state: 'latest'`, every run
- * contacts the package index. Otherwise the task contacts the index only to install something. A package from a path is
- * reinstalled when its code changes, and a package from a URL when the URL changes. The task also checks
- * that dependencies are installed, but does not list them in its output.
+ * The host needs Python 3.8 or later, and `state: 'latest'` needs pip 22.2 or later. Only `latest` contacts the package
+ * index in every run. A package from a path is reinstalled when its code changes, and a package from a URL when the URL
+ * changes.
  */
 export interface PipWant extends Pick<ScriptContext, 'cwd' | 'env'> {
   /**

@@ -19,8 +19,7 @@ export { type UnitState, unitFact } from './unit-state.ts';
 /**
  * Set at least one of `state`, `enabled` and `masked`. The task reloads systemd if the unit file has changed, and waits
  * until the service reaches the requested state. The task fails if the service exits within 0.3 seconds of starting, or
- * keeps restarting. `enabled` leaves a static unit (a unit without an `[Install]` section) to the units that start it. The task
- * fails if your own static unit is to be both started and enabled, because it would not start after a reboot.
+ * keeps restarting. `enabled` leaves a static unit (a unit without an `[Install]` section) to the units that start it.
  */
 export interface ServiceWant extends ScopedUnit {
   /** `restarted` and `reloaded` cause a change on every run, so prefer a handler. Default: unchanged. */

@@ -25,7 +25,7 @@ import {
 /**
  * The task saves the setting in `/etc/sysctl.d/60-ts-play-NAME.conf`. If a file that is loaded later at boot sets a
  * different value, the task also writes your value to `zz-ts-play-NAME.conf`. If `/etc/sysctl.conf` sets a different
- * value, the task comments that line out. Either correction appears in the output as `value at boot`.
+ * value, the task comments that line out.
  */
 export interface SysctlWant {
   /**
@@ -37,15 +37,9 @@ export interface SysctlWant {
   readonly value: string | number;
   /** If false, change only the running kernel. Default `true`. */
   readonly persist?: boolean | undefined;
-  /**
-   * The file in `/etc/sysctl.d` to write to. Its other lines are kept. You can also specify `/etc/sysctl.conf`, but
-   * some hosts do not read that file at boot. Default: a dedicated file.
-   */
+  /** The file in `/etc/sysctl.d` to write to. Its other lines are kept. Default: a dedicated file. */
   readonly file?: string | undefined;
-  /**
-   * If the kernel lacks the parameter, save the setting instead of failing. Use this option if the parameter belongs to
-   * a kernel module that is not loaded yet.
-   */
+  /** If the kernel lacks the parameter, save the setting instead of failing. */
   readonly optional?: boolean | undefined;
 }
 

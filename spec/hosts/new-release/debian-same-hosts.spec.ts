@@ -28,7 +28,7 @@ async function reboot(host: string): Promise<void> {
 
 /** The shell commands that the runbook's procedure runs on the brokers. */
 function runbookCommands(): readonly string[] {
-  const runbook = readFileSync(join(packageRoot, 'docs/rabbitmq/to-rabbitmq-4.md'), 'utf8');
+  const runbook = readFileSync(join(packageRoot, 'docs/rabbitmq/upgrades.md'), 'utf8');
   const [section = ''] = /^## Rebuild the same hosts\n.*?^```$/ms.exec(runbook) ?? [];
   return [...section.matchAll(/^npx ts-play exec brokers -b -- '(.*)'$/gm)].map(([, script = '']) => script);
 }

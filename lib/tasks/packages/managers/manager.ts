@@ -27,7 +27,7 @@ export interface PackageWant {
   readonly hold?: boolean | undefined;
   /**
    * apt: with `state: 'absent'`, also delete the configuration files, even if the package was removed earlier. The
-   * output lists these files. The package's removal script may also delete other files, such as application data.
+   * package's removal script may also delete other files, such as application data.
    */
   readonly purge?: boolean | undefined;
   /**
@@ -35,7 +35,7 @@ export interface PackageWant {
    * already installed is upgraded only if `state` is `latest`.
    */
   readonly targetRelease?: string | undefined;
-  /** The package manager to use. The task fails if the host does not have it. Default: detected. */
+  /** The package manager to use. Default: detected. */
   readonly manager?: ManagerName | undefined;
   /**
    * Refresh the package lists before installing. With `state: 'latest'`, lists older than an hour are refreshed even if
@@ -55,10 +55,7 @@ export interface PackageWant {
    * dnf and yum: don't use these repositories, unless they are in `enableRepositories`. `'*'` matches all repositories.
    */
   readonly disableRepositories?: readonly string[] | undefined;
-  /**
-   * dnf: remove installed packages that conflict with the packages in `names`, as apt does. The output lists the
-   * removed packages.
-   */
+  /** dnf: remove installed packages that conflict with the packages in `names`, as apt does. */
   readonly removeConflicts?: boolean | undefined;
   /** Install packages without checking their signatures. */
   readonly insecure?: boolean | undefined;

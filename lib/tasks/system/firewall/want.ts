@@ -3,9 +3,8 @@ import { isNetwork, rangeOf, type Traffic } from './rules.ts';
 
 /**
  * Rules take effect immediately and persist across reboots. If two rules in the same
- * [step](../../../../docs/start/first-playbook.md#glossary) match the same traffic, the more specific rule wins, regardless
- * of task order. Tasks that contradict each other, such as opening and closing the same port, are rejected before any
- * change.
+ * [step](../../../../docs/start/first-playbook.md#glossary) match the same traffic, the more specific rule wins,
+ * regardless of task order.
  */
 export interface FirewallWant {
   /** A port, a range as in `'6000-6500'`, or a list of these. */
@@ -16,8 +15,7 @@ export interface FirewallWant {
    */
   readonly service?: string | readonly string[] | undefined;
   /**
-   * Omit `port` for `vrrp`. If the host uses ufw, `vrrp` needs ufw 0.36.2 or later. `all` matches every protocol, and
-   * applies to the networks in `from` or `to`. Default `tcp`.
+   * Omit `port` for `vrrp`. `all` matches every protocol, and applies to the networks in `from` or `to`. Default `tcp`.
    */
   readonly protocol?: 'tcp' | 'udp' | 'vrrp' | 'all' | undefined;
   /** Addresses or networks, as in `10.0.0.0/8`. Default: all senders. */
@@ -29,8 +27,7 @@ export interface FirewallWant {
   /**
    * `closed` removes the rules that allow this traffic, and adds a deny rule if the traffic would still pass. With
    * `from` or `to`, `closed` always adds a deny rule, which stays if you later open the port to everyone. `absent` only
-   * removes the rule that allows exactly this traffic. If you set `richRule` or `sources`, the state must be `present`
-   * or `absent`. Default `open`; `present` for `richRule` and `sources`.
+   * removes the rule that allows exactly this traffic. Default `open`; `present` for `richRule` and `sources`.
    */
   readonly state?: 'open' | 'closed' | 'present' | 'absent' | undefined;
   /**

@@ -6,12 +6,8 @@ import { knownSum, type Sourced } from '../source.ts';
 import { tarArguments, type Unpacking } from '../unpack.ts';
 
 /**
- * An edited member is kept until the archive changes.
- * The host needs `tar` and the program that decompresses the archive: `gzip`, `bzip2`, `xz`, `zstd` or `unzip`. The
- * task will not replace a directory that has a file system mounted inside it. Setuid bits are kept only if every
- * setuid file in the archive belongs to the user who runs the task. Setgid bits are kept only if every setgid file
- * belongs to that user's primary group. Setting a different `owner` clears the setuid bits, and setting a different
- * `group` clears the setgid bits.
+ * An edited member is kept until the archive changes. The host needs `tar` and the program that decompresses the
+ * archive. Setuid and setgid bits are kept only if all such files belong to the task's user or group.
  */
 export interface ArchiveWant extends Sourced, Unpacking {
   /** Absolute path; missing parents are created. */
@@ -39,10 +35,7 @@ export interface ArchiveWant extends Sourced, Unpacking {
   readonly group?: string | undefined;
   /** Mode of the directory itself. Default: unchanged; 0755 if new. */
   readonly mode?: Mode | undefined;
-  /**
-   * Without `merge`: replace the directory even if files were added or modified since the last extraction. Each such file is reported.
-   * You do not need `force` for files that another task in the same step manages.
-   */
+  /** Without `merge`: replace the directory even if files were added or modified since the last extraction. */
   readonly force?: boolean | undefined;
 }
 

@@ -23,9 +23,7 @@ export interface TreeWant extends BackupLocation {
    * only directories. A leading slash (`/tmp`) matches only at the top level of the tree.
    */
   readonly exclude?: string | readonly string[] | undefined;
-  /**
-   * If a destination path is a symbolic link, write to the link's target. This option cannot be combined with `delete`.
-   */
+  /** If a destination path is a symbolic link, write to the link's target. It cannot be combined with `delete`. */
   readonly follow?: boolean | undefined;
   /** The owner of all files and directories. Default: unchanged. */
   readonly owner?: string | undefined;
@@ -35,7 +33,7 @@ export interface TreeWant extends BackupLocation {
   readonly mode?: Mode | 'preserve' | undefined;
   /** The mode of all directories. Default: unchanged; 0755 if new. */
   readonly directoryMode?: Mode | undefined;
-  /** Keep each replaced file as `PATH.YYYYmmdd-HHMMSS~`. This option cannot be combined with `delete`. */
+  /** Keep each replaced file as `PATH.YYYYmmdd-HHMMSS~`. It cannot be combined with `delete`. */
   readonly backup?: boolean | undefined;
 }
 

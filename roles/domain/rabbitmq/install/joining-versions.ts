@@ -51,7 +51,7 @@ export function incompatibleData(
     const { unit, failing = '' } = nodes.get(name) ?? {};
     const [cause] = /^.*required feature flag not enabled.*$/m.exec(failing) ?? [];
     return unit === 'activating' && cause
-      ? `${name}: its RabbitMQ can't boot with the data of an older version. The log says: "${cause}" Install the previous RabbitMQ and Erlang packages again; then see docs/rabbitmq/to-rabbitmq-4.md`
+      ? `${name}: its RabbitMQ can't boot with the data of an older version. The log says: "${cause}" Install the previous RabbitMQ and Erlang packages again; then see docs/rabbitmq/upgrades.md`
       : [];
   });
 }

@@ -24,7 +24,7 @@ export const knownSeries = (): readonly string[] =>
 
 /** What to do if no rolling upgrade leads to a version. */
 export const NEW_RELEASE =
-  'move to a new cluster with blue-green.ts, or rebuild this cluster in a maintenance window (see docs/rabbitmq/to-rabbitmq-4.md)';
+  'move to a new cluster with blue-green.ts, or rebuild this cluster in a maintenance window (see docs/rabbitmq/upgrades.md)';
 
 /**
  * Why a running cluster can't be upgraded directly, with the versions to install first; undefined if it can.

@@ -17,7 +17,7 @@ export interface Application {
   readonly protocol?: { readonly plugin: string; readonly port: number };
   /** Seconds for which the delayed jobs of its backlog wait. */
   readonly longDelay?: number;
-  /** What docs/rabbitmq/migration-clients.md tells its operator to do, if anything. */
+  /** What docs/rabbitmq/upgrades.md tells its operator to do, if anything. */
   remedy(way: Way, vhost: string): Remedy | undefined;
 }
 
