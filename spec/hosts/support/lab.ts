@@ -112,9 +112,13 @@ mkdir -p "$folder" && printf '*self_spec:\\n+ -O0\\n\\n' >"$folder/specs"`;
  * Runs shell code inside a host, without SSH and without starting ts-play: specs poll with it. The code is no argument, because
  * the specs of another lab search all arguments for passwords. @returns its stdout; throws if it fails
  */
-export async function on(host: string, script: string): Promise<string> {
+export async function on(
+  host: string,
+  script: string,
+  options: Pick<Options, 'onLine'> = {},
+): Promise<string> {
   const argv = await hostCommand(LAB, host, ['sh', '-c', 'eval "$(cat)"']);
-  const { code, stdout, stderr } = await command(['nsenter', ...argv], { stdin: script });
+  const { code, stdout, stderr } = await command(['nsenter', ...argv], { ...options, stdin: script });
   if (code !== 0) throw new Error(`on ${host}: exit ${code}\n${script}\n${stdout}${stderr}`);
   return stdout.trim();
 }
