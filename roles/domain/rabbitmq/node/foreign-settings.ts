@@ -33,13 +33,14 @@ begin() {
   case $1:$first in */50-ts-play-*.conf:'# Managed by ts-play'* | "$c:# Written by ts-play"* | "$a:%% "*' by ts-play'*) o=own ;; "$c":*) o=main ;; *) o=other ;; esac
   echo "file $o $1"
 }
+has_term() { grep -E "^([^#%]*[^#%a-z_])?($1)([^a-z_]|\$)" "$f" | grep -qv ' # ts-play'; }
 for f in "$c" $d; do
   if begin "$f"; then sed -nE 's/^[[:space:]]*([^#=[:space:]]+)[[:space:]]*=.*/key \1/p' "$f"; echo; fi
 done
 for f in "$a" "\${RABBITMQ_CONF_ENV_FILE:-$broker_prefix/etc/rabbitmq/rabbitmq-env.conf}"; do
-  if begin "$f"; then
+  if begin "$f" && has_term ${Object.keys(TERMS).join('|')}; then
     for term in ${Object.keys(TERMS)}; do
-      if grep -E "^([^#%]*[^#%a-z_])?$term([^a-z_]|\$)" "$f" | grep -qv ' # ts-play'; then echo "term $term"; fi
+      if has_term "$term"; then echo "term $term"; fi
     done
   fi
 done`,
