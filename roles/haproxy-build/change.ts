@@ -1,5 +1,7 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import {
   flushHandlers,
+  type HostView,
   lines,
   type RoleHost,
   reload,
@@ -9,6 +11,8 @@ import {
   sh,
   type Task,
 } from '../../lib/index.ts';
+import { findingsOf, type Scope, tryClients } from '../domain/client-test/try-clients.ts';
+import { failedError } from '../domain/errors.ts';
 import { brokerOf } from '../domain/haproxy/facts/servers.ts';
 import {
   ADMIN_UNIT,
@@ -25,19 +29,23 @@ import { CHECK, checkScriptTask } from '../domain/keepalived/check-script.ts';
 import { askDeployedKeepalived } from '../domain/keepalived/deployed.ts';
 import { priorities, rankOf } from '../domain/keepalived/priority.ts';
 import { type Component, returnScript, takeOut } from '../domain/markers/out-of-service.ts';
+import { askBroker } from '../domain/rabbitmq/node/snapshot.ts';
 import { afterProxies } from '../domain/rolling/brokers/both-sides.ts';
 import { serverOn } from '../domain/rolling/brokers/components.ts';
 import type { ProxyChange } from '../domain/rolling/proxies/change.ts';
 import { ALWAYS } from '../domain/rolling/sequence.ts';
 import { type Route, routesOf, tryRoutes } from '../domain/routes/links.ts';
 import { askListeners } from '../domain/routes/listeners.ts';
-import type { HaproxyVars } from '../domain/settings/haproxy.ts';
+import { clientsSettings } from '../domain/settings/clients.ts';
+import { backendsOf, type HaproxyVars } from '../domain/settings/haproxy.ts';
 import { type KeepalivedVars, keepalivedSettings, managesKeepalived } from '../domain/settings/keepalived.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import { askCheckedBroker, listensForVips, reachesBroker } from './client-tests.ts';
 import { requireSafeRollback } from './keepalived-rollback.ts';
-import { testLogins } from './logins.ts';
 import { verifiedReload } from './reload.ts';
+
+/** Milliseconds between two tries. */
+const PAUSE = 2000;
 
 const FILES = [CONFIG, USERS, PEM, CHECK_LOGIN, UNIT, ADMIN_UNIT, PROFILE, ...OLD_WORKER_FILES];
 
@@ -142,4 +150,35 @@ esac`,
     ...drained.map((route) => serverOf(route).remove),
     ...returning.map((route) => returnScript(serverOf(route))),
   );
+}
+
+/**
+ * Runs the client check on changed proxies, while they can still be rolled back.
+ * @throws PlayError `failed` if clients fail there, although they work at the brokers
+ */
+export async function testLogins(
+  context: Pick<StepContext<unknown>, 'query' | 'group'>,
+  proxies: readonly HostView[],
+  vips: readonly string[],
+): Promise<void> {
+  const configured = new Set(proxies.map(({ name }) => name));
+  const brokers = [...new Set(proxies.flatMap((proxy) => backendsOf(proxy, context)))];
+  const nodes = await context.query(brokers, askBroker);
+  const without = brokers.filter(({ name }) => !nodes.get(name)?.live?.running);
+  const failures = async (scope: Scope) =>
+    findingsOf((await tryClients(context, { ...scope, without, configured, vips })).ports, 'broken');
+  const until =
+    performance.now() + (proxies[0]?.setting(clientsSettings, 'rabbit_clients_within') ?? 0) * 1000;
+  for (;;) {
+    const isLast = performance.now() >= until;
+    const broken = await failures({ brokers: [], proxies });
+    // A rollback of HAProxy does not repair the brokers. The final client check reports them.
+    if (broken.length === 0 || (await failures({ brokers, proxies: [] })).length > 0) return;
+    if (isLast)
+      throw failedError(`clients fail with the new configuration of ${[...configured].join(', ')}`, {
+        why: broken.join('\n'),
+        next: 'correct the haproxy_* variables, and run this again',
+      });
+    await sleep(PAUSE);
+  }
 }

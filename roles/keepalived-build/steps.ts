@@ -1,5 +1,14 @@
+import { posix } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defineHandoff, type Step, type StepBody, type StepContext, sh } from '../../lib/index.ts';
+import {
+  defineHandoff,
+  directory,
+  file,
+  type Step,
+  type StepBody,
+  type StepContext,
+  sh,
+} from '../../lib/index.ts';
 import { provide } from '../domain/build/provide.ts';
 import { suspicion } from '../domain/client-test/suspicion.ts';
 import { keepalivedNeeds } from '../domain/firewall/proxies.ts';
@@ -7,6 +16,7 @@ import { protectionTasks } from '../domain/firewall/step.ts';
 import { recordOf, writeRecord } from '../domain/former-proxies/fact.ts';
 import { askGreetings, missingGreeting, virtualEndpoints } from '../domain/haproxy/facts/greeting.ts';
 import { allVips, virtualAddresses } from '../domain/keepalived/instances.ts';
+import { askLinks } from '../domain/keepalived/networkd.ts';
 import { addressFact, awaitVips, electionSeconds, misplaced } from '../domain/keepalived/vip.ts';
 import { excludeFromUpdates } from '../domain/ownership/automatic-updates.ts';
 import { createdOnHost } from '../domain/ownership/on-host.ts';
@@ -15,11 +25,35 @@ import { hasResource } from '../domain/resources.ts';
 import { type ProxySteps, proxySteps } from '../domain/rolling/proxies/steps.ts';
 import type { KeepalivedVars } from '../domain/settings/keepalived.ts';
 import { together } from '../domain/together.ts';
-import { keepAddresses } from './networkd.ts';
 import { CONFIG, PID_FILE, UNIT } from './paths.ts';
 import { keepalivedOrigin } from './recipe.ts';
 import { askSites } from './site.ts';
 import { accountTasks, handlers, serviceTasks, unitTasks } from './tasks.ts';
+
+/** `static` would override a setting that keeps a DHCP address, on which a root file system may depend. `yes` includes all others. */
+const NETWORKD_DROP_IN = `# Written by ts-play (format 1): changes made here are lost.
+[Network]
+KeepConfiguration=yes
+`;
+
+/** systemd-networkd reads the drop-in when it starts. It is not reloaded, because that would reconfigure the interface. */
+const keepAddresses: Step<KeepalivedVars> = async (context) => {
+  const [siteOf, links] = await Promise.all([askSites(context), context.query(context.hosts, askLinks)]);
+  return (host) => {
+    const { interface: main, devices } = siteOf(host);
+    const used = [main, ...(devices?.values() ?? [])];
+    const options = { tags: ['config'] };
+    return [...new Set(used.flatMap((device) => links.get(host.name)?.get(device)?.dropIn ?? []))].flatMap(
+      (path) => {
+        const dropIn = file(
+          { path, content: NETWORKD_DROP_IN, owner: 'root', group: 'root', mode: '0644' },
+          options,
+        );
+        return [directory({ path: posix.dirname(path) }, options), ...createdOnHost(host, [dropIn], /^/)];
+      },
+    );
+  };
+};
 
 export const build = provide('keepalived', keepalivedOrigin, 'last');
 

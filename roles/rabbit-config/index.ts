@@ -37,7 +37,6 @@ import { keepsClientAuthorities } from './client-authorities.ts';
 import { isConfManaged } from './conf.ts';
 import { diskLimitFits, fittedReserve } from './disk-limit.ts';
 import { migrateEarlierState } from './earlier-releases/migrate.ts';
-import { isAdvancedEmptied } from './emptied.ts';
 import { detectorTasks } from './failover/detector.ts';
 import { oneTickTime, recoversFromStalls } from './failover/gate.ts';
 import { failoverTasks } from './failover/tasks.ts';
@@ -293,4 +292,16 @@ function formationStep(task: (want: FormationWant) => Task): StepBody<Vars> {
         ? []
         : [task({ host: name, founder: founderView(founder), harmlessUsers: founding.harmless(name) })];
   };
+}
+
+/**
+ * Whether ts-play wrote an advanced.config that no variable needs any more. It loses its settings, but stays: its change time tells
+ * the next step, or the next run, that the broker has to restart.
+ */
+function isAdvancedEmptied(own: Vars, files: PartitionFiles | undefined): boolean {
+  return (
+    !isAdvancedManaged(own) &&
+    !own.rabbit_config_keep.includes(ADVANCED) &&
+    files?.written?.includes(ADVANCED) === true
+  );
 }

@@ -1,5 +1,7 @@
 import {
+  action,
   defineRole,
+  type HostView,
   PlayError,
   type RoleHost,
   type Step,
@@ -8,7 +10,7 @@ import {
   type Task,
 } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
-import { checkUsersOf } from '../domain/haproxy/check-user.ts';
+import { checkPermissionOf, checkUsersOf } from '../domain/haproxy/check-user.ts';
 import { madeEntity } from '../domain/ownership/in-cluster.ts';
 import { recordedPlugins } from '../domain/ownership/plugins.ts';
 import { definitionsFirst } from '../domain/rabbitmq/entities/definitions-saved.ts';
@@ -18,6 +20,7 @@ import { policyChangesOf, warnOfLostMirrors } from '../domain/rabbitmq/entities/
 import { askOccupied, replication } from '../domain/rabbitmq/entities/replication.ts';
 import { takenByJoin } from '../domain/rabbitmq/entities/taken-by-join.ts';
 import { hasLogin } from '../domain/rabbitmq/entities/user.ts';
+import { writer } from '../domain/rabbitmq/erlang/writer.ts';
 import {
   type ClusterBody,
   clusterOf,
@@ -25,20 +28,30 @@ import {
   firstHostOr,
   runningMembers,
 } from '../domain/rabbitmq/membership/cluster-step.ts';
+import { newCluster } from '../domain/rabbitmq/membership/new-cluster.ts';
 import { completeCluster } from '../domain/rabbitmq/membership/one-cluster.ts';
+import type { Live } from '../domain/rabbitmq/node/snapshot.ts';
 import { withFormerPrefix } from '../domain/removed-variables.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { entitiesSettings, type Vars } from '../domain/settings/rabbitmq/entities.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
-import { withCheckUser } from './check-user.ts';
 import { lintQueues, lintUsers } from './lint.ts';
 import { undeclaredPolicies, withMirroring } from './mirroring.ts';
-import { flagsOfNewCluster } from './new-cluster.ts';
 import { pluginsOff } from './plugins-off.ts';
 import { impossible, possibleEntities } from './possible.ts';
 import { withInheritedKeys } from './queue-keys.ts';
 import { validate } from './validate.ts';
 import { administrators, hasEntities, wantedEntities, wantedVhosts } from './wanted.ts';
+
+/**
+ * A flag can't be disabled again, so a cluster in use gets only those that the inventory names. This is an action, because check
+ * mode can't know the flags of a broker that is not installed yet.
+ */
+const flagsOfNewCluster = clusterStep<Vars>(
+  'enable the feature flags of a new cluster',
+  () => [action({ title: 'enable all stable feature flags', run: writer.enableStableFlags() })],
+  { among: async ({ hosts, received }) => ((await received(newCluster, () => false)) ? hosts : []) },
+);
 
 /** Manages the objects in a cluster: virtual hosts, users, queues and so on. */
 export const rabbitEntities = defineRole({
@@ -160,4 +173,23 @@ function refuse({ name, vars: own }: RoleHost<Vars>, entities: readonly Entity[]
     next: 'correct the variables or follow the advice above, then run it again',
     where: { host: name },
   });
+}
+
+/** Adds the user of the proxies' check, with its permission if the virtual host exists after the run. */
+function withCheckUser(
+  vars: Vars,
+  { host, live }: { readonly host: HostView; readonly live?: Pick<Live, 'vhosts'> | undefined },
+  groups: Pick<StepContext<unknown>, 'group'>,
+): Vars {
+  const users = checkUsersOf(host, groups);
+  if (users.length === 0) return vars;
+  const permission = checkPermissionOf(host);
+  const vhosts = [...(live?.vhosts ?? ['/']), ...vars.rabbit_entities_vhosts.map(({ name }) => name)];
+  const exists =
+    vhosts.includes(permission.vhost) && !vars.rabbit_entities_vhosts_absent.includes(permission.vhost);
+  return {
+    ...vars,
+    rabbit_entities_users: [...vars.rabbit_entities_users, ...users],
+    rabbit_entities_permissions: [...vars.rabbit_entities_permissions, ...(exists ? [permission] : [])],
+  };
 }

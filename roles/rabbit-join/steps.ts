@@ -1,4 +1,4 @@
-import { type Step, type StepBody, service } from '../../lib/index.ts';
+import { defineTask, type Step, type StepBody, service, sh, type Task } from '../../lib/index.ts';
 import { brokerNeeds } from '../domain/firewall/broker.ts';
 import { protectionTasks } from '../domain/firewall/step.ts';
 import { servicePlugins } from '../domain/haproxy/services.ts';
@@ -22,7 +22,7 @@ import {
   preferredHosts,
 } from '../domain/rabbitmq/membership/founding-node.ts';
 import { BROKER_SERVICE } from '../domain/rabbitmq/node/commands.ts';
-import { isAlone, isRunning, type Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
+import { askBroker, isAlone, isRunning, type Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
 import { unpackagedText } from '../domain/rabbitmq/node/unpackaged.ts';
 import { sentenceOf } from '../domain/rabbitmq/states/explain.ts';
 import { statesOf } from '../domain/rabbitmq/states/state.ts';
@@ -34,7 +34,6 @@ import { hasPrivatePorts } from '../domain/settings/rabbitmq/listeners.ts';
 import { administratorOf, guestConnections, guestsOf } from './administrator.ts';
 import { application } from './application.ts';
 import { recordedName } from './cluster-name.ts';
-import { afterFirstStart } from './first-start.ts';
 import {
   candidates,
   refuseConflict,
@@ -47,6 +46,20 @@ import { possibleType } from './join.ts';
 import { limitOf } from './limit.ts';
 import { member } from './membership.ts';
 import { brokerUser, guestTasks } from './user.ts';
+
+const placeholder = defineTask<Record<string, never>, Snapshot>({
+  name: 'rabbit-first-start',
+  title: () => "the cluster's other tasks, on all hosts",
+  fact: () => askBroker,
+  diff: () => [],
+  apply: () => sh`:`,
+});
+
+/**
+ * For check mode. The cluster's steps choose their tasks by what the brokers answer, so a plan can't list them for a broker
+ * that has yet to be installed, started or joined.
+ */
+const afterFirstStart = (): Task => ({ ...placeholder({}), standsForUnlisted: true });
 
 export const openPorts: Step<Vars> = (context) => protectionTasks(context, brokerNeeds);
 

@@ -5,12 +5,14 @@ import {
   firewall,
   type HostView,
   type Layout,
+  line,
   lines,
   sh,
   type Task,
 } from '../../lib/index.ts';
 import { askProxyServices } from '../domain/former-proxies/fact.ts';
 import { OLD_WORKER_DROP_IN } from '../domain/haproxy/paths.ts';
+import { askHostsFile } from '../domain/host-names/hosts-file.ts';
 import { askMade, forgottenOnHost, type HostItem, owned, ownItems } from '../domain/ownership/on-host.ts';
 import { ownerOf } from '../domain/ownership/recording.ts';
 import { byHost, layoutByHost } from '../domain/per-host.ts';
@@ -18,7 +20,6 @@ import { needsRestart, timesOf } from '../domain/rabbitmq/boot/restarted.ts';
 import { LIMITS, limitAbsent } from '../domain/rabbitmq/node/limit-absent.ts';
 import { pluginsFor } from '../domain/routes/wanted-plugins.ts';
 import type { Vars } from '../domain/settings/leftovers.ts';
-import { withoutEntry } from './hosts-entry.ts';
 import { CONF, isTlsFile, TLS, unlistedOn } from './listed-on-host.ts';
 import { pluginsInUse, withoutPlugins } from './plugins.ts';
 import { type Context, hasCurrentPorts, isWhole, nonProxies } from './scope.ts';
@@ -126,6 +127,42 @@ async function withoutAccount(
   if ((await query([host], exists)).get(host.name) === false) return [];
   warn(
     `${host.name}: ts-play created the ${what} ${name}, which the inventory no longer lists. It stays; to delete it, run there: ${sh`${`${what}del`} ${name}`}`,
+  );
+  return undefined;
+}
+
+/** The rows of /etc/hosts with a name, each an address and its names; and the addresses that DNS has for it. */
+function askSources(name: string) {
+  return defineFact({
+    name: 'sources of a host name',
+    script: sh`cat /etc/hosts; echo '== dns'; getent -s dns ahosts ${name} || :`,
+    parse({ stdout }) {
+      const [file = [], dns = []] = stdout
+        .split(/^== dns$/m)
+        .map((text) => text.split('\n').map((row) => row.replace(/#.*/, '').trim().split(/\s+/)));
+      return { rows: file.filter((row) => row.includes(name, 1)), dns: dns.map(([address]) => address) };
+    },
+  });
+}
+
+/** Removes the line of a node from /etc/hosts if its name has the same address without it. Undefined if it stays. */
+export async function withoutEntry(
+  name: string,
+  host: HostView,
+  { query, warn }: Context,
+): Promise<readonly Task[] | undefined> {
+  const found = (await query([host], askSources(name))).get(host.name);
+  if (found === undefined) return undefined;
+  const ours = found.rows.find((row) => row.length === 2);
+  if (ours === undefined) return [];
+  const others = found.rows.filter((row) => row !== ours).map(([address]) => address);
+  if ((others.length > 0 ? others : found.dns).includes(ours[0])) {
+    const template = (await query([host], askHostsFile)).get(host.name)?.template;
+    const paths = ['/etc/hosts', ...(template?.rows.length ? [template.path] : [])];
+    return paths.map((path) => line({ path, line: ours.join(' '), state: 'absent' }));
+  }
+  warn(
+    `${host.name}: the line "${ours.join(' ')}" stays in /etc/hosts, because the name would lose this address: add it to DNS, or set rabbit_hosts_entries: true again`,
   );
   return undefined;
 }

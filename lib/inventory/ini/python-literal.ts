@@ -1,7 +1,12 @@
+import { decodeString } from '../../template/syntax/escapes.ts';
 import { inputError } from '../../util/errors.ts';
 import { refuseDeep } from '../../util/limits.ts';
 import type { Value } from '../inventory.ts';
-import { readPythonString } from './python-string.ts';
+
+const STRING_OPENING = /(?:[rRuU]|[bB][rR]?|[rR][bB])?('''|"""|'|")/y;
+/** An escape that Python refuses, or that needs the names of Unicode. */
+const UNREADABLE =
+  /(?:^|[^\\])(?:\\\\)*\\(?:x(?![\da-fA-F]{2})|u(?![\da-fA-F]{4})|U(?!00(?:0[\da-fA-F]|10)[\da-fA-F]{4})|N)/;
 
 const FLOAT =
   /(?:(?:\d(?:_?\d)*)?\.\d(?:_?\d)*|\d(?:_?\d)*\.)(?:[eE][-+]?\d(?:_?\d)*)?|\d(?:_?\d)*[eE][-+]?\d(?:_?\d)*/y;
@@ -147,4 +152,27 @@ class Literal {
     this.#at += found.length;
     return found;
   }
+}
+
+/**
+ * A Python string at an offset of a text: `'…'`, `"…"`, with three quotes, raw or as bytes.
+ * @returns its value and the offset after it; undefined if there is none, or if it is malformed
+ */
+function readPythonString(
+  text: string,
+  start: number,
+): { readonly value: string; readonly end: number } | undefined {
+  STRING_OPENING.lastIndex = start;
+  const [opening, quote] = STRING_OPENING.exec(text) ?? [];
+  if (opening === undefined || quote === undefined) return undefined;
+  const from = start + opening.length;
+  let end = from;
+  while (!text.startsWith(quote, end)) {
+    if (end >= text.length || (quote.length === 1 && text.charAt(end) === '\n')) return undefined;
+    end += text.charAt(end) === '\\' ? 2 : 1;
+  }
+  const body = text.slice(from, end);
+  const isRaw = /^[bu]?r/i.test(opening);
+  if (!isRaw && UNREADABLE.test(body)) return undefined;
+  return { value: isRaw ? body : decodeString(body), end: end + quote.length };
 }

@@ -1,6 +1,6 @@
 import { inputError } from '../../util/errors.ts';
 import { globRegex } from '../../util/text/glob.ts';
-import { pythonRegex } from './python-regex.ts';
+import { compile, translateRegex } from '../../util/text/python-regex.ts';
 
 /** A test for names: `~regex` matches at the start of the name, anything else is a glob for the whole name. */
 export function nameTest(text: string): (name: string) => boolean {
@@ -29,4 +29,14 @@ function hostGlob(glob: string): RegExp {
       next: 'write the lower bound first, as in [a-f]',
     });
   }
+}
+
+/**
+ * The regular expression of a `~regex` in a host pattern: in Python's syntax, as in Ansible, and matching at the start of
+ * a name.
+ * @throws PlayError of kind `input` with the construct that is not supported and its position
+ */
+export function pythonRegex(regex: string): RegExp {
+  const { source, flags } = translateRegex(regex, '', `~${regex}`);
+  return compile({ source: `(?<!\\p{Any})(?:${source})`, flags }, `~${regex}`);
 }

@@ -26,7 +26,6 @@ import { placedParts } from '../vars/part-places.ts';
 import { GROUPED, isSpecialNumber, markNumber } from '../vars/special-numbers.ts';
 import { isTemplate, markTemplates } from '../vars/templates.ts';
 import { duplicateKeys } from './duplicate-keys.ts';
-import { booleanWord, isMergeKey, keyText } from './scalars.ts';
 import { nameIn, publicValue, secretValue, variableKeys } from './secret-values.ts';
 
 /** An alias refers to the last anchor of its name before it. */
@@ -281,4 +280,20 @@ export class YamlValues {
     this.mistakes.push(inputError(what, { where: this.#place(node), ...rest }));
     return null;
   }
+}
+
+/** The text of a node that is a boolean only in YAML 1.1, such as `no`. */
+function booleanWord(node: Node | null): string | undefined {
+  if (!isScalar(node) || booleanOf(node.source ?? '') === undefined) return undefined;
+  const isBoolean = node.tag === undefined ? node.type === 'PLAIN' : node.tag === 'tag:yaml.org,2002:bool';
+  return isBoolean ? node.source : undefined;
+}
+
+function isMergeKey(key: Scalar): boolean {
+  return typeof key.value === 'symbol' && key.value.description === '<<';
+}
+
+function keyText(key: Scalar | null): { key: string; isString: boolean } {
+  if (typeof key?.value === 'string') return { key: key.value, isString: true };
+  return { key: key?.source ?? '', isString: false };
 }

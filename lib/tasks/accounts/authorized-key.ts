@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { defineTask } from '../../model/define-task.ts';
 import type { Resource } from '../../model/resources/resource.ts';
 import type { BuiltInType, Change, Pending } from '../../model/task.ts';
@@ -11,7 +12,18 @@ import { hostPath } from '../support/paths.ts';
 import { requireParent } from '../support/pending.ts';
 import { isIgnoredBySshd, type KeyFile, keyFileFact, writeKeyFile } from './key-file.ts';
 import { keyFileAfter, keyFileLeaves, refuseWholeFile } from './key-resources.ts';
-import { describeKey, formatKey, isComplete, type PublicKey, parseKey } from './public-key.ts';
+
+/** A line of `authorized_keys`, as sshd(8) describes it. */
+interface PublicKey {
+  readonly options: string;
+  readonly type: string;
+  /** In base64. It identifies the key. */
+  readonly data: string;
+  readonly comment: string;
+}
+
+const KEY_LINE =
+  /^(?!#)(?:((?:[^\s"]|"(?:\\"|\\(?!")|[^"\\])*")+)\s+)??((?:ssh|ecdsa|sk|rsa)-\S+)\s+([A-Za-z0-9+/]+=*)(?:\s+(.*))?$/;
 
 /**
  * An existing key matches regardless of its options and comment. A change sets `~/.ssh` to mode 0700 and
@@ -215,4 +227,27 @@ function keyChanges(before: readonly PublicKey[], after: readonly PublicKey[]): 
     );
     return from === to ? [] : [{ what: 'key', from, to }];
   });
+}
+
+/** Undefined for a comment, and for any other line that has no key. */
+function parseKey(line: string): PublicKey | undefined {
+  const [, options = '', type, data, comment = ''] = KEY_LINE.exec(line.trim()) ?? [];
+  return type && data ? { options, type, data, comment } : undefined;
+}
+
+function formatKey({ options, type, data, comment }: PublicKey): string {
+  return [options, type, data, comment].filter(Boolean).join(' ');
+}
+
+/** The fingerprint as `ssh-keygen -l` prints it, and the comment. */
+function describeKey({ data, comment }: PublicKey): string {
+  return `SHA256:${createHash('sha256').update(data, 'base64').digest('base64').replace(/=$/, '')} ${comment}`.trim();
+}
+
+/** False for a key that was cut off: its data are fields with a length, of which the first is the type. */
+function isComplete({ type, data }: PublicKey): boolean {
+  const bytes = Buffer.from(data, 'base64');
+  let [at, fields] = [0, 0];
+  for (; at + 4 <= bytes.length; fields += 1) at += 4 + bytes.readUInt32BE(at);
+  return at === bytes.length && fields > 1 && bytes.toString('latin1', 4, 4 + type.length) === type;
 }

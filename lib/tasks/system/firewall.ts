@@ -1,16 +1,31 @@
 import { defineTask } from '../../model/define-task.ts';
 import type { Resource } from '../../model/resources/resource.ts';
+import type { Restorable, Undo } from '../../model/resources/undo.ts';
 import type { BuiltInType, Change, TaskType } from '../../model/task.ts';
-import { lines } from '../../util/sh.ts';
+import { lines, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
+import { pathResource } from '../support/path-resource.ts';
+import { activity, enablement } from '../support/undo/service.ts';
+import { firewalld } from './firewall/firewalld.ts';
 import { type Plan, planOf } from './firewall/plan.ts';
 import { type RuleRemoval, remainingAccess, removableRules, removalPlan } from './firewall/removal.ts';
 import { parseRichRule } from './firewall/rich-rule.ts';
 import { type Edit, trafficText } from './firewall/rules.ts';
 import { BACKENDS, type Firewall, firewallsFact } from './firewall/state.ts';
 import { together } from './firewall/together.ts';
-import { undoOf } from './firewall/undo.ts';
 import { type FirewallWant, portsOf, trafficOf, validate } from './firewall/want.ts';
+
+const UFW_FILES = ['/etc/ufw/user.rules', '/etc/ufw/user6.rules', '/etc/ufw/ufw.conf', '/etc/default/ufw'];
+
+/** ufw's rules are its files. They are back when this loads them. So `read` asks only the kernel: the files may be back already. */
+const ufwRules: Restorable = {
+  name: 'rules of ufw',
+  read: sh`if iptables -S ufw-user-input >/dev/null 2>&1 && iptables -S INPUT | grep -qv '^-P INPUT ACCEPT'
+then echo on; iptables -S | grep -e '^-P' -e '^-A ufw-user'; ip6tables -S | grep -e '^-A ufw6-user'
+else echo off; fi; :`,
+  restore: sh`read -r old
+if [ "$old" = on ]; then ufw --force enable; ufw reload; else ufw disable; fi`,
+};
 
 export { closedPorts } from './firewall/closed.ts';
 export type { FirewallWant };
@@ -141,4 +156,27 @@ function described({
 
 function stateOf({ isRunning, isEnabled }: Firewall): string {
   return `${isRunning ? 'on' : 'off'}${isRunning === isEnabled ? '' : ' until the next boot'}`;
+}
+
+/** firewalld gets the opposite edits: a reload would drop the running rules of others. */
+function undoOf({ before, edits, turns }: Plan): Undo {
+  if (before.backend === 'ufw')
+    return { files: UFW_FILES.map((path) => pathResource(path, { type: 'file' })), values: [ufwRules] };
+  const opposite = edits.map((edit): Edit => ({ ...edit, how: edit.how === 'remove' ? 'append' : 'remove' }));
+  const zones = [...new Set(edits.map(({ chain }) => chain.name))].sort();
+  const list = (zone: string) => sh`if systemctl -q is-active firewalld
+then firewall-cmd --zone=${zone} --list-all | sorted running; firewall-cmd --permanent --zone=${zone} --list-all
+else firewall-offline-cmd --zone=${zone} --list-all; fi | sorted ${zone}`;
+  const rules: Restorable = {
+    name: `rules of firewalld in ${zones.join(', ')}`,
+    read: lines(
+      sh`sorted() { sed -nE '/^[[:space:]]*rule /p; /^ +(services|ports|protocols|sources):/{s/ +/\n/g;p;}' | sort; echo "$1"; }`,
+      ...zones.map(list),
+    ),
+    restore: firewalld.edit(opposite.toReversed(), before.isRunning),
+  };
+  const unit = 'firewalld.service';
+  return {
+    values: [...(turns ? [enablement(unit), activity(unit)] : []), ...(edits.length > 0 ? [rules] : [])],
+  };
 }

@@ -1,10 +1,13 @@
 import type { HostView } from '../../../lib/index.ts';
 import { addressFact } from '../keepalived/vip.ts';
 import { uniqueHosts } from '../per-host.ts';
+import { hostOfNode } from '../rabbitmq/node/names.ts';
+import { askBroker, knownMembers } from '../rabbitmq/node/snapshot.ts';
+import { joinSettings } from '../settings/rabbitmq/join.ts';
 import { givenAddress, isDerived } from './choose.ts';
 import { declared, derive, type Found, recorded, type Survey, usableAddresses } from './derive.ts';
 import { brokersAmong, type Context, wholeCluster } from './hosts.ts';
-import { reachedAddresses } from './reached.ts';
+import { askResolved } from './lookups.ts';
 import { askRecorded } from './record.ts';
 
 /**
@@ -52,5 +55,33 @@ function byName(
       const found = find(host);
       return found ? [[host.name, found] as const] : [];
     }),
+  );
+}
+
+/**
+ * By host: the addresses to which the other members resolve the host name in its node name. Without entries in /etc/hosts, the
+ * name also decides for a broker that has not joined yet.
+ */
+async function reachedAddresses(
+  { query }: Context,
+  hosts: readonly HostView[],
+  brokers: readonly HostView[],
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  if (hosts.length === 0) return new Map();
+  const nodes = await query(brokers, askBroker);
+  const lookups = hosts.flatMap(({ name, setting }) => {
+    const node = nodes.get(name)?.node;
+    if (node === undefined) return [];
+    const members = [...nodes].filter(([peer, own]) => peer !== name && knownMembers(own).includes(node));
+    const peers = setting(joinSettings, 'rabbit_hosts_entries') ? members : [...nodes];
+    return peers.length === 0 ? [] : { name, hostname: hostOfNode(node), peers: peers.map(([peer]) => peer) };
+  });
+  if (lookups.length === 0) return new Map();
+  const views = await query(brokers, askResolved(lookups.map(({ hostname }) => hostname)));
+  return new Map(
+    lookups.map(({ name, hostname, peers }) => [
+      name,
+      peers.flatMap((peer) => views.get(peer)?.get(hostname) ?? []),
+    ]),
   );
 }

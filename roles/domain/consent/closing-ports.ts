@@ -1,4 +1,4 @@
-import type { GateContext, HostView } from '../../../lib/index.ts';
+import { defineFact, type Fact, type GateContext, type HostView, sh } from '../../../lib/index.ts';
 import { ANY_NETWORK, addressesIn, givenAddress } from '../cluster-address/choose.ts';
 import { findAddresses } from '../cluster-address/find.ts';
 import { askDeployedHaproxy } from '../haproxy/facts/deployed.ts';
@@ -9,7 +9,15 @@ import { askBroker } from '../rabbitmq/node/snapshot.ts';
 import { haproxySettings, managesHaproxy } from '../settings/haproxy.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
 import { hasPrivatePorts, isLocal, listenerSettings, privateKeys } from '../settings/rabbitmq/listeners.ts';
-import { askPortUsers } from './port-users.ts';
+
+/** The signs that a port is in use. A monitor that only polls from another host leaves none. */
+interface PortUsers {
+  readonly isOnAllAddresses: boolean;
+  /** The host's addresses at which clients are connected now. */
+  readonly connected: readonly string[];
+  /** The configuration files and processes that name the port on the loopback address. */
+  readonly local: readonly string[];
+}
 
 type Context = Pick<GateContext, 'query' | 'group' | 'playHosts'>;
 
@@ -96,4 +104,29 @@ async function lossOf(context: Context, { host, port, program }: Candidate): Pro
     ...(losesLoopback && users.local.length > 0 ? [`on 127.0.0.1 for ${users.local.join(' and ')}`] : []),
   ];
   return losses.length > 0 ? `would close ${losses.join(', and ')}` : undefined;
+}
+
+/** Only names of files and processes leave the host, because their URLs may contain passwords. */
+export function askPortUsers(port: number): Fact<PortUsers> {
+  const loopback = String.raw`(127\.[0-9]+\.[0-9]+\.[0-9]+|localhost|::1)[^0-9a-z]{1,4}${port}([^0-9]|$)`;
+  return defineFact({
+    name: 'users of a port',
+    script: sh`ss -Htan ${`sport = :${port}`}
+pattern=${loopback}
+timeout 20 grep -rlsIE -D skip --exclude-dir=rabbitmq "^[^#]*$pattern" /etc /usr/local/etc /var/spool/cron | sed 's/^/local /'
+grep -lsaE "$pattern" /proc/[0-9]*/cmdline | while read -r f; do
+  if read -r name <"\${f%/*}/comm"; then echo "local the process $name"; fi
+done 2>/dev/null`,
+    parse({ stdout }) {
+      const addresses = (state: string) =>
+        [...stdout.matchAll(new RegExp(String.raw`^${state} +\d+ +\d+ +(\S+):\d+ `, 'gm'))].map(
+          ([, address = '']) => address.replace(/^\[::ffff:(.*)\]$/, '$1'),
+        );
+      return {
+        isOnAllAddresses: addresses('LISTEN').some(isAllAddresses),
+        connected: [...new Set(addresses('ESTAB'))],
+        local: [...new Set(stdout.match(/(?<=^local ).+$/gm))],
+      };
+    },
+  });
 }

@@ -1,11 +1,24 @@
 // The proof's clients, as a separate process: main.js start FOLDER [WRAPPER…], run FOLDER, stop FOLDER, kill FOLDER.
 import { spawn } from 'node:child_process';
-import { existsSync, mkdirSync, openSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  createWriteStream,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { rename, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { runClients } from './run.ts';
+import { startLoad } from './load.ts';
 import { type ClientSpec, LOST_AFTER } from './spec.ts';
+
+/** Confirms that each publisher must get before the clients are ready. */
+const READY_CONFIRMS = 20;
 
 /** Seconds that the clients have to consume the remaining messages and to write their figures. */
 const STOP_SECONDS = LOST_AFTER + 90;
@@ -99,4 +112,27 @@ function pidOf(work: string, argument = work): number | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** Runs all clients of a run until SIGTERM or their time limit, then writes `figures.json` to the folder. */
+async function runClients(folder: string, spec: ClientSpec): Promise<void> {
+  const journal = createWriteStream(join(folder, 'journal.jsonl'));
+  let end = Date.now() + spec.atMost * 1000;
+  process.once('SIGTERM', () => {
+    end = 0;
+  });
+  await writeFile(join(folder, 'pid'), String(process.pid));
+
+  const load = await startLoad(
+    spec,
+    (event) => journal.writable && journal.write(`${JSON.stringify(event)}\n`),
+  );
+  while (Date.now() < end && !load.hasConfirms(READY_CONFIRMS)) await sleep(200);
+  if (Date.now() < end) await writeFile(join(folder, 'ready'), '');
+  while (Date.now() < end) await sleep(200);
+  const figures = await load.finish();
+
+  await new Promise<void>((resolve) => journal.end(resolve));
+  await writeFile(join(folder, 'figures.part'), JSON.stringify(figures));
+  await rename(join(folder, 'figures.part'), join(folder, 'figures.json'));
 }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { pythonRegex } from '../../../lib/inventory/patterns/python-regex.ts';
+import { pythonRegex } from '../../../lib/inventory/patterns/names.ts';
 import { PlayError } from '../../../lib/util/errors.ts';
 
 describe('a regular expression in Python syntax', () => {

@@ -1,7 +1,7 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { askPortUsers } from '../../../roles/domain/consent/closing-ports.ts';
 import { brokerConsent, proxyConsent } from '../../../roles/domain/consent/gate.ts';
-import { askPortUsers } from '../../../roles/domain/consent/port-users.ts';
 import { askHealth } from '../../../roles/domain/rabbitmq/health/health.ts';
 import { joinSettings } from '../../../roles/domain/settings/rabbitmq/join.ts';
 import { pausedQueues } from '../../../roles/rabbit-config/paused-queues.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { testLogins } from '../../../roles/haproxy-build/change.ts';
 import { listensForVips, reachesBroker } from '../../../roles/haproxy-build/client-tests.ts';
-import { testLogins } from '../../../roles/haproxy-build/logins.ts';
 import { callsIn } from '../domain/rabbitmq/calls.ts';
 import { down, running } from '../domain/rabbitmq/nodes.ts';
 import { packed } from '../domain/rabbitmq/packed.ts';

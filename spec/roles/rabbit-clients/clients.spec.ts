@@ -15,7 +15,7 @@ import { findingsOf, tryClients } from '../../../roles/domain/client-test/try-cl
 import type { Tour, Visit, Visits } from '../../../roles/domain/client-test/visits.ts';
 import { clientsSettings } from '../../../roles/domain/settings/clients.ts';
 import { varsOf } from '../../../roles/domain/vars-of.ts';
-import { testLogins } from '../../../roles/haproxy-build/logins.ts';
+import { testLogins } from '../../../roles/haproxy-build/change.ts';
 import { rabbitClients } from '../../../roles/rabbit-clients/index.ts';
 import { knownHost } from '../../known-host.ts';
 import { issue } from '../domain/certificates/issue.ts';

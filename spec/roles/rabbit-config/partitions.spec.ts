@@ -6,12 +6,12 @@ import { argumentsOf } from '../../../roles/domain/rabbitmq/erlang/program.ts';
 import type { Vars } from '../../../roles/domain/settings/rabbitmq/config.ts';
 import { partitionHandlingOf } from '../../../roles/domain/settings/rabbitmq/partition-handling.ts';
 import { rabbitConfig } from '../../../roles/rabbit-config/index.ts';
-import { adviceOf } from '../../../roles/rabbit-config/partition-advice.ts';
 import {
   askPartitionFiles,
   DETECTOR_HEADER,
   type PartitionFiles,
 } from '../../../roles/rabbit-config/partition-files.ts';
+import { adviceOf } from '../../../roles/rabbit-config/partition-step.ts';
 import {
   handlingType,
   partitionFiles,

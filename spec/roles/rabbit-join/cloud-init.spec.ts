@@ -4,7 +4,7 @@ import { formerEntries } from '../../../roles/domain/host-names/former-entries.t
 import { resolveHostNames } from '../../../roles/domain/host-names/names.ts';
 import { forgotten } from '../../../roles/domain/rabbitmq/membership/forgotten.ts';
 import { joinSettings, type Vars } from '../../../roles/domain/settings/rabbitmq/join.ts';
-import { withoutEntry } from '../../../roles/rabbit-leftovers/hosts-entry.ts';
+import { withoutEntry } from '../../../roles/rabbit-leftovers/hosts.ts';
 import type { Context } from '../../../roles/rabbit-leftovers/scope.ts';
 import { down } from '../domain/rabbitmq/nodes.ts';
 import {
