@@ -8,7 +8,6 @@ import {
   type Script,
   sh,
   type Task,
-  unpruned,
   type WithUndefined,
   type WrittenTaskOptions,
 } from '../../index.ts';
@@ -23,6 +22,7 @@ import {
 import { type DatabaseRow, requireExisting, requirePrimary, resourceOf, serverFact } from './catalog.ts';
 import { asOwner, ownersOf } from './database-owner.ts';
 import { membershipSteps, withMembership } from './membership.ts';
+import { neverPruned } from './never-pruned.ts';
 import { printGrants } from './privileges-sql.ts';
 import {
   definePg,
@@ -282,5 +282,5 @@ export function postgresDatabase(
   want: PostgresDatabaseWant,
   options?: WithUndefined<WrittenTaskOptions>,
 ): Task {
-  return unpruned(databaseTask(want, options))[0] as Task;
+  return neverPruned(databaseTask(want, options));
 }

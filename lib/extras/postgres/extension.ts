@@ -6,12 +6,12 @@ import {
   type Pending,
   sh,
   type Task,
-  unpruned,
   type WithUndefined,
   type WrittenTaskOptions,
 } from '../../index.ts';
 import { databaseFact, requireKnownContents, requirePrimary } from './catalog.ts';
 import { withMembership } from './membership.ts';
+import { neverPruned } from './never-pruned.ts';
 import { requireSchema, schemaIn } from './schema-catalog.ts';
 import {
   definePg,
@@ -169,5 +169,5 @@ export function postgresExtension(
   want: PostgresExtensionWant,
   options?: WithUndefined<WrittenTaskOptions>,
 ): Task {
-  return unpruned(extensionTask(want, options))[0] as Task;
+  return neverPruned(extensionTask(want, options));
 }

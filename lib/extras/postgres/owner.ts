@@ -6,7 +6,6 @@ import {
   type Pending,
   sh,
   type Task,
-  unpruned,
   type WithUndefined,
   type WrittenTaskOptions,
 } from '../../index.ts';
@@ -21,6 +20,7 @@ import {
 } from './catalog.ts';
 import { membershipSteps, type Roles, withMembership } from './membership.ts';
 import { fewOf, listText } from './name-lists.ts';
+import { neverPruned } from './never-pruned.ts';
 import { type OwnedGroup, ownedGroups, printOwners, transfer } from './owner-sql.ts';
 import { type Ownership, ownershipIn, ownershipResource, takes } from './ownership.ts';
 import { DATABASE_CREATOR, type Rights, requireRole, rightsOf, schemaUsers } from './rights.ts';
@@ -226,5 +226,5 @@ const ownerTask = defineTask(ownerType);
  * @example postgresOwner({ database: 'shop', owner: 'shop' })
  */
 export function postgresOwner(want: PostgresOwnerWant, options?: WithUndefined<WrittenTaskOptions>): Task {
-  return unpruned(ownerTask(want, options))[0] as Task;
+  return neverPruned(ownerTask(want, options));
 }

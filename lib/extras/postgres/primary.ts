@@ -7,7 +7,6 @@ import {
   type Script,
   sh,
   type Task,
-  unpruned,
   type WithUndefined,
   type WrittenTaskOptions,
 } from '../../index.ts';
@@ -24,6 +23,7 @@ import {
   sectionsOf,
   validateInstance,
 } from './instance.ts';
+import { neverPruned } from './never-pruned.ts';
 import {
   hasPasswords,
   PASSWORD_FILE,
@@ -171,5 +171,5 @@ export function postgresPrimary(
   want: PostgresPrimaryWant,
   options?: WithUndefined<WrittenTaskOptions>,
 ): Task {
-  return unpruned(primaryTask(want, options))[0] as Task;
+  return neverPruned(primaryTask(want, options));
 }

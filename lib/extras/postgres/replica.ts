@@ -4,11 +4,11 @@ import {
   type FactTaskType,
   lines,
   type Task,
-  unpruned,
   type WithUndefined,
   type WrittenTaskOptions,
 } from '../../index.ts';
 import { INSTANCE, instanceId, type PostgresInstance, SERVER_KIND, validateInstance } from './instance.ts';
+import { neverPruned } from './never-pruned.ts';
 import { addressOf, PEER, type PostgresPeer, validatePeer } from './peer.ts';
 import { begin, copy, follow, stopForSuccessor } from './replica-changes.ts';
 import { NEEDS_COPY, type ReplicaState, replicaFact } from './replica-state.ts';
@@ -166,5 +166,5 @@ export function postgresReplica(
   want: PostgresReplicaWant,
   options?: WithUndefined<WrittenTaskOptions>,
 ): Task {
-  return unpruned(replicaTask(want, { ...options, timeLimit: options?.timeLimit ?? TIME_LIMIT }))[0] as Task;
+  return neverPruned(replicaTask(want, { ...options, timeLimit: options?.timeLimit ?? TIME_LIMIT }));
 }

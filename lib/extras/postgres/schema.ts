@@ -8,12 +8,12 @@ import {
   sh,
   type Task,
   type Undo,
-  unpruned,
   type WithUndefined,
   type WrittenTaskOptions,
 } from '../../index.ts';
 import { databaseFact, requireExisting, requireKnownContents, requirePrimary } from './catalog.ts';
 import { membershipSteps, type Roles, withMembership } from './membership.ts';
+import { neverPruned } from './never-pruned.ts';
 import { ownershipIn, ownershipResource, takes } from './ownership.ts';
 import { printGrants } from './privileges-sql.ts';
 import { DATABASE_CREATOR, type Rights, requireRole, rightsOf } from './rights.ts';
@@ -204,5 +204,5 @@ const schemaTask = defineTask(schemaType);
  * @example postgresSchema({ name: 'billing', database: 'shop', owner: 'shop' })
  */
 export function postgresSchema(want: PostgresSchemaWant, options?: WithUndefined<WrittenTaskOptions>): Task {
-  return unpruned(schemaTask(want, options))[0] as Task;
+  return neverPruned(schemaTask(want, options));
 }

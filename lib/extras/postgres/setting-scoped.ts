@@ -7,7 +7,7 @@ import { findSetting, printSettings, type Setting } from './setting-definitions.
 import { trialFact } from './setting-trial.ts';
 import { assignment, isSame, itemsOf, keyOf, textOf, type Value, validateValue } from './setting-values.ts';
 import { COMMON, idOf, KIND, localIdOf, nameOf, type PostgresSettingWant as Want } from './setting-want.ts';
-import { identifier, literal, outsideTransaction, roleOid, type Sql } from './sql.ts';
+import { identifier, literal, outsideTransaction, raising, roleOid, type Sql } from './sql.ts';
 
 /** A role or database, and whether the administrator can change its settings. */
 interface Target {
@@ -172,8 +172,7 @@ function trialOf({ value }: Want, { setting: { name } }: State): Sql {
     ...outsideTransaction(`\\set said \`psql -XwqAtc 'SHOW ${name}' 2>&1 </dev/null || true\``),
     `SELECT set_config('ts_play.fault', :'said', true) NOT LIKE '%' || ${literal(text.replaceAll(/[\\%_]/g, '\\$&'))} AS failed \\gset`,
     '\\if :failed',
-    '\\set VERBOSITY terse',
-    `DO ${literal(fail)};`,
+    ...raising(fail),
     '\\endif',
   ];
 }

@@ -2,7 +2,7 @@
 import { type Fact, type Script, sh } from '../../index.ts';
 import { NO_CONNECTION, type PostgresServer, psql } from './server.ts';
 import { nextSettings, type Values } from './setting-files.ts';
-import { literal, type Sql } from './sql.ts';
+import { literal, raising, type Sql } from './sql.ts';
 
 /** Backups omit this file, and a start deletes it. Its suffix is the process id of the session. */
 const RESULT = 'base/pgsql_tmp/pgsql_tmp_ts_play.';
@@ -75,7 +75,7 @@ export function requireStartable(alternatives: readonly Values[], next: string, 
     faults = faults || said;
   END LOOP;
   RAISE 'PostgreSQL would not start with these settings (%): %', faults[${alternatives.length}], ${literal(next)}; END`;
-  return ['\\set VERBOSITY terse', `DO ${literal(trial)};`];
+  return raising(trial);
 }
 
 /**
@@ -95,17 +95,16 @@ export function requireReplayable(name: string, values: Values): Sql {
     PERFORM pg_sleep(1);
   END LOOP;
   RAISE 'the standby would stop, because %lower a value on the primary first, and raise it on the standby first', said; END`;
-  return ['\\set VERBOSITY terse', `DO ${literal(check)};`];
+  return raising(check);
 }
 
 /** A running server keeps its old rules, but can't start with these. A line that only can't match has a type. */
 export const BROKEN_RULE = `SELECT format('line %s of pg_hba.conf (%s) would keep PostgreSQL from starting: correct it before the restart', line_number, error)
   FROM pg_hba_file_rules WHERE type IS NULL LIMIT 1`;
 
-export const REQUIRE_RULES: Sql = [
-  '\\set VERBOSITY terse',
-  `DO ${literal(`DECLARE fault text = (${BROKEN_RULE}); BEGIN IF fault IS NOT NULL THEN RAISE '%', fault; END IF; END`)};`,
-];
+export const REQUIRE_RULES: Sql = raising(
+  `DECLARE fault text = (${BROKEN_RULE}); BEGIN IF fault IS NOT NULL THEN RAISE '%', fault; END IF; END`,
+);
 
 /** Makes check mode fail if the SQL does. */
 export function trialFact(server: PostgresServer | undefined, trial: Sql): Fact<readonly never[]> {

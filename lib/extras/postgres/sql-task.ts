@@ -3,11 +3,11 @@ import {
   type Fact,
   type FactTaskType,
   type Task,
-  unpruned,
   type WithUndefined,
   type WrittenTaskOptions,
 } from '../../index.ts';
 import { requirePrimary } from './catalog.ts';
+import { neverPruned } from './never-pruned.ts';
 import {
   locationOf,
   NO_CONNECTION,
@@ -192,5 +192,5 @@ const alwaysTask = defineTask({ ...guardedType, always: true });
  * })
  */
 export function postgresSql(want: PostgresSqlWant, options?: WithUndefined<WrittenTaskOptions>): Task {
-  return unpruned((want?.always ? alwaysTask : guardedTask)(want, options))[0] as Task;
+  return neverPruned((want?.always ? alwaysTask : guardedTask)(want, options));
 }

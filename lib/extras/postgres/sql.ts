@@ -49,6 +49,11 @@ export function literal(text: string): string {
   return `E'${text.replaceAll(/['\\]/g, '$&$&')}'`;
 }
 
+/** Runs a block of PL/pgSQL that may raise an error, which psql then prints without its context. */
+export function raising(block: string): Sql {
+  return ['\\set VERBOSITY terse', `DO ${literal(block)};`];
+}
+
 /** An expression for the OID of a role, which is null if the role does not exist. */
 export function roleOid(name: string): string {
   return `(SELECT oid FROM pg_roles WHERE rolname = ${literal(name)})`;
