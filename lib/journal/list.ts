@@ -1,5 +1,6 @@
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { fstatSync, readSync } from 'node:fs';
 import type { RecordedEvent, RunStart } from '../model/results/recorded-run.ts';
+import { openFile } from '../util/files/open-file.ts';
 import { LIMITS } from '../util/limits.ts';
 import { processPath } from '../util/working-directory.ts';
 import { runFile } from './folder.ts';
@@ -36,16 +37,12 @@ export async function listRuns(
 }
 
 function summaryOf(id: number, file: string, isWanted: (start: RunStart) => boolean): RunSummary | undefined {
-  const fd = openSync(file, 'r');
-  try {
-    const { size } = fstatSync(fd);
-    const start = readStart(firstLine(fd, size), file);
-    if (!isWanted(start)) return undefined;
-    const line = lastLine(fd, size, BLOCK);
-    return { id, start, last: line === undefined ? undefined : readEventLine(line) };
-  } finally {
-    closeSync(fd);
-  }
+  using opened = openFile(file);
+  const { size } = fstatSync(opened.fd);
+  const start = readStart(firstLine(opened.fd, size), file);
+  if (!isWanted(start)) return undefined;
+  const line = lastLine(opened.fd, size, BLOCK);
+  return { id, start, last: line === undefined ? undefined : readEventLine(line) };
 }
 
 function firstLine(fd: number, size: number, length = BLOCK): string {

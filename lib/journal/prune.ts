@@ -1,5 +1,6 @@
-import { closeSync, openSync, readSync, statSync } from 'node:fs';
+import { readSync, statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
+import { openFile } from '../util/files/open-file.ts';
 import { LIMITS } from '../util/limits.ts';
 import { resultsFile, retryFile, runFile } from './folder.ts';
 
@@ -41,14 +42,11 @@ function overLimit<T extends { readonly size: number }>(newestFirst: readonly T[
 }
 
 function recordsDryRun(file: string, buffer: Buffer): boolean {
-  let descriptor: number | undefined;
   try {
-    descriptor = openSync(file, 'r');
-    const head = buffer.subarray(0, readSync(descriptor, buffer));
+    using opened = openFile(file);
+    const head = buffer.subarray(0, readSync(opened.fd, buffer));
     return JSON.parse(head.toString('utf8', 0, head.indexOf('\n'))).check === true;
   } catch {
     return false;
-  } finally {
-    if (descriptor !== undefined) closeSync(descriptor);
   }
 }

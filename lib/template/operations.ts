@@ -26,7 +26,7 @@ export function run([parameters, code]: Operation, name: string, value: unknown,
   if (args.positional.length > known.length) {
     throw inputError(`"${name}" takes at most ${known.length} arguments, not ${args.positional.length}`);
   }
-  const unknown = [...args.named.keys()].find((each) => !known.includes(each));
+  const unknown = args.named.keys().find((each) => !known.includes(each));
   if (unknown !== undefined) {
     throw inputError(`"${name}" has no argument "${unknown}"`, { next: didYouMean(unknown, known) });
   }

@@ -15,7 +15,7 @@ export async function replacementTasks(
   context: Pick<StepContext<unknown>, 'query' | 'hosts' | 'playHosts'>,
 ): Promise<(host: string) => readonly Task[]> {
   const current = await context.query(context.playHosts, askBroker);
-  if (![...current.values()].some(isAlone)) return () => [];
+  if (!current.values().some(isAlone)) return () => [];
   const [nodes, kept] = await Promise.all([
     withPlannedNames(context, context.hosts, current),
     hostsWithKeptDisk(context, context.hosts),

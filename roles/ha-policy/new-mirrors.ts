@@ -64,7 +64,7 @@ export const wantedMirrors: Gate = {
     if (host === undefined) return [];
     const version = (await versionsOf(context, nodes)).find((each) => can(each, 'mirrors'));
     if (version === undefined) return [];
-    const isEmpty = [...nodes.values()].every(({ disk }) => !disk.present);
+    const isEmpty = nodes.values().every(({ disk }) => !disk.present);
     const upstream = `For RabbitMQ 4 with quorum queues, ${isEmpty ? '' : 'start with hosts that have no broker, and '}set rabbit_source: { upstream: true, series: '${NEWEST_TESTED}' }`;
     return withLines(
       { ...context, next: playHosts },

@@ -77,7 +77,7 @@ export async function keepalivedChange(
       const [from, to] = [routerIds(before(proxy)), routerIds(after(proxy))];
       // A reload loses an address that moves to another virtual router that is running.
       const needsRestart = heldVips.some(
-        (vip) => from.get(vip) !== to.get(vip) && [...from.values()].some((id) => id === to.get(vip)),
+        (vip) => from.get(vip) !== to.get(vip) && from.values().some((id) => id === to.get(vip)),
       );
       const released = heldVips.filter((vip) => needsElection(vip, before(proxy), after(proxy)));
       if (released.length > 0) context.warn(electionWarning(proxy.host, released));

@@ -98,7 +98,7 @@ export const rabbitStatus = defineRole({
           ),
         ]);
       const snapshots = new Map([...answers, ...disks]);
-      const certificate = [...health.values()].find((view) => view.certificate !== null)?.certificate ?? null;
+      const certificate = health.values().find((view) => view.certificate !== null)?.certificate ?? null;
       const asked = performance.now();
       const hosts = await context.query(context.playHosts, askBrokerHost(certificate));
       const took = performance.now() - asked;
@@ -159,7 +159,7 @@ export const rabbitStatus = defineRole({
         plugins: wantedPlugins(context),
         fronts,
         missingServers: await missingServers(context, proxies, fronts),
-        policies: [...snapshots.values()].find(({ live }) => live?.policies)?.live?.policies ?? [],
+        policies: snapshots.values().find(({ live }) => live?.policies)?.live?.policies ?? [],
         live,
         pages: new Map(
           proxies.flatMap((proxy) => {

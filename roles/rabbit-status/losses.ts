@@ -31,7 +31,7 @@ interface Cost {
 
 /** What the loss of each host would cost, in addition to what is down already. */
 export function lossesOf(seen: Seen): readonly Loss[] {
-  const hasCluster = [...seen.health.values()].some(({ running, members }) => running && members.length > 1);
+  const hasCluster = seen.health.values().some(({ running, members }) => running && members.length > 1);
   return [...new Set([...seen.brokers, ...seen.proxies])].map((host) => {
     const view = seen.health.get(host);
     const handling = seen.checklists.get(host)?.partitionHandling;
@@ -127,8 +127,8 @@ export function isUp(state: string): boolean {
 
 /** The costs as problems, without those that the inventory accepts. */
 export function lossProblems(losses: readonly Loss[], { accepted, health }: Seen): readonly Problem[] {
-  const hasMirrors = [...health.values()].some(({ version }) => version && can(version, 'mirrors'));
-  const hasMqtt = [...health.values()].some((view) => mqttNotes(view).length > 0);
+  const hasMirrors = health.values().some(({ version }) => version && can(version, 'mirrors'));
+  const hasMqtt = health.values().some((view) => mqttNotes(view).length > 0);
   const more = (hasMirrors ? MIRRORS : '') + (hasMqtt ? MQTT_ADVICE : '');
   return losses.flatMap(({ host, costs }) =>
     costs

@@ -189,7 +189,7 @@ export function statusOf(seen: Seen): Status {
       ...smallStreamNotes(queues, seen.wantedMembers, nodeCount),
       ...mqttNotes(view),
       ...clients.remarks,
-      ...([...seen.hosts.values()].some(({ isCookieWeak }) => isCookieWeak) ? [WEAK_COOKIE_NOTE] : []),
+      ...(seen.hosts.values().some(({ isCookieWeak }) => isCookieWeak) ? [WEAK_COOKIE_NOTE] : []),
       ...versions(nodes.flatMap(({ rabbitmq }) => rabbitmq ?? [])),
       ...unknownSeriesWarnings(nodes.flatMap(({ rabbitmq }) => rabbitmq ?? [])),
       ...updateNotes(seen.updates),

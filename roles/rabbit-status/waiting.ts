@@ -19,8 +19,8 @@ export async function disksIfDown(
 
 /** The brokers that the others wait for: on missing hosts, or else stopped. */
 export function waitingProblems({ disks = new Map(), brokers, states }: Seen): readonly Problem[] {
-  if ([...states.values()].some(({ expiry }) => expiry)) return [];
-  if ([...disks.values()].some(({ silent }) => silent !== undefined)) return [];
+  if (states.values().some(({ expiry }) => expiry)) return [];
+  if (disks.values().some(({ silent }) => silent !== undefined)) return [];
   const forMissing = blockedBy(disks);
   const blocked =
     forMissing ?? blockedBy(new Map([...disks].filter(([, { unit }]) => unit === 'activating')));

@@ -1,5 +1,4 @@
 // Reads INI files. Their dialects differ in what continues a value, and a file does not say which one it has.
-import { escapeRegex } from '../../util/text/glob.ts';
 import { countLineBreaks, linesOf } from './edit.ts';
 
 export interface IniLine {
@@ -29,7 +28,7 @@ const WITH_SINGLE_LINES = /\.cnf$|\/php[^/]*\.ini$|\/php\//;
  * value unless a backslash precedes it, so the rest of a large file needs no parsing. All lines if the section is missing.
  */
 export function linesForKey(text: string, path: string, section: string, key: string): readonly IniLine[] {
-  const headers = [...text.matchAll(new RegExp(`\\[\\s*${escapeRegex(section)}\\s*\\]`, 'g'))];
+  const headers = [...text.matchAll(new RegExp(`\\[\\s*${RegExp.escape(section)}\\s*\\]`, 'g'))];
   const [first, last] = [headers[0], headers.at(-1)];
   if (!first || !last || section === '' || /\\\r?\n/.test(text)) return iniLines(text, path, key);
   const start = text.lastIndexOf('\n', first.index) + 1;

@@ -1,5 +1,6 @@
-import { closeSync, openSync, readSync } from 'node:fs';
+import { readSync } from 'node:fs';
 import type { Program } from '../../model/programs.ts';
+import { openFile } from '../../util/files/open-file.ts';
 import { sh } from '../../util/sh.ts';
 import { type SourceFile, sourceFile } from '../files/support/source-file.ts';
 import { FIND, forChanges } from '../support/programs.ts';
@@ -54,11 +55,8 @@ export function archivePrograms(want: Sourced & Unpacking): readonly Program[] {
 /** The first bytes of a file, in hex. */
 function startOf({ path, decrypted }: SourceFile): string {
   if (decrypted) return decrypted.bytes.toString('hex', 0, 6);
-  const [file, bytes] = [openSync(path, 'r'), Buffer.alloc(6)];
-  try {
-    readSync(file, bytes);
-    return bytes.toString('hex');
-  } finally {
-    closeSync(file);
-  }
+  const bytes = Buffer.alloc(6);
+  using file = openFile(path);
+  readSync(file.fd, bytes);
+  return bytes.toString('hex');
 }

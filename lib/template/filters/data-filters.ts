@@ -95,7 +95,7 @@ export const mapFilters: Readonly<Record<string, Special>> = {
   combine(value, { positional, named }) {
     const isRecursive = isTrue(named.get('recursive') ?? false);
     const lists = text(named.get('list_merge') ?? 'replace');
-    const unknown = [...named.keys()].find((name) => name !== 'recursive' && name !== 'list_merge');
+    const unknown = named.keys().find((name) => name !== 'recursive' && name !== 'list_merge');
     if (unknown !== undefined) throw inputError(`"combine" has no argument "${unknown}"`);
     const given = [value, ...positional].flatMap((each) => (Array.isArray(each) ? each : [each]));
     const maps = given.filter((each) => each !== null);

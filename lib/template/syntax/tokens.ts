@@ -1,6 +1,5 @@
 import { inputError, type Place, type PlayError } from '../../util/errors.ts';
 import { refuseDeep } from '../../util/limits.ts';
-import { escapeRegex } from '../../util/text/glob.ts';
 import { type Source, within } from '../errors.ts';
 import type { Dialect } from './dialect.ts';
 import { decodeString } from './escapes.ts';
@@ -46,15 +45,15 @@ export function splitBlocks(template: string, dialect: Dialect, origin?: Origin)
 
 function patternsOf(dialect: Dialect) {
   const end = (mark: string) =>
-    `-${escapeRegex(mark)}\\s*|\\+${escapeRegex(mark)}|${escapeRegex(mark)}${dialect.trim_blocks ? '\\n?' : ''}`;
+    `-${RegExp.escape(mark)}\\s*|\\+${RegExp.escape(mark)}|${RegExp.escape(mark)}${dialect.trim_blocks ? '\\n?' : ''}`;
   const starts = [dialect.block_start_string, dialect.variable_start_string, dialect.comment_start_string];
-  const longestFirst = starts.sort((a, b) => b.length - a.length).map(escapeRegex);
-  const [block, output] = [dialect.block_end_string, dialect.variable_end_string].map(escapeRegex);
+  const longestFirst = starts.sort((a, b) => b.length - a.length).map(RegExp.escape);
+  const [block, output] = [dialect.block_end_string, dialect.variable_end_string].map(RegExp.escape);
   return {
     opening: new RegExp(`(${longestFirst.join('|')})([-+]?)`, 'g'),
     raw: new RegExp(`\\s*raw\\s*(?:-${block}\\s*|${block})`, 'y'),
     endRaw: new RegExp(
-      `${escapeRegex(dialect.block_start_string)}([-+]?)\\s*endraw\\s*(?:${end(dialect.block_end_string)})`,
+      `${RegExp.escape(dialect.block_start_string)}([-+]?)\\s*endraw\\s*(?:${end(dialect.block_end_string)})`,
       'g',
     ),
     comment: new RegExp(end(dialect.comment_end_string), 'g'),

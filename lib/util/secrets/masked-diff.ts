@@ -1,7 +1,6 @@
 // Old secrets can't be searched for: only the host knows them. So they are hidden by their place in a diff.
 
 import { type ChangedText, unifiedDiff } from '../text/diff.ts';
-import { escapeRegex } from '../text/glob.ts';
 import { URL_PASSWORD } from './mask.ts';
 import { withoutSecrets } from './redact.ts';
 import { settingOf, WORD } from './settings.ts';
@@ -57,6 +56,6 @@ export function isMaskOf(text: string, masked: string): boolean {
 }
 
 function fits(line: string, masked: string): boolean {
-  const parts = masked.split(/(?:\*{3})+/).map(escapeRegex);
+  const parts = masked.split(/(?:\*{3})+/).map(RegExp.escape);
   return line === masked || (parts.length > 1 && new RegExp(`^${parts.join('.+')}$`, 's').test(line));
 }

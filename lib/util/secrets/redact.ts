@@ -1,6 +1,5 @@
 import { perRun } from '../run-scope.ts';
 import { sharedValue } from '../shared.ts';
-import { escapeRegex } from '../text/glob.ts';
 import { Fragments } from './fragments.ts';
 import { isPartOfName, type Match } from './names.ts';
 import { spellings } from './spellings.ts';
@@ -126,7 +125,7 @@ export class Redactor {
   /** Short values count only where they are a whole word. */
   #pattern(): RegExp {
     if (this.#shortPattern !== undefined) return this.#shortPattern;
-    const words = [...this.#short].sort((a, b) => b.length - a.length).map(escapeRegex);
+    const words = [...this.#short].sort((a, b) => b.length - a.length).map(RegExp.escape);
     this.#shortPattern = new RegExp(`(?<![\\p{L}\\p{N}_])(?:${words.join('|')})(?![\\p{L}\\p{N}_])`, 'gu');
     return this.#shortPattern;
   }

@@ -135,8 +135,7 @@ export function pipeChecks(code: string, scope: PipeScope = {}): readonly Insert
   );
   if ([...launches.values()].includes(REFUSED)) return REFUSED;
   const passesUse =
-    [...launches.values()].some(({ length }) => length > 0) ||
-    checked.some(({ uses }) => uses.has('function'));
+    launches.values().some(({ length }) => length > 0) || checked.some(({ uses }) => uses.has('function'));
   for (const pipeline of pipelines)
     for (const part of pipeline.parts) {
       const encloses = ({ parts: [first] }: Pipeline) =>

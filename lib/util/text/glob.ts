@@ -30,8 +30,8 @@ export function globSource(glob: string, dialect: Dialect): string {
   return parts.map((part, at) => (at % 2 === 0 ? escapeRegex(part) : translate(part))).join('');
 }
 
-/** The source of a regular expression that matches this text. */
-export function escapeRegex(text: string): string {
+/** Unlike `RegExp.escape`, it keeps letters readable, because an error may show the pattern. */
+function escapeRegex(text: string): string {
   return text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
 }
 

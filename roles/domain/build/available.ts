@@ -64,7 +64,6 @@ async function needed(
     query(next, artifactFact(print)),
   ]);
   const isMade =
-    [...buildStates.values()].some(({ installed }) => installed.has(print)) ||
-    [...archives.values()].some(Boolean);
+    buildStates.values().some(({ installed }) => installed.has(print)) || archives.values().some(Boolean);
   return isMade ? runtime : [...new Set([...build, ...runtime])];
 }

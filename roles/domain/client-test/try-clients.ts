@@ -89,7 +89,7 @@ async function visitPorts(context: Context, scope: Scope): Promise<Clients> {
   };
   await Promise.all([...visitors.values()].map((host) => visit(host)));
   // A broker that has not restarted yet may still require a client certificate, although the inventory no longer does.
-  if ([...answers.values()].some(({ needsCertificate }) => needsCertificate)) {
+  if (answers.values().some(({ needsCertificate }) => needsCertificate)) {
     const isRefused = ({ name }: HostView) =>
       answers.get(name)?.needsCertificate === false &&
       answers.get(name)?.visits.some(({ isOwn, failure, chain }) => !isOwn && failure && chain.length > 0);
@@ -108,7 +108,7 @@ async function visitPorts(context: Context, scope: Scope): Promise<Clients> {
       ),
     );
     const isDead =
-      visits.size > 0 && ![...visits.values()].some(isReached) && (await isDeadForProxies(context, way));
+      visits.size > 0 && !visits.values().some(isReached) && (await isDeadForProxies(context, way));
     const areCurrent = [...way.proxies, ...(way.tls ? [] : behind(way))].every(isCurrent);
     const verdict = evaluate({ place, protocol: way.protocol, visits, isDead, isCurrent: areCurrent });
     return configured && !way.proxies.every(managesHaproxy) ? asDoubts(verdict) : verdict;

@@ -64,7 +64,7 @@ export async function keepalivedProblems(
 ): Promise<ReadonlyMap<string, Fault>> {
   const hosts = proxies.filter((proxy) => virtualAddresses([proxy]).length > 0);
   let answers = await query(hosts, askKeepalived);
-  for (let waited = 0; waited < RECOVERY && [...answers.values()].some(isRecovering); waited += 1) {
+  for (let waited = 0; waited < RECOVERY && answers.values().some(isRecovering); waited += 1) {
     await sleep(1000);
     answers = await query(hosts, askKeepalived);
   }

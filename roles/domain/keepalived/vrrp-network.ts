@@ -85,7 +85,7 @@ export function vrrpAddresses(
   }
   if (proxies.every((proxy) => !found.has(proxy.name) || found.get(proxy.name)?.address === proxy.address))
     return undefined;
-  const isInSubnet = (address: string) => [...found.values()].some((each) => isInSubnetOf(each, address));
+  const isInSubnet = (address: string) => found.values().some((each) => isInSubnetOf(each, address));
   const deployed = otherPeers(networks).filter(isInSubnet);
   const missing = proxies.map(({ name }) => name).filter((name) => !found.has(name));
   return (proxy) => {

@@ -91,7 +91,7 @@ export const rabbitStart = defineOperation({
       const forgotten = [...disks].flatMap(([host, disk]) =>
         brokers.get(host)?.state === 'forgotten' || isForgotten(disk, members) ? [host] : [],
       );
-      if ([...brokers.values()].every(({ state }) => state === 'unjoined'))
+      if (brokers.values().every(({ state }) => state === 'unjoined'))
         throw failedError('the brokers have not formed a cluster yet', {
           next: SITE,
         });

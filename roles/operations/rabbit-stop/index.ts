@@ -86,8 +86,8 @@ function stopTask({ host, node }: Placed) {
 /** All nodes in the order to stop them; undefined if none runs. */
 async function orderOf({ hosts, query }: StepContext<NoVars>): Promise<readonly Placed[] | undefined> {
   const [evidence, health] = await Promise.all([query(hosts, askEvidence), query(hosts, askHealth)]);
-  if (![...evidence.values()].some(isUp)) return undefined;
-  const ram = [...health.values()].find((view) => view?.running)?.ram ?? ramOf([...evidence.values()]);
+  if (!evidence.values().some(isUp)) return undefined;
+  const ram = health.values().find((view) => view?.running)?.ram ?? ramOf([...evidence.values()]);
   const nodes = [...evidence].map(([host, { node }]) => ({ host, node }));
   return stopOrder(nodes, ram);
 }

@@ -14,7 +14,7 @@ export function brokerAt(address: string, proxy: string, seen: Seen): string | u
     const own = seen.installations.get(host)?.addresses ?? [];
     return [address, ...resolved].some((each) => [host, name, given, ...own].includes(each));
   };
-  return [...seen.brokers.keys()].find(has);
+  return seen.brokers.keys().find(has);
 }
 
 /** Returns a function for the address at which HAProxy reaches a broker, if it is not the one of the inventory. */

@@ -52,7 +52,7 @@ export const recoversFromStalls: Gate = {
       query(keeping, askPartitionFiles),
       query(playHosts, askBroker),
     ]);
-    if ([...nodes.values()].some(({ disk }) => disk.khepri)) return [];
+    if (nodes.values().some(({ disk }) => disk.khepri)) return [];
     return [...files]
       .filter(([, found]) => (found.ours ?? found.files.at(-1)?.value ?? 'ignore') === 'ignore')
       .map(

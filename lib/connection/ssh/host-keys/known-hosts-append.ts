@@ -29,17 +29,13 @@ async function append(file: string, { address, port, isHashed }: KeyOwner, key: 
   await mkdir(dirname(file), { recursive: true, mode: 0o700 });
   const verdict = compareKey(await lookup([file], address, port), key);
   if (verdict.verdict !== 'unknown') return verdict;
-  const handle = await open(file, 'a+', 0o600);
-  try {
-    const { size } = await handle.stat();
-    const last = Buffer.alloc(1);
-    if (size > 0) await handle.read(last, 0, 1, size - 1);
-    const newline = size > 0 && last.toString() !== '\n' ? '\n' : '';
-    // A single write with O_APPEND, so that another process that appends at the same time can't split the line.
-    const name = knownName(address, port);
-    await handle.write(`${newline}${knownLine(isHashed ? hashedName(name) : name, key)}\n`);
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(file, 'a+', 0o600);
+  const { size } = await handle.stat();
+  const last = Buffer.alloc(1);
+  if (size > 0) await handle.read(last, 0, 1, size - 1);
+  const newline = size > 0 && last.toString() !== '\n' ? '\n' : '';
+  // A single write with O_APPEND, so that another process that appends at the same time can't split the line.
+  const name = knownName(address, port);
+  await handle.write(`${newline}${knownLine(isHashed ? hashedName(name) : name, key)}\n`);
   return verdict;
 }

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { closeSync, openSync, readSync, type Stats, statSync } from 'node:fs';
+import { readSync, type Stats, statSync } from 'node:fs';
+import { openFile } from '../../../util/files/open-file.ts';
 import { hasPrivateKey } from '../../../util/secrets/private-key.ts';
 import { absolutePath } from '../../../util/working-directory.ts';
 import { hasVaultHeader } from '../../../vault/controller-file.ts';
@@ -62,14 +63,10 @@ export function requireSha256(found: LocalFile, sha256: string): void {
 function hashFile(path: string, size: number): Digest {
   const hash = createHash('sha256');
   const chunk = Buffer.allocUnsafe(Math.min(size + 1, 1 << 20));
-  const file = openSync(path, 'r');
-  try {
-    let got = readSync(file, chunk);
-    const isEncrypted = hasVaultHeader(chunk.subarray(0, got));
-    const hasKey = got === size && hasPrivateKey(chunk.subarray(0, got));
-    for (; got > 0; got = readSync(file, chunk)) hash.update(chunk.subarray(0, got));
-    return { sha256: hash.digest('hex'), isEncrypted, hasPrivateKey: hasKey };
-  } finally {
-    closeSync(file);
-  }
+  using file = openFile(path);
+  let got = readSync(file.fd, chunk);
+  const isEncrypted = hasVaultHeader(chunk.subarray(0, got));
+  const hasKey = got === size && hasPrivateKey(chunk.subarray(0, got));
+  for (; got > 0; got = readSync(file.fd, chunk)) hash.update(chunk.subarray(0, got));
+  return { sha256: hash.digest('hex'), isEncrypted, hasPrivateKey: hasKey };
 }

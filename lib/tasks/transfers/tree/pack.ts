@@ -1,7 +1,8 @@
 // The files of a tree as one stream, in the format of GNU tar. It has only regular files, and its offsets are known in advance.
 
-import { closeSync, openSync, readSync } from 'node:fs';
+import { readSync } from 'node:fs';
 import { type Upload, uploadedPath } from '../../../model/task.ts';
+import { openFile } from '../../../util/files/open-file.ts';
 import { Secret } from '../../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import { sha256Of } from '../../files/support/checksum.ts';
@@ -74,15 +75,11 @@ function* pieces(files: readonly Packed[]): Generator<Buffer> {
       yield Buffer.concat([decrypted.bytes], padded(size));
       continue;
     }
-    const file = openSync(from, 'r');
-    try {
-      for (let left = size; left > 0; left -= CHUNK) {
-        const chunk = Buffer.alloc(Math.min(CHUNK, padded(left)));
-        readSync(file, chunk);
-        yield chunk;
-      }
-    } finally {
-      closeSync(file);
+    using file = openFile(from);
+    for (let left = size; left > 0; left -= CHUNK) {
+      const chunk = Buffer.alloc(Math.min(CHUNK, padded(left)));
+      readSync(file.fd, chunk);
+      yield chunk;
     }
   }
   yield Buffer.alloc(2 * BLOCK);

@@ -37,7 +37,7 @@ export async function underwayOn(
     progressOf(context, context.playHosts),
     context.query(running, askUnfinished()),
   ]);
-  return { progress, vhosts: [...answers.values()].find((each) => each !== undefined) ?? [] };
+  return { progress, vhosts: answers.values().find((each) => each !== undefined) ?? [] };
 }
 
 /** One sentence with what to do; none if no migration is unfinished. */

@@ -43,7 +43,7 @@ export function blockedBy(disks: ReadonlyMap<string, Evidence>, newest?: string)
       .filter(([, each]) => !isRam(each))
       .map(([, { node, lastSeen }]) => [node, lastSeen.filter((n) => n !== node && discNodes.includes(n))]),
   );
-  if (absent.length === 0 || [...waits.values()].some(({ length }) => length === 0)) return undefined;
+  if (absent.length === 0 || waits.values().some(({ length }) => length === 0)) return undefined;
   const last = lastStopped(clustered, newest);
   const [[host, { node }]] = last;
   // Iterating over a set also visits the elements that are added meanwhile.

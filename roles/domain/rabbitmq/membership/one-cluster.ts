@@ -127,7 +127,7 @@ async function silentWithOtherCookie(
   const silent = [...nodes].flatMap(([host, node]) =>
     node.silent !== undefined || node.unit === 'activating' ? host : [],
   );
-  if (silent.length === 0 || ![...nodes.values()].some(isRunning)) return [];
+  if (silent.length === 0 || !nodes.values().some(isRunning)) return [];
   const cookies = await query(playHosts, readCookie);
   const cookieOf = (host: string) => cookies.get(host)?.fingerprint();
   const working = [...nodes].flatMap(([host, node]) => (isRunning(node) ? [cookieOf(host)] : []));
@@ -141,7 +141,7 @@ async function problemsOf(
   otherCookie: readonly string[] = [],
 ): Promise<readonly string[]> {
   const { playHosts } = context;
-  const { brokers, harmful } = [...nodes.values()].every(isRunning)
+  const { brokers, harmful } = nodes.values().every(isRunning)
     ? { brokers: statesOf(namesOf(playHosts), nodes), harmful: [] }
     : await evaluateStarts(nodes, context, repaired);
   if (harmful.length > 0 || playHosts.some((host) => host.setting(joinSettings, 'rabbit_allow_partial')))

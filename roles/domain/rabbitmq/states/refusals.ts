@@ -11,7 +11,7 @@ export type RowOf = (host: string) => Playbook | undefined;
  */
 export function stateRefusals(brokers: Brokers, rowOf: RowOf): readonly string[] {
   const isSeenUp = ({ snapshot }: Broker) =>
-    [...brokers.values()].some((each) => each.snapshot?.live?.up?.includes(snapshot?.node ?? ''));
+    brokers.values().some((each) => each.snapshot?.live?.up?.includes(snapshot?.node ?? ''));
   return [...brokers].flatMap(([host, broker]) => {
     const [row, { state }] = [rowOf(host), broker];
     const isUnknown = state === 'unreachable' || (state === 'silent' && isSeenUp(broker));

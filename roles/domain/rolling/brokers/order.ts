@@ -106,8 +106,7 @@ function missingMembers(nodes: ReadonlyMap<string, Snapshot>): readonly string[]
       live?.running ? (live.members ?? []).filter((node) => !live.up?.includes(node)) : [],
     ),
   );
-  const pair = [...nodes.values()].find(({ live }) => live?.running && live.members?.length === 2)?.live
-    ?.members;
+  const pair = nodes.values().find(({ live }) => live?.running && live.members?.length === 2)?.live?.members;
   return [...nodes].flatMap(([host, { node }]) =>
     missing.has(node) || pair?.includes(node) === false ? [host] : [],
   );

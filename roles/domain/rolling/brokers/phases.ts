@@ -158,7 +158,7 @@ function vipsHandedOver(
   const stop = takeOut({ ...stopped, remove: releaseVips(virtualAddresses([host]), !!stopped.persist) });
   if (context.check) return [stop];
   const inUse = virtualAddresses([host]).filter((vip) =>
-    [...proxies.values()].some(({ addresses }) => addresses.includes(vip)),
+    proxies.values().some(({ addresses }) => addresses.includes(vip)),
   );
   return withResult(stop, async ({ changed }) => {
     if (changed) await awaitVips({ ...context, playHosts: context.group(proxyGroup) }, inUse);
