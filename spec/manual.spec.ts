@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { SYNONYMS } from '../lib/cli/reference/synonyms.ts';
 import { packageRoot } from '../lib/util/package.ts';
 import { Workplace } from './cli/command.ts';
 import { manual, manualPages } from './support/manual.ts';
@@ -38,6 +39,25 @@ describe('the manual @ci', () => {
         !existsSync(join(packageRoot, file)) || (anchor && !anchorsOf(file).includes(anchor)),
     );
     assert.deepEqual(broken, []);
+  });
+
+  it('has the sections to which the synonyms of `help` lead', () => {
+    const missing = Object.keys(SYNONYMS).filter((path) => {
+      const [page, anchor] = path.split('#');
+      const anchors = anchorsOf(`docs/${page}`);
+      return anchor !== undefined && !anchors.includes(anchor);
+    });
+    assert.deepEqual(missing, []);
+  });
+
+  it('has at most 55 pages and 420 kB, of which the start and the guides take at most 145 kB', () => {
+    // The architecture is for contributors.
+    const all = manualPages().filter((page) => page !== 'docs/architecture.md');
+    const bytesOf = (some: readonly string[]) => Buffer.byteLength(some.map(read).join(''));
+    const guides = all.filter((page) => /^docs\/(start|guide)\//.test(page));
+    assert.ok(all.length <= 55, `${all.length} pages`);
+    assert.ok(bytesOf(all) <= 420_000, `${bytesOf(all)} bytes`);
+    assert.ok(bytesOf(guides) <= 145_000, `${bytesOf(guides)} bytes in the start and the guides`);
   });
 
   it('links only to files that the installed package has', function () {

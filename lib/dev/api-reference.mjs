@@ -23,6 +23,16 @@ const PURPOSES = Object.entries({
   Utilities: /./,
 });
 
+/** The modules and sections whose exports are listed without descriptions, because few programs need them. */
+const HELPERS = [
+  './proof',
+  './adhoc',
+  'Validation and errors',
+  'Shell code and custom task types',
+  'Connections',
+  'Utilities',
+];
+
 /** @param {string} root */
 export function apiReference(root) {
   /** @type {Record<string, { types?: string }>} */
@@ -42,7 +52,8 @@ export function apiReference(root) {
     const listed = exports.filter(({ name, isType }) => !isType && name !== 'default' && !tasks.has(name));
     const title = `## ts-play${specifier.slice(1).replace('*', 'NAME')}`;
     if (rest !== undefined) return [title, listByModule(listed)];
-    if (specifier === './proof') return [title, codeList(listed.map(({ name }) => name))];
+    const listOf = (/** @type {typeof listed} */ group) => codeList(group.map(({ heading }) => heading));
+    if (HELPERS.includes(specifier)) return [title, listOf(listed)];
     const tableOf = (/** @type {typeof listed} */ group) =>
       table(
         ['export', 'description'],
@@ -54,7 +65,9 @@ export function apiReference(root) {
       PURPOSES.find(([, files]) => files.test(relative(join(root, 'lib'), path)))?.[0];
     const groups = PURPOSES.flatMap(([title]) => [
       `### ${title}`,
-      tableOf(listed.filter((each) => !main.includes(each) && purposeOf(each.path) === title)),
+      (HELPERS.includes(title) ? listOf : tableOf)(
+        listed.filter((each) => !main.includes(each) && purposeOf(each.path) === title),
+      ),
     ]);
     return ['## ts-play', '### Main functions', tableOf(main), ...groups];
   });

@@ -21,6 +21,7 @@ const RELATED = new Map([
   ['http', 'download'],
   ['iniSetting', 'line'],
   ['pip', 'command'],
+  ['postgresReplica', 'postgresPrimary'],
   ['replace', 'line'],
   ['template', 'file'],
   ['textBlock', 'line'],
@@ -35,10 +36,7 @@ export function taskReference(root) {
   const tasks = taskTypes(root);
   return [
     tasks.map(({ name }) => `[${name}](#${name.toLowerCase()})`).join(' · '),
-    ...tasks.map(({ name, section }) => {
-      const related = tasks.find((task) => task.name === RELATED.get(name));
-      return related ? linkSharedArguments(section, related) : section;
-    }),
+    ...sectionsOf(tasks),
     '## Options of every task',
     "Pass these options as the second argument: `file({ path, content }, { notify: restart('nginx') })`.",
     argumentTable(new Declarations(join(root, 'lib/model/task.ts')).forms('TaskOptions'), 'option'),
@@ -53,13 +51,21 @@ export function postgresReference(root) {
   const server = new Declarations(join(root, 'lib/extras/postgres/server.ts')).forms('PostgresServer');
   const peer = new Declarations(join(root, 'lib/extras/postgres/peer.ts')).forms('PostgresPeer');
   return [
-    ...tasks.map(({ section }) => section.replace(SERVER_ROW, '')),
+    ...sectionsOf(tasks.map(({ name, section }) => ({ name, section: section.replace(SERVER_ROW, '') }))),
     '## The argument `server`',
     'Every task has this argument, which names the server and its administrator.',
     argumentTable(server),
     '## The arguments `primary` and `replicas`',
     argumentTable(peer),
   ].join('\n\n');
+}
+
+/** @param {readonly { name: string, section: string }[]} tasks */
+function sectionsOf(tasks) {
+  return tasks.map(({ name, section }) => {
+    const related = tasks.find((task) => task.name === RELATED.get(name));
+    return related ? linkSharedArguments(section, related) : section;
+  });
 }
 
 /**

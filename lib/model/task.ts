@@ -333,9 +333,8 @@ export interface TaskOptions {
   /** Environment variables, like Ansible's `environment`. They override the variables of the task's blocks and play. */
   readonly env?: Environment | undefined;
   /**
-   * A lock name. Tasks with the same lock name run on one host at a time. When a host gets the lock, the task checks
-   * again whether the change is needed. A failure on one host keeps these tasks from starting on the
-   * other hosts.
+   * A lock name. Tasks with the same lock name run on one host at a time. A failure on one host keeps these tasks from
+   * starting on the other hosts.
    */
   readonly oneAtATime?: string;
   /** How many seconds the task may take to apply its change. Default 600. */
@@ -349,7 +348,7 @@ export interface TaskOptions {
   readonly ignoreFailure?: boolean;
   /**
    * Run the task on this host of the inventory instead, like Ansible's `delegate_to`. The result is reported for the
-   * original host, and the task order does not change. Its handlers run on the host that it changes.
+   * original host. Its handlers run on the host that it changes.
    */
   readonly on?: string;
   /**

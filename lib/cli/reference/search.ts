@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { packageRoot } from '../../util/package.ts';
+import { SYNONYMS } from './synonyms.ts';
 
 export const LINK = /\[((?:`[^`]*`|[^\]`[])+)\]\(([^)\s]+)\)/g;
 /** The directories of the manual. A guide ranks before a reference, and both before the pages about the project. */
@@ -50,7 +51,10 @@ function buildIndex() {
     const pages = readdirSync(folder).filter((file) => file.endsWith('.md') && file !== 'README.md');
     return pages.flatMap((file) => sectionsOf(join(folder, file))).map((each) => ({ ...each, weight }));
   });
-  const links = Map.groupBy(all.flatMap(linksIn), ({ target }) => target);
+  const synonyms = Object.entries(SYNONYMS).flatMap(([path, names]) =>
+    names.map((name) => ({ target: join(packageRoot, 'docs', path), name })),
+  );
+  const links = Map.groupBy([...all.flatMap(linksIn), ...synonyms], ({ target }) => target);
   return all.map(({ title, weight, ...section }) => {
     const text = termsOf(section.markdown.replaceAll(LINK, '$1'));
     const [heading = [], ofTitle = []] = [section.heading, title].map(termsOf);

@@ -37,9 +37,8 @@ const SHAPE: ObjectShape = {
 };
 
 /**
- * Groups tasks for error handling, like Ansible's `block` with `rescue` and `always`. Its result is a list of tasks,
- * which is inserted with `...`: `[...block({ tasks: [ … ], rescue: [ … ], always: [ … ] }), file({ … })]`. Blocks can
- * contain blocks.
+ * Groups tasks for error handling, like Ansible's `block` with `rescue` and `always`. It returns a list: `...block({
+ * tasks: [ … ], rescue: [ … ] })`.
  *
  * If the connection to the host is lost in a block, only the tasks of `rescue` and `always` that run on another host
  * (`on`) still run, and the host is unreachable in any case.

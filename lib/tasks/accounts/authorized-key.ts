@@ -27,8 +27,7 @@ const KEY_LINE =
 
 /**
  * An existing key matches regardless of its options and comment. A change sets `~/.ssh` to mode 0700 and
- * `authorized_keys` to 0600. Symbolic links in the home directory are followed with the permissions of `user`, so a
- * link cannot make root overwrite another file.
+ * `authorized_keys` to 0600. Symbolic links in the home are followed with the permissions of `user`.
  */
 export interface AuthorizedKeyWant {
   /** The account that the keys give access to. */

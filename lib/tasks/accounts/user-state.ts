@@ -1,7 +1,7 @@
 import type { Secret } from '../../util/secrets/secret.ts';
 import type { NonNegativeInteger } from '../../util/shapes/scalars.ts';
 
-/** If you omit an argument, an existing user keeps the current value and a new user gets the host's default. */
+/** An omitted argument keeps its value, or for a new user gets the host's default. */
 export interface UserWant {
   /** The user name. LDAP and Active Directory names work too. */
   readonly name: string;

@@ -8,7 +8,7 @@ import { NO_STATE } from '../support/no-state.ts';
 import { judgeOf, type ResultRules, type ScriptTask } from './result-rules.ts';
 import { inContext, type ScriptContext, validateContext } from './script-context.ts';
 
-/** An action is not idempotent. To run a script only when needed, use `command`. */
+/** An action runs every time. To run a script only when needed, use `command`. */
 export interface ActionWant extends ScriptContext, ResultRules {
   /** The name of the task in the output. */
   readonly title: string;

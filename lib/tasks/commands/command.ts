@@ -36,9 +36,9 @@ interface Guards {
 }
 
 /**
- * `unless`, `creates` and `removes` are guards: conditions for skipping the command. If you set several guards, the
- * command is skipped only when all are met. After running the command, the task checks the guards again and fails if
- * any is not met. Without a guard, the command runs every time, and you must set `changedWhen` or `failedWhen`.
+ * `unless`, `creates` and `removes` are guards: conditions for skipping the command. The command is skipped if all of
+ * them are met, and the task fails unless they are met afterwards. Without a guard, the command runs every time, and
+ * you must set `changedWhen` or `failedWhen`.
  */
 export type CommandWant = CommandBase &
   (

@@ -24,8 +24,7 @@ export interface Confirmed {
 
 /**
  * Runs a group of tasks, which the host rolls back by itself if ts-play can no longer log in. A new login with become
- * must succeed in time. The result is a list of tasks, which is inserted with `...`: `[...confirmed({ within: 60,
- * tasks: [ … ] }), file({ … })]`.
+ * must succeed in time. It returns a list: `...confirmed({ within: 60, tasks: [ … ] })`.
  * @throws PlayError `input` for a task that can't be reverted
  */
 export function confirmed(written: Confirmed): readonly Task[] {

@@ -5,8 +5,8 @@ import type { Judge, SecretTask, Task } from '../../model/task.ts';
 /** How the result of a user's script counts. */
 export interface ResultRules {
   /**
-   * Decides whether the task reports a change and notifies handlers. If `changedWhen` is a function, check mode reports
-   * `unknown`. If `changedWhen` is `false`, check mode skips the task. Default `true`.
+   * Decides whether the task reports a change and notifies handlers. Check mode reports `unknown` for a function, and
+   * skips the task for `false`. Default `true`.
    */
   readonly changedWhen?: boolean | ((reply: Reply) => boolean) | undefined;
   /** Decides whether the script has failed, like Ansible's `failed_when`. Default: a nonzero exit code. */

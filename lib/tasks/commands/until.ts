@@ -6,10 +6,7 @@ import type { Script } from '../../util/sh.ts';
 import type { PositiveNumber } from '../../util/shapes/scalars.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 
-/**
- * Before this task starts, ts-play runs all notified handlers. The task then polls the condition until it is true or
- * the timeout expires.
- */
+/** The task runs all notified handlers, and then polls the condition until it is true. */
 export interface UntilWant {
   /** The condition in words, such as `the queue is synchronised`. */
   readonly that: string;

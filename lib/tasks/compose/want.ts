@@ -13,9 +13,8 @@ export interface RegistryLogin {
 }
 
 /**
- * The host needs Docker and Compose v2 or later. Earlier tasks write the project's files. The task creates, recreates,
- * starts and removes containers until they match these files, and waits until every service is healthy. See
- * [Docker Compose](../../../docs/guide/compose.md).
+ * The host needs Docker and Compose v2 or later. Earlier tasks write the project's files. The task makes the containers
+ * match these files, and waits until every service is healthy. See [Docker Compose](../../../docs/guide/compose.md).
  */
 export interface ComposeWant {
   /** The absolute path of the project's directory on the host. */
@@ -30,11 +29,17 @@ export interface ComposeWant {
   readonly envFiles?: readonly string[] | undefined;
   /** The profiles to enable. The containers of other profiles are left alone. */
   readonly profiles?: readonly string[] | undefined;
-  /** Services that exit when their work is done. The task waits for exit code 0. Dependencies with `service_completed_successfully` need not be listed. */
+  /**
+   * Services that exit when their work is done. The task waits for exit code 0. `service_completed_successfully`
+   * implies this.
+   */
   readonly jobs?: readonly string[] | undefined;
   /** Services to [replace beside their old containers](../../../docs/guide/compose.md#release-without-an-outage): their jobs run first, and new containers get traffic when they are healthy, before the old ones stop. Their clients must resolve names at least every 3 seconds. */
   readonly rolling?: readonly string[] | undefined;
-  /** For services in `rolling`: shell code that drains an old container before its stop signal, as in `{ app: 'touch /tmp/drain; sleep 10' }`. It runs in the container, like the `pre_stop` hook of Compose 2.30 and later. */
+  /**
+   * For services in `rolling`: shell code that drains an old container before its stop signal, as in `{ app: 'touch
+   * /tmp/drain; sleep 10' }`. It runs in the container.
+   */
   readonly preStop?: Readonly<Record<string, string>> | undefined;
   /** `always` pulls in every run, for tags that move. Default `'missing'`. */
   readonly pull?: 'missing' | 'always' | undefined;

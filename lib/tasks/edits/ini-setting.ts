@@ -6,9 +6,8 @@ import { type EditedFile, editType, type FileEdit, ifMissing, isSecretText } fro
 import { withSetting } from './ini-text.ts';
 
 /**
- * A new key is appended to its section. If the key is there but commented out, the task replaces that line instead. A
- * line that already has the right value is not reformatted. The task also understands `key: value` lines and multi-line
- * values.
+ * A new key is appended to its section. A line in which it is commented out is replaced instead. The task also
+ * understands `key: value` lines and multi-line values.
  */
 export interface IniSettingWant extends EditedFile {
   /** The section name, without brackets. Default: the lines above the first section. */

@@ -11,7 +11,7 @@ import { besideName, hostPath } from '../support/paths.ts';
 import { requireParent } from '../support/pending.ts';
 import { removablePath } from '../support/removable.ts';
 
-/** The link's target does not have to exist. */
+/** A symbolic link, which is replaced atomically. Its target does not have to exist. */
 export interface LinkWant {
   /** Absolute path of the link. */
   readonly path: string;

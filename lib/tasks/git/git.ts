@@ -23,9 +23,9 @@ import {
 import { localFilesFact, untrackedPaths } from './local-files.ts';
 
 /**
- * The cloned files belong to the user who runs the task; choose that user with the `as` option. Each run queries the
- * remote unless `ref` is a full commit hash. The task fails if tracked files have local changes, or if local commits
- * would be lost. Untracked and ignored files are kept, and the task fails if the checkout would overwrite one.
+ * The files belong to the task's user, which the option `as` sets. Each run queries the remote unless `ref` is a full
+ * commit hash. The task fails if tracked files have local changes, or if local commits would be lost. Untracked and
+ * ignored files are kept, and the task fails if the checkout would overwrite one.
  */
 export interface GitWant extends GitSource {
   /** Discard local changes and local commits. Also delete untracked files that the checkout would overwrite. */
@@ -35,9 +35,8 @@ export interface GitWant extends GitSource {
   /** Also check out the submodules. Default `true`. */
   readonly submodules?: boolean | undefined;
   /**
-   * Require a valid signature on the annotated tag or commit, from a key in the user's keyring. To accept only certain
-   * keys, pass a list of their GnuPG fingerprints. The signature is verified only when the checkout changes, and never
-   * in check mode. Default `false`.
+   * Require a valid signature on the annotated tag or commit, from a key in the user's keyring. A list names the
+   * accepted fingerprints. Only a change of the checkout verifies it. Default `false`.
    */
   readonly verify?: boolean | readonly string[] | undefined;
 }

@@ -9,8 +9,8 @@ import { validateName } from '../support/names.ts';
 import { abort, printedLines } from '../support/programs.ts';
 
 /**
- * Before this task starts, ts-play runs all notified handlers. The managed host then tests the port with bash or nc. If
- * the name in `host` does not resolve, the task keeps waiting, even with `state: 'closed'`.
+ * The task runs all notified handlers. The host then tests the port with bash or nc. If the name in `host` does not
+ * resolve, the task keeps waiting, even with `state: 'closed'`.
  */
 export interface WaitForPortWant {
   /** A TCP port. */

@@ -3,10 +3,7 @@ import type { GivenTaskOptions, Task } from '../../model/task.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { plannedType } from './planned-change.ts';
 
-/**
- * The package manager decides which packages are unused. It keeps packages that are on hold or that the `packages` task
- * installed.
- */
+/** The package manager decides which packages are unused. It keeps those on hold or from `packages`. */
 export interface PackageAutoremoveWant {
   /** apt: also delete the configuration files of the removed packages. */
   readonly purge?: boolean | undefined;

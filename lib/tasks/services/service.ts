@@ -17,9 +17,9 @@ import { inScope, type ScopedUnit, scopeSuffix, validateUnit } from './user-mana
 export { type UnitState, unitFact } from './unit-state.ts';
 
 /**
- * Set at least one of `state`, `enabled` and `masked`. The task reloads systemd if the unit file has changed, and waits
- * until the service reaches the requested state. The task fails if the service exits within 0.3 seconds of starting, or
- * keeps restarting. `enabled` leaves a static unit (a unit without an `[Install]` section) to the units that start it.
+ * Set at least one of `state`, `enabled` and `masked`. The task reloads systemd if the unit file has changed, waits for
+ * the state, and fails if the service exits within 0.3 seconds of starting, or keeps restarting. `enabled` skips a unit
+ * without `[Install]`.
  */
 export interface ServiceWant extends ScopedUnit {
   /** `restarted` and `reloaded` cause a change on every run, so prefer a handler. Default: unchanged. */

@@ -12,8 +12,7 @@ import { willExist } from '../support/pending.ts';
 import { abort, printedLines } from '../support/programs.ts';
 
 /**
- * This task supports Debian and Ubuntu. It keeps the alternative's secondary (`--slave`) links, such as links to man
- * pages.
+ * The task registers or selects a program with `update-alternatives`, on Debian and Ubuntu. It keeps secondary links.
  */
 export interface AlternativeWant {
   /** The link group, such as `editor`. */

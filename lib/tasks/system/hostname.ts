@@ -8,7 +8,7 @@ import { SHAPES } from '../support/argument-shapes.ts';
 import { contentId, fileResource, leftText, textAfter } from '../support/path-resource.ts';
 import { printedLines } from '../support/programs.ts';
 
-/** `/etc/hosts` is not changed. */
+/** The hostname persists, and `/etc/hosts` is not changed. */
 export interface HostnameWant {
   /** The short or fully qualified hostname. */
   readonly name: string;

@@ -23,9 +23,8 @@ import {
 } from './sysctl-values.ts';
 
 /**
- * The task saves the setting in `/etc/sysctl.d/60-ts-play-NAME.conf`. If a file that is loaded later at boot sets a
- * different value, the task also writes your value to `zz-ts-play-NAME.conf`. If `/etc/sysctl.conf` sets a different
- * value, the task comments that line out.
+ * The task saves the setting in `/etc/sysctl.d/60-ts-play-NAME.conf`. It overrides another value of a later file in
+ * `zz-ts-play-NAME.conf`, and comments one in `/etc/sysctl.conf` out.
  */
 export interface SysctlWant {
   /**

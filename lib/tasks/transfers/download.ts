@@ -44,9 +44,10 @@ import {
 } from './source.ts';
 
 /**
- * A new file gets mode 0644, or 0600 if it is a private key. Any other copy of an `onHost` file gets the original's mode. Without
- * `sha256`, a file is downloaded again when its URL changes; the task fails instead if the file was modified after its
- * download. A file that ts-play has not downloaded is compared with the URL once, and replaced if it differs.
+ * The task copies a file without showing a diff. A new file gets mode 0644, or 0600 if it is a private key. Any other
+ * copy of an `onHost` file gets the original's mode. Without `sha256`, a file is downloaded again when its URL changes;
+ * the task fails instead if the file was modified after its download. A file that ts-play has not downloaded is
+ * compared with the URL once, and replaced if it differs.
  */
 export interface DownloadWant extends Sourced, Attributes {
   /** Absolute path on the host; missing parents are created. */

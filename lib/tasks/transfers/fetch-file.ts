@@ -10,8 +10,7 @@ import { hostPath } from '../support/paths.ts';
 import { printedLines } from '../support/programs.ts';
 
 /**
- * The file must be readable by the user that the play runs as. The copy has mode 0600, and appears only when it is
- * complete.
+ * The task copies a file from the host to the controller. The copy has mode 0600, and appears only when it is complete.
  */
 export interface FetchFileWant {
   /** Absolute path on the host; a symbolic link is followed. */

@@ -12,7 +12,7 @@ export const keepalivedVars = {
       enum: ['source', 'package', 'keep'],
       default: 'package',
       description:
-        "`source` builds keepalived_version; `package` installs the distribution's package; `keep` leaves an unmanaged Keepalived untouched. Without this variable, a proxy keeps what it has, and a new proxy gets what the others have. `keepalived_version` and the other variables of a build select `source`",
+        "`source` builds keepalived_version; `package` installs the distribution's package; `keep` leaves an unmanaged Keepalived untouched. By default, the proxies keep what they have. A variable of a build selects `source`",
     },
     keepalived_version: {
       type: 'string',
@@ -30,8 +30,7 @@ export const keepalivedVars = {
     keepalived_sha256: {
       type: 'string',
       pattern: '^[0-9a-f]{64}$',
-      description:
-        'The sha256 of the source archive: 64 hexadecimal digits in lower case. Built in for 2.2.7, 2.3.3, 2.3.4 and 2.4.3',
+      description: 'The sha256 of the source archive. Built in for 2.2.7, 2.3.3, 2.3.4 and 2.4.3',
     },
     keepalived_configure_flags: {
       type: 'array',
@@ -119,7 +118,7 @@ export const keepalivedVars = {
       },
       default: [],
       description:
-        'Additional VRRP instances, each with `name`, `virtual_router_id`, `vips` and `prefer` (the host with the highest priority). By default, the first additional instance prefers the second proxy, the next instance prefers the third proxy, and so on',
+        'Additional VRRP instances, each with `name`, `virtual_router_id`, `vips` and `prefer` (the host with the highest priority). By default, each prefers the next proxy',
     },
     keepalived_auth_pass: {
       type: 'string',
@@ -135,8 +134,7 @@ export const keepalivedVars = {
       minimum: 1,
       maximum: 255,
       default: 1,
-      description:
-        'Seconds between VRRP advertisements. A standby replaces a failed host after a little more than three of these intervals',
+      description: 'Seconds between VRRP advertisements. A standby takes over after three intervals',
     },
     keepalived_unicast: {
       type: 'boolean',
@@ -175,14 +173,14 @@ export const keepalivedVars = {
     keepalived_extra_config: {
       type: 'string',
       description:
-        'More sections for the end of keepalived.conf, such as another `vrrp_instance`. May be a secret. Password settings such as `auth_pass` are masked in diffs, and give the file mode 0600',
+        'More sections for the end of keepalived.conf, such as another `vrrp_instance`. May be a secret, and passwords in it are masked',
     },
     keepalived_adopt: {
       type: 'array',
       items: { type: 'string', pattern: '^/' },
       default: [],
       description:
-        'Unmanaged files that ts-play may replace, such as `/etc/keepalived/keepalived.conf`. Each file is backed up. If Keepalived loads another file with `-f`, list that file too. It stays on disk, but Keepalived no longer loads it. Set this variable for one run only',
+        'Unmanaged files that ts-play may replace, such as `/etc/keepalived/keepalived.conf`. Each file is backed up. If Keepalived loads another file with `-f`, list it too, and Keepalived stops loading it. Set this variable for one run only',
     },
   },
 } as const satisfies VarsSchema;

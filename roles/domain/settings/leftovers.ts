@@ -8,7 +8,7 @@ export const vars = {
       type: 'boolean',
       default: false,
       description:
-        'Keep resources that ts-play created but the inventory no longer lists, and do not report them. `adopt.ts` sets this variable if it finds such resources.',
+        'Keep resources that ts-play created but the inventory no longer lists, and do not report them.',
     },
     rabbit_leftovers_owner: {
       type: 'string',

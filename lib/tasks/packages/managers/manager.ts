@@ -4,13 +4,12 @@ import type { Script } from '../../../util/sh.ts';
 
 export type ManagerName = 'apt' | 'dnf' | 'yum';
 
-/** The task detects the host's package manager. */
+/** The task uses apt, dnf or yum. */
 export interface PackageWant {
   /**
    * The package names. A virtual package counts as installed if an installed package provides it. dnf also accepts
-   * files and capabilities (`/usr/bin/dig`, `perl(File::Temp)`), groups (`@development`, `@Development Tools`), and
-   * module streams with an optional profile (`@nodejs:20`, `@postgresql:16/server`). To switch to another module
-   * stream, first remove the old stream with `state: 'absent'`.
+   * files, capabilities, groups (`@development`) and module streams (`@postgresql:16/server`). Remove a stream before
+   * you switch to another.
    */
   readonly names: string | readonly string[];
   /** `latest` installs the newest version in the host's package lists. Default `present`. */

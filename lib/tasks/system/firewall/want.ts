@@ -2,8 +2,8 @@ import { parseRichRule } from './rich-rule.ts';
 import { isNetwork, rangeOf, type Traffic } from './rules.ts';
 
 /**
- * Rules take effect immediately and persist across reboots. If two rules in the same
- * [step](../../../../docs/start/first-playbook.md#glossary) match the same traffic, the more specific rule wins,
+ * Rules of firewalld or ufw take effect immediately, persist, and may not close the run's SSH port. If two rules in the
+ * same [step](../../../../docs/start/first-playbook.md#glossary) match the same traffic, the more specific rule wins,
  * regardless of task order.
  */
 export interface FirewallWant {
@@ -30,19 +30,13 @@ export interface FirewallWant {
    * removes the rule that allows exactly this traffic. Default `open`; `present` for `richRule` and `sources`.
    */
   readonly state?: 'open' | 'closed' | 'present' | 'absent' | undefined;
-  /**
-   * Close the ports to senders that are not in `from`. A broader rule for a specific sender is kept, such as a rule
-   * that allows all traffic from a trusted network.
-   */
+  /** Close the ports to senders that are not in `from`. A broader rule for a specific sender is kept. */
   readonly exclusive?: boolean | undefined;
   /** Only for ufw: the rule's comment. Default: unchanged. */
   readonly comment?: string | undefined;
   /** The default policy for this `direction`. It can be changed only with ufw. Default: unchanged. */
   readonly policy?: 'open' | 'closed' | undefined;
-  /**
-   * Turn the firewall on or off. The task updates the rules first. A firewall that is off stores the rules, but does
-   * not enforce them. Default: unchanged.
-   */
+  /** Turn the firewall on or off. The task updates the rules first. Default: unchanged. */
   readonly enabled?: boolean | undefined;
   /**
    * The firewalld zone. Default: the zone that handles the `from` addresses; if `from` is not set, the zone of the

@@ -6,22 +6,22 @@ import { knownSum, type Sourced } from '../source.ts';
 import { tarArguments, type Unpacking } from '../unpack.ts';
 
 /**
- * An edited member is kept until the archive changes. The host needs `tar` and the program that decompresses the
- * archive. Setuid and setgid bits are kept only if all such files belong to the task's user or group.
+ * The task extracts a tar or zip archive. An edited member is kept until the archive changes. The host needs `tar` and
+ * the program that decompresses the archive. Setuid and setgid bits are kept only if all such files belong to the
+ * task's user or group.
  */
 export interface ArchiveWant extends Sourced, Unpacking {
   /** Absolute path; missing parents are created. */
   readonly to: string;
   /**
-   * If true, the task writes only the archive's members. A new release removes the unmodified members that only the
-   * previous release had; see `series`. If false, a new archive replaces the whole
+   * If true, the task writes only the archive's members; see `series`. If false, a new archive replaces the whole
    * directory. Default: true in shared directories, such as `/opt`, `/usr/local/bin` and home directories.
    */
   readonly merge?: boolean | undefined;
   /**
-   * With `merge`: names the application. An archive replaces the earlier archives of the same series in the directory, and no
-   * archive of another series. If false, it replaces no archive. Default: the task fails if the archive seems to be the next
-   * release of its previous archive, and lacks some of its files.
+   * With `merge`: names the application. A new archive deletes the unmodified files that only the earlier archives of
+   * its series had. If false, it deletes nothing. Default: an error if the archive seems to be the next release, and
+   * lacks files.
    */
   readonly series?: string | false | undefined;
   /**

@@ -5,9 +5,10 @@ import type { Existing } from '../../files/support/entry.ts';
 import type { SourceEntry } from './source.ts';
 
 /**
- * Files are compared by checksum, and each is replaced atomically. Symbolic links are copied as links. A new file gets
- * mode 0644, or 0755 if its source is executable. Only the owner can read a new private key. An existing file keeps its owner, mode and ACL, but becomes
- * executable if the source file is executable. `--diff` shows the changes to at most 50 files.
+ * The task synchronizes a directory from the controller. It sends the files that differ, and replaces each atomically.
+ * Symbolic links are copied as links. A new file gets mode 0644, or 0755 if its source is executable. Only the owner
+ * can read a new private key. An existing file keeps its owner, mode and ACL, but becomes executable with its source.
+ * `--diff` shows the changes to at most 50 files.
  */
 export interface TreeWant extends BackupLocation {
   /** A directory on the controller, relative to the calling file. Its contents are copied. */
@@ -19,8 +20,8 @@ export interface TreeWant extends BackupLocation {
   /** Delete files that are not in the source, except excluded paths and nested mounts. */
   readonly delete?: boolean | undefined;
   /**
-   * Paths that are neither copied nor removed, as rsync patterns such as `*.log`. A trailing slash (`cache/`) matches
-   * only directories. A leading slash (`/tmp`) matches only at the top level of the tree.
+   * Paths that are neither copied nor removed, as rsync patterns such as `*.log`. `cache/` matches only directories,
+   * and `/tmp` only at the top.
    */
   readonly exclude?: string | readonly string[] | undefined;
   /** If a destination path is a symbolic link, write to the link's target. It cannot be combined with `delete`. */

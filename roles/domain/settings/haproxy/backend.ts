@@ -34,8 +34,7 @@ export const backendVars = {
     type: 'string',
     enum: ['roundrobin', 'leastconn', 'source', 'first'],
     default: 'leastconn',
-    description:
-      "How connections are distributed to the brokers; `leastconn` suits long-lived connections such as AMQP's",
+    description: 'How connections are distributed to the brokers',
   },
   haproxy_weight: {
     type: 'integer',
@@ -66,15 +65,13 @@ export const backendVars = {
     type: 'string',
     enum: ['member', 'amqp'],
     default: 'member',
-    description:
-      'How HAProxy checks a broker. `member` logs in as a user that only the members of the cluster know; `amqp` only starts an AMQP handshake',
+    description: 'How HAProxy checks a broker. `member` logs in, and `amqp` only starts a handshake',
   },
   haproxy_check_inter: {
     type: 'integer',
     minimum: 100,
     default: 750,
-    description:
-      'Milliseconds between two checks of a broker. When a broker starts to fail or to recover, HAProxy checks it again within a second',
+    description: 'Milliseconds between two checks of a broker.',
   },
   haproxy_check_rise: {
     type: 'integer',

@@ -12,8 +12,7 @@ export const frontVars = {
     items: { type: 'string', pattern: '^[0-9A-Fa-f.:]+$' },
     default: [],
     uniqueItems: true,
-    description:
-      'Listen only on these addresses, such as the virtual IP. The role sets `ip_nonlocal_bind`, so that a standby proxy can bind them too',
+    description: 'Listen only on these addresses, such as the virtual IP. The role sets `ip_nonlocal_bind`',
   },
   haproxy_front_port: {
     type: 'integer',
@@ -42,7 +41,7 @@ export const frontVars = {
     type: 'boolean',
     default: false,
     description:
-      'Allow a new certificate without the intermediate certificate that the deployed file has. All clients must already have that intermediate certificate.',
+      'Allow a new certificate without the intermediate certificate that the deployed file has. All clients must have it.',
   },
   haproxy_tls_min_version: {
     type: 'string',
@@ -59,7 +58,7 @@ export const frontVars = {
     type: 'string',
     pattern: '^[0-9]+(us|ms|s|m|h|d)$',
     default: '3h',
-    description: 'Idle timeout for client connections; TCP keepalive detects dead clients earlier',
+    description: 'Idle timeout for client connections',
   },
   haproxy_keepalive_idle: {
     type: 'string',
@@ -72,14 +71,13 @@ export const frontVars = {
     type: 'integer',
     minimum: 1,
     default: 4096,
-    description:
-      'Maximum number of AMQP client connections; the stats page and the health check have a separate limit',
+    description: 'Maximum number of AMQP client connections',
   },
   haproxy_hard_stop_after: {
     type: 'string',
     pattern: '^[0-9]+(us|ms|s|m|h|d)$',
     default: '30m',
     description:
-      'How long old connections stay open after a reload. The time is doubled on the second proxy, tripled on the third, and so on, so that clients do not all reconnect at once',
+      'How long old connections stay open after a reload. The time is doubled on the second proxy, tripled on the third, and so on',
   },
 } as const satisfies VarsSchema['properties'];

@@ -8,7 +8,7 @@ export const installVars = {
     enum: ['source', 'package', 'keep'],
     default: 'package',
     description:
-      "`source` builds haproxy_version; `package` installs the distribution's package; `keep` leaves an unmanaged HAProxy untouched. Without this variable, a proxy keeps what it has, and a new proxy gets what the others have. `haproxy_version` and the other variables of a build select `source`",
+      "`source` builds haproxy_version; `package` installs the distribution's package; `keep` leaves an unmanaged HAProxy untouched. By default, the proxies keep what they have. A variable of a build selects `source`",
   },
   haproxy_version: {
     type: 'string',
@@ -26,8 +26,7 @@ export const installVars = {
   haproxy_sha256: {
     type: 'string',
     pattern: '^[0-9a-f]{64}$',
-    description:
-      'The sha256 of the source archive: 64 hexadecimal digits in lower case. Built in for 2.6.12, 3.0.11, 3.2.26 and 3.4.7',
+    description: 'The sha256 of the source archive. Built in for 2.6.12, 3.0.11, 3.2.26 and 3.4.7',
   },
   haproxy_flags: {
     type: 'array',

@@ -7,8 +7,7 @@ export const vars = {
     rabbit_config_proxy_protocol: {
       type: 'boolean',
       default: false,
-      description:
-        'All AMQP listeners expect the PROXY protocol. Clients that connect without it are rejected, so the proxies must send it.',
+      description: 'All AMQP listeners expect the PROXY protocol.',
     },
     rabbit_config_partition_handling: {
       type: 'string',
@@ -44,7 +43,7 @@ export const vars = {
       type: 'string',
       minLength: 1,
       description:
-        "Path on the controller: the certificate's key (PEM). If it is encrypted, put `ssl_options.password` in `rabbit_config_secret_settings`. ts-play never prints the key.",
+        "Path on the controller: the certificate's key (PEM). If it is encrypted, put `ssl_options.password` in `rabbit_config_secret_settings`.",
     },
     rabbit_config_tls_ca: {
       type: 'string',
@@ -55,7 +54,7 @@ export const vars = {
       type: 'boolean',
       default: false,
       description:
-        'Allow a new certificate without the intermediate certificate that the deployed file has. All clients must already have that intermediate certificate.',
+        'Allow a new certificate without the intermediate certificate that the deployed file has. All clients must have it.',
     },
     rabbit_config_tls_allow_removed_ca: {
       type: 'boolean',
@@ -106,8 +105,7 @@ export const vars = {
       type: 'integer',
       minimum: 1,
       default: 300,
-      description:
-        'Seconds to wait until a broker can restart safely after a configuration change. After that the run fails, and the next run tries again.',
+      description: 'Seconds to wait until a broker can restart safely after a configuration change.',
     },
     rabbit_config_proxy_group: {
       type: 'string',
@@ -126,8 +124,7 @@ export const vars = {
       type: 'object',
       additionalProperties: { type: 'string', coerce: true },
       default: {},
-      description:
-        'More lines for rabbitmq.conf, such as `heartbeat: 30`. Diffs show these lines, so secrets such as `default_pass` must go in `rabbit_config_secret_settings`.',
+      description: 'More lines for rabbitmq.conf, such as `heartbeat: 30`. Diffs show these lines.',
     },
     rabbit_config_secret_settings: {
       type: 'object',
@@ -154,7 +151,7 @@ export const vars = {
       items: { type: 'string', enum: ['/etc/rabbitmq/rabbitmq.conf', '/etc/rabbitmq/advanced.config'] },
       default: [],
       description:
-        'Configuration files that keep their content. With `rabbitmq.conf`, a broker gets neither private ports nor a disk reserve. `adopt.ts` sets this variable when needed.',
+        'Configuration files that keep their content. With `rabbitmq.conf`, a broker gets neither private ports nor a disk reserve.',
     },
     rabbit_config_adopt: {
       type: 'array',

@@ -15,7 +15,7 @@ export const vars = {
     erlang_cookie_seed: {
       type: 'string',
       description:
-        "If the brokers have different cookies, ts-play keeps the most common one. This variable names the host whose cookie wins a tie. Default: the play's first host.",
+        "The host whose cookie wins if no cookie is the most common one. Default: the play's first host.",
     },
     erlang_install: {
       type: 'boolean',

@@ -127,8 +127,7 @@ export const vars = {
         },
         ['name', 'pattern', 'definition'],
       ),
-      description:
-        'Policies: `name`, `vhost`, `pattern`, `apply_to`, `priority`, `definition`, `mirror`. Before RabbitMQ 4.0, `mirror: true` adds the `ha-*` keys of the replication policy.',
+      description: 'Policies: `name`, `vhost`, `pattern`, `apply_to`, `priority`, `definition`, `mirror`.',
     },
     rabbit_entities_policies_absent: {
       ...list({ name, vhost }, ['name']),

@@ -42,7 +42,7 @@ export const vars = {
       pattern: `^${IPV4}(/([1-9]|[12][0-9]|3[01]))?$`,
       examples: ['192.0.2.0/24', '192.0.2.200'],
       description:
-        "The IPv4 subnet in which brokers and proxies reach each other. Each host's address in it is its cluster address. An address without a prefix stands for the host's subnet that contains it. Default: the network in which the brokers already reach each other, or that of the virtual IP.",
+        "The IPv4 subnet in which brokers and proxies reach each other. An address without a prefix stands for the host's subnet that contains it. Default: derived.",
     },
     rabbit_cluster_address: {
       type: 'string',
@@ -82,20 +82,18 @@ export const vars = {
     rabbit_seed: {
       type: 'string',
       description:
-        "The broker that the others join. If only one broker has data, ts-play uses the broker with the data instead. Default: the play's first host.",
+        "The broker that the others join. A broker with data takes precedence. Default: the play's first host.",
     },
     rabbit_node_type: {
       type: 'string',
       enum: ['disc', 'ram'],
       default: 'disc',
-      description:
-        'Deprecated. A ram node keeps its metadata only in memory. This host variable has no effect with Khepri, which RabbitMQ 4.3 always uses.',
+      description: 'Deprecated. A ram node keeps its metadata only in memory. It has no effect with Khepri.',
     },
     rabbit_cluster_name: {
       type: 'string',
       minLength: 1,
-      description:
-        "The cluster's name. If you omit this variable, ts-play does not overwrite a name that you set manually.",
+      description: "The cluster's name. Default: unchanged.",
     },
     rabbit_allow_data_loss: {
       type: 'array',
@@ -125,7 +123,7 @@ export const vars = {
       type: 'boolean',
       default: false,
       description:
-        'Restart or remove a broker even if a dead-letter queue becomes unavailable as a result. Dead letters are lost while that queue is unavailable. It also lets `stop-cluster.ts` stop unprotected retry queues that have messages.',
+        'Restart or remove a broker even if a dead-letter queue becomes unavailable as a result. This can lose dead letters. It also lets `stop-cluster.ts` stop unprotected retry queues.',
     },
     rabbit_allow_refused_clients: {
       type: 'boolean',
@@ -163,8 +161,7 @@ export const vars = {
       type: 'integer',
       minimum: 1,
       default: 2,
-      description:
-        'With Khepri, the seconds after which the exclusive queues of a lost broker are deleted. Until then, they block their exchanges.',
+      description: 'With Khepri, the seconds after which the exclusive queues of a lost broker are deleted.',
     },
     rabbit_admin_user: {
       type: 'string',
@@ -188,7 +185,7 @@ export const vars = {
       type: 'boolean',
       default: false,
       description:
-        'Change the password of an administrator even if ts-play did not set the current password. If false, the run fails instead of overwriting such a password.',
+        'Change the password of an administrator even if ts-play did not set the current password.',
     },
     rabbit_guest: {
       type: 'string',

@@ -15,8 +15,7 @@ export const vars = {
     ha_policy_pattern: {
       type: 'string',
       default: '^(?!amq\\.).*',
-      description:
-        'The queues that the policy applies to, as a regular expression. The default excludes names that start with `amq.`.',
+      description: 'The queues that the policy applies to, as a regular expression.',
     },
     ha_policy_survive: {
       type: 'integer',
@@ -42,7 +41,7 @@ export const vars = {
       enum: ['auto', 'mirrored', 'quorum'],
       default: 'auto',
       description:
-        'How queues are replicated before RabbitMQ 4.0, which has only quorum queues. `auto`: a cluster with mirrored queues keeps them, and any other must choose; `mirrored`: mirrored queues; `quorum`: no mirrors, so before 3.12 a queue that is declared without a type has only one copy.',
+        'How queues are replicated before RabbitMQ 4.0, which has only quorum queues. With `auto`, a cluster with mirrored queues keeps them, and any other must choose. With `quorum`, before 3.12 a queue without a type has one copy.',
     },
     ha_policy_sync_mode: {
       type: 'string',
@@ -60,7 +59,7 @@ export const vars = {
       type: 'integer',
       minimum: -1,
       description:
-        'How many times a quorum queue redelivers a message before the message is dead-lettered or parked; -1 means no limit. Before RabbitMQ 4.0, a queue without a dead-letter exchange drops it. Default: unlimited before 4.0, and 20 from 4.0 on.',
+        'How many times a quorum queue redelivers a message before the message is dead-lettered or parked; -1 means no limit. Default: unlimited before 4.0, and 20 from 4.0 on.',
     },
     ha_policy_dead_letter_strategy: {
       type: 'string',
@@ -84,8 +83,7 @@ export const vars = {
       type: 'string',
       enum: ['queues', 'exchanges', 'all', 'classic_queues', 'quorum_queues'],
       default: 'queues',
-      description:
-        'What the policy applies to. In a policy for quorum queues, `queues` becomes `quorum_queues` if RabbitMQ supports that value.',
+      description: 'What the policy applies to.',
     },
     ha_policy_definition: {
       type: 'object',
