@@ -113,10 +113,16 @@ describe('the commands that messages advise, in a project from init @full', func
 
   it('are valid in the manual', async () => {
     const shipped = readdirSync(join(packageRoot, 'playbooks'));
+    // The PostgreSQL guide has its own site.ts with parameters, and spec/hosts/postgres-guide.spec.ts runs its commands.
+    const isShipped = (target: string, page: string) =>
+      shipped.includes(target) && page !== 'docs/guide/postgres.md';
     const lines = ['README.md', ...manualPages()]
-      .flatMap((page) => readFileSync(join(packageRoot, page), 'utf8').split('`'))
-      .flatMap(commandsIn)
-      .filter(({ target }) => !target.endsWith('.ts') || shipped.includes(target))
+      .flatMap((page) =>
+        readFileSync(join(packageRoot, page), 'utf8')
+          .split('`')
+          .flatMap(commandsIn)
+          .filter(({ target }) => !target.endsWith('.ts') || isShipped(target, page)),
+      )
       // A playbook's help lists the options for Temporal only after --temporal.
       .map(({ line }) => line.replace(/(?<= --temporal) .*/, ''));
     assert.ok(lines.length > 100);
