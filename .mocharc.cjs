@@ -4,7 +4,7 @@ module.exports = {
   extension: ['spec.ts'],
   timeout: 300_000,
   exit: true,
-  // Only new workers compile and load a changed ES module.
+  // Only new workers build again and load a changed ES module.
   ...(process.argv.some((word) => word === '--watch' || word === '-w') && { parallel: true, jobs: 2 }),
   'watch-files': ['lib', 'roles', 'playbooks', 'spec'].map((name) => `${__dirname}/${name}/**/*.ts`),
 };

@@ -72,7 +72,7 @@ function verifyPrerequisites() {
 }
 
 async function runPhases() {
-  const build = { name: 'install and build, with the type check', run: () => prepareClone({ specs: true }) };
+  const build = { name: 'install and build', run: () => prepareClone({ specs: true }) };
   for (const { name, run } of [build, ...phasesOf(selection, results, record, hasTimeFor)]) {
     if (parts.includes('ci') && !hasPassed()) {
       notes.push(`NOT RUN, because an earlier phase failed: ${name}`);

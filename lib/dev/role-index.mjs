@@ -55,7 +55,7 @@ async function definitions(root, { name, path }) {
 
 /** The variables of all roles, and the names of the operations' parameters. A shared variable is listed under the first role. */
 export async function allVariables(root) {
-  const { varsTable } = await importCompiled(root, 'spec/support/vars-table.js');
+  const { varsTable } = await import('../../spec/support/vars-table.ts');
   const parts = [];
   const operations = [];
   const seen = new Set();

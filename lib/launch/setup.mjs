@@ -19,13 +19,15 @@ const { fileURLToPath } = process.getBuiltinModule('node:url');
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const stamp = join(root, 'dist', '.built');
+const playbookStamp = `${stamp}-playbooks`;
 const buildInfo = join(root, 'dist', '.tsbuildinfo');
 const isClonedByNpm = root.includes('/_cacache/');
 const PRODUCT = ['lib', 'roles'];
+const WITH_PLAYBOOKS = [...PRODUCT, 'playbooks'];
 
 /**
  * Installs and compiles only what is missing or older than its source. The check takes a few milliseconds.
- * Specs and playbooks are compiled only on request, so a type error in one stops nothing that does not need it.
+ * `specs` prepares what the specs need, which themselves run from their source.
  * `beforeBuild` runs after the installation, and only if a build follows.
  */
 export async function prepareClone({
@@ -37,12 +39,11 @@ export async function prepareClone({
 } = {}) {
   if (!existsSync(join(root, 'tsconfig.json'))) return;
   if (install) await installPackages(tools);
-  const extras = [...(playbooks ? ['playbooks'] : []), ...(specs ? ['spec'] : [])];
   const isBuilt = () =>
-    isCompiled(stamp, PRODUCT) && extras.every((name) => isCompiled(`${stamp}-${name}`, [...PRODUCT, name]));
+    isCompiled(stamp, PRODUCT) && (!playbooks || isCompiled(playbookStamp, WITH_PLAYBOOKS));
   await ensure(isBuilt, async () => {
     await beforeBuild();
-    await build(extras);
+    await build(playbooks);
   });
 }
 
@@ -60,8 +61,8 @@ async function installPackages(withTools) {
   await ensure(
     () => hasTools(root),
     () => {
-      // An earlier build could not check the types, so `npm run build` must compile again.
-      rmSync(`${stamp}-playbooks`, { force: true });
+      // An earlier build lacked Temporal's types, so `npm run build` must write its declarations again.
+      rmSync(playbookStamp, { force: true });
       installTools(root, (prefix) => npmCi("installing the contributors' tools", prefix));
     },
   );
@@ -80,10 +81,11 @@ function npmCi(what, prefix) {
   step(what, 'npm', ['ci', '--ignore-scripts', '--no-fund', '--no-audit', ...here]);
 }
 
-async function build(extras) {
+/** @param {boolean} withPlaybooks */
+async function build(withPlaybooks) {
   const isBundled = isCompiled(stamp, PRODUCT);
   removeOutdated();
-  compile(extras);
+  compile(withPlaybooks ? WITH_PLAYBOOKS : PRODUCT);
   const { describeTypes } = await import('./describe-types.mjs');
   describeTypes(join(root, 'dist', 'roles'));
   if (!isBundled) {
@@ -92,26 +94,27 @@ async function build(extras) {
     await bundle(root, { sourcemap: !isClonedByNpm });
     writeFileSync(stamp, '');
   }
-  if (extras.includes('playbooks')) (await import('./private-types.mjs')).ignorePrivateTypes(root);
-  for (const name of extras) writeFileSync(`${stamp}-${name}`, '');
+  if (!withPlaybooks) return;
+  (await import('./private-types.mjs')).ignorePrivateTypes(root);
+  writeFileSync(playbookStamp, '');
 }
 
-/** @param {readonly string[]} extras */
-function compile(extras) {
+/** `npm run types` checks the types, together with those of the specs. @param {readonly string[]} folders */
+function compile(folders) {
   const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
   const project = join(root, 'dist', 'tsconfig.build.json');
-  const include = [...PRODUCT, ...extras].map((name) => `../${name}`);
-  // The type check needs the declarations of Mocha and Temporal, which come with the contributors' tools.
-  const canCheck = extras.includes('spec') || existsSync(join(root, 'node_modules/@types/mocha'));
+  const include = folders.map((name) => `../${name}`);
   const compilerOptions = {
-    ...(canCheck ? { incremental: true, tsBuildInfoFile: buildInfo } : { noCheck: true, types: ['node'] }),
+    noCheck: true,
+    types: ['node'],
+    incremental: true,
+    tsBuildInfoFile: buildInfo,
     // npm packs its temporary clone and deletes it, so nobody reads source maps there.
     ...(isClonedByNpm && { sourceMap: false, inlineSources: false }),
   };
-  if (!canCheck) rmSync(buildInfo, { force: true });
   mkdirSync(join(root, 'dist'), { recursive: true });
   writeFileSync(project, JSON.stringify({ extends: '../tsconfig.json', include, compilerOptions }));
-  step(canCheck ? 'compiling' : 'compiling without a type check', process.execPath, [tsc, '-p', project]);
+  step('compiling', process.execPath, [tsc, '-p', project]);
 }
 
 /** Removes what was compiled from files that were deleted or renamed. The compiler reuses the rest. */

@@ -9,7 +9,8 @@ const MAX_FRAMES = 100;
 /** Whether ts-play is part of a program's bundle. A stack then can't tell the program's code from the library's. */
 export const isBundled: boolean = version() === 'bundled';
 
-const libraryFolders = sharedValue('library-folders.1', (): string[] => []);
+/** The directories of ts-play's own code, in all copies that the process has loaded. */
+export const libraryFolders: string[] = sharedValue('library-folders.1', (): string[] => []);
 if (!isBundled) libraryFolders.push(...['dist', 'lib', 'roles'].map((name) => join(packageRoot, name, '/')));
 
 /**

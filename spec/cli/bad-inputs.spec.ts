@@ -63,7 +63,7 @@ describe('bad input @ci', () => {
     place.write({
       'jobs.json': JSON.stringify(jobs.map(({ folder, args }) => ({ folder, args: [...address, ...args] }))),
     });
-    const script = join(packageRoot, 'dist/spec/cli/bad-inputs/run.js');
+    const script = join(packageRoot, 'spec/cli/bad-inputs/run.ts');
     const paths = [place.path('jobs.json'), place.path('results.json')];
     // The process ends with the exit code of a command line.
     const stderr = await new Promise<string>((resolve) => {

@@ -280,7 +280,7 @@ describe('a playbook that tries to end the process @full', () => {
   });
 
   it('is not guarded in a program that imports the library', async () => {
-    const library = new URL('../../lib/index.js', import.meta.url).href;
+    const library = new URL('../../dist/lib/index.js', import.meta.url).href;
     const program = `const { exit } = process;
       const events = ['uncaughtException', 'unhandledRejection', 'beforeExit', 'exit'];
       const listeners = () => events.map((event) => process.listenerCount(event)).join();

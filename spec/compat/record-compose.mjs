@@ -9,9 +9,8 @@ import { buildRelease } from './release.mjs';
 const [commit = ''] = process.argv.slice(2);
 assert.ok(commit, 'usage: node spec/compat/record-compose.mjs COMMIT');
 await prepareClone({ specs: true });
-const compiled = new URL('../../dist/spec/compat/', import.meta.url);
 /** @type {typeof import('./site.ts')} */
-const { FIXTURES, Site, succeeded } = await import(`${compiled}site.js`);
+const { FIXTURES, Site, succeeded } = await import('./site.ts');
 
 const release = buildRelease(commit);
 const directory = join(FIXTURES, commit);

@@ -9,11 +9,10 @@ import { buildRelease } from './release.mjs';
 const [commit = ''] = process.argv.slice(2);
 assert.ok(commit, 'usage: node spec/compat/record-postgres.mjs COMMIT');
 await prepareClone({ specs: true });
-const compiled = new URL('../../dist/spec/compat/', import.meta.url);
 /** @type {typeof import('./site.ts')} */
-const { FIXTURES, Site } = await import(`${compiled}site.js`);
+const { FIXTURES, Site } = await import('./site.ts');
 /** @type {typeof import('./postgres-site.ts')} */
-const { PostgresSite } = await import(`${compiled}postgres-site.js`);
+const { PostgresSite } = await import('./postgres-site.ts');
 
 const release = buildRelease(commit);
 const site = new PostgresSite();

@@ -11,9 +11,7 @@ const [commit = ''] = process.argv.slice(2);
 assert.ok(commit, 'usage: node spec/compat/record-state.mjs COMMIT');
 await prepareClone({ specs: true });
 /** @type {typeof import('./site.ts')} */
-const { FIXTURES, Site, succeeded } = await import(
-  `${new URL('../../dist/spec/compat/', import.meta.url)}site.js`
-);
+const { FIXTURES, Site, succeeded } = await import('./site.ts');
 
 const ACCOUNTS = 'system/etc/passwd system/etc/shadow system/etc/group system/etc/login.defs';
 const release = buildRelease(commit);

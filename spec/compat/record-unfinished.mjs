@@ -10,9 +10,7 @@ const [commit = ''] = process.argv.slice(2);
 assert.ok(commit, 'usage: node spec/compat/record-unfinished.mjs COMMIT');
 await prepareClone({ specs: true });
 /** @type {typeof import('./site.ts')} */
-const { FIXTURES, Site, succeeded } = await import(
-  `${new URL('../../dist/spec/compat/', import.meta.url)}site.js`
-);
+const { FIXTURES, Site, succeeded } = await import('./site.ts');
 
 const release = buildRelease(commit);
 const site = new Site();

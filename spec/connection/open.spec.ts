@@ -62,7 +62,7 @@ describe('openConnection @ci', () => {
   });
 
   it('runs local commands without loading the SSH library', async () => {
-    const open = pathToFileURL(join(import.meta.dirname, 'host.js')).href;
+    const open = pathToFileURL(join(import.meta.dirname, 'host.ts')).href;
     const script = `
       import { createRequire } from 'node:module';
       const { openConnection } = await import(${JSON.stringify(open)});

@@ -101,7 +101,7 @@ describe(`the connection openssh${reason ? ` (skipped: ${reason})` : ''} @full`,
     it('ends the login when ts-play is killed', async () => {
       const mark = `TS_PLAY_SPEC_${process.pid}`;
       const vars = { ...varsOf(sshd.port), ansible_ssh_extra_args: `-o SendEnv=${mark}` };
-      const module = pathToFileURL(join(import.meta.dirname, 'host.js')).href;
+      const module = pathToFileURL(join(import.meta.dirname, 'host.ts')).href;
       const code = `
         const { host, openConnection } = await import(${JSON.stringify(module)});
         await openConnection(host(${JSON.stringify(vars)}));

@@ -26,7 +26,7 @@ describe('npm run new @ci', function () {
   let clone = '';
   before(() => {
     clone = mkdtempSync(join(tmpdir(), 'ts-play-new-'));
-    // Compiling the existing specs would take most of the time.
+    // Checking the existing specs would take most of the time.
     const options = { recursive: true, filter: (path: string) => !path.endsWith('.spec.ts') };
     for (const name of COPIED) cpSync(join(packageRoot, name), join(clone, name), options);
     symlinkSync(join(packageRoot, 'node_modules'), join(clone, 'node_modules'));
@@ -55,6 +55,7 @@ describe('npm run new @ci', function () {
     ok('lib/dev/new.mjs', 'role', 'sample-role');
     ok('node_modules/@biomejs/biome/bin/biome', 'check', '--error-on-warnings', 'lib', 'roles', 'spec');
     ok('lib/dev/generate.mjs', '--check');
+    ok('node_modules/typescript/bin/tsc', '--noEmit');
     const text = ok(
       'spec/run.mjs',
       'spec/tasks/system/sample-line.spec.ts',

@@ -74,7 +74,7 @@ async function whilePublishing(folder, action) {
   const [password, working] = [join(folder, 'password'), join(folder, 'working')];
   await writeFile(password, PASSWORD);
   await writeFile(working, '');
-  const script = join(root, 'dist', 'spec', 'hosts', 'support', 'held-connections.js');
+  const script = join(root, 'spec/hosts/support/held-connections.ts');
   const client = [process.execPath, script, '192.0.2.11', '5672', '600', working, 'ops'];
   const fromFile = ['sh', '-c', 'file=$1; shift; exec "$@" <"$file"', 'sh', password, ...client];
   const [{ stdout }] = await Promise.all([

@@ -203,7 +203,7 @@ for i in 1 2 3; do ${api('exchanges/%2F/amq.default/publish', `-d '${JSON.string
     await installPackages();
     const working = join(folder, 'working');
     writeFileSync(working, '');
-    const script = new URL('./support/held-connections.js', import.meta.url).pathname;
+    const script = new URL('./support/held-connections.ts', import.meta.url).pathname;
     // Not through the virtual address: Keepalived on a busy machine can move it for a moment.
     const client = [process.execPath, script, '192.0.2.11', '5680', '240', working];
     const state = async () => ({

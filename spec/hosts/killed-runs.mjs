@@ -104,7 +104,7 @@ async function round(number, times) {
 }
 
 await prepareClone({ specs: true });
-const { random } = await import('../../dist/spec/hosts/support/random.js');
+const { random } = await import('./support/random.ts');
 let killed = 0;
 let overlapping = 0;
 const watch = setInterval(() => {

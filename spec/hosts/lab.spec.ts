@@ -12,7 +12,7 @@ import type { LabStatus } from '../../lib/extras/lab/status.ts';
 import { until } from '../support/polling.ts';
 import { CONTAINER_PACKAGES, PROFILE } from './support/lab.ts';
 
-const main = new URL('../../roles/program/main.js', import.meta.url).href;
+const main = new URL('../../dist/roles/program/main.js', import.meta.url).href;
 const entry = `const { main } = await import('${main}'); process.exitCode = await main(process.argv.slice(1));`;
 
 interface Outcome {

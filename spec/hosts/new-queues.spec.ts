@@ -10,7 +10,7 @@ import { LAB, lab, on, tsPlay } from './support/lab.ts';
 import { assertUnchanged } from './support/outcomes.ts';
 
 const PROFILE = join(packageRoot, 'spec/hosts/redundancy/profile.yml');
-const CLIENT = new URL('./redundancy/client.js', import.meta.url).pathname;
+const CLIENT = new URL('./redundancy/client.ts', import.meta.url).pathname;
 const INVENTORY = join(tmpdir(), `ts-play-new-queues-${process.pid}.yml`);
 const PASSWORD = 'queues-password';
 const FIRST = 'hadoop001';

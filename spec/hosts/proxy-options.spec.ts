@@ -154,7 +154,7 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
 
   it('reloads under load without losing a connection', async () => {
     const before = await mainPids('haproxy', PROXIES);
-    const script = new URL('./support/held-connections.js', import.meta.url).pathname;
+    const script = new URL('./support/held-connections.ts', import.meta.url).pathname;
     const running = tsPlay(
       ['lab', 'enter', '--name', LAB, '--', process.execPath, script, '192.0.2.11', String(FRONT_PORT), '12'],
       { stdin: 'lab-admin-password' },
@@ -302,7 +302,7 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
 /** Keeps clients connected to the first proxy during the work. @param file exists for that long */
 async function withHeldConnections(file: string, work: () => Promise<void>): Promise<Ended> {
   writeFileSync(file, '');
-  const script = new URL('./support/held-connections.js', import.meta.url).pathname;
+  const script = new URL('./support/held-connections.ts', import.meta.url).pathname;
   const args = [process.execPath, script, '192.0.2.11', String(FRONT_PORT), String(CYCLES * 60), file];
   const working = tsPlay(['lab', 'enter', '--name', LAB, '--', ...args], {
     stdin: 'lab-admin-password',

@@ -12,7 +12,7 @@ import { LAB, lab, on, troubles, tsPlay } from './support/lab.ts';
 
 const REPLACEMENTS = Number(process.env.TS_PLAY_REPLACEMENTS ?? 1);
 const PROFILE = join(packageRoot, 'spec/hosts/redundancy/profile.yml');
-const CLIENT = new URL('./redundancy/client.js', import.meta.url).pathname;
+const CLIENT = new URL('./redundancy/client.ts', import.meta.url).pathname;
 const INVENTORY = join(tmpdir(), `ts-play-redundancy-${process.pid}.yml`);
 const PASSWORD = 'redundancy-password';
 

@@ -8,7 +8,7 @@ describe('loading TypeScript in a program @ci', () => {
     try {
       place.write({
         'hosts.ts': 'export default (): object => ({ all: { hosts: { here: null } } });',
-        'program.mjs': `import { loadInventory } from '${new URL('../../bundle/index.js', import.meta.url).href}';
+        'program.mjs': `import { loadInventory } from '${new URL('../../dist/bundle/index.js', import.meta.url).href}';
           const { prepareStackTrace } = Error;
           await loadInventory(${JSON.stringify(place.path('hosts.ts'))});
           process.stdout.write([Error.prepareStackTrace === prepareStackTrace, Error.stackTraceLimit].join());`,

@@ -34,7 +34,7 @@ describe('a long-lived process @ci', function () {
     write(
       'program.mjs',
       `import { writeFileSync } from 'node:fs';
-      import { importCode } from '${new URL('../../lib/load/import-code.js', import.meta.url).href}';
+      import { importCode } from '${new URL('../../dist/lib/load/import-code.js', import.meta.url).href}';
       import './inner.mjs';
       writeFileSync('inner.mjs', 'export const version = 2;');
       await importCode(process.cwd() + '/main.ts', 'playbook', process.cwd()).catch(({ code }) => console.log(code));`,

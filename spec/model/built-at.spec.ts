@@ -97,7 +97,7 @@ describe('the line that has built a task', () => {
     };
     const roles = [
       Object.assign(roleOf('shipped'), { [IS_SHIPPED]: Reflect.get(haPolicy(), IS_SHIPPED) }),
-      // The compiled specs are in the library's folder.
+      // Specs count as the library's code.
       Object.assign(roleOf('own'), { [IS_SHIPPED]: false }),
     ];
     const inventory = parseInventory('all: {hosts: {h: {}}}', 'hosts.yml');

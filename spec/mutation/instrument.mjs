@@ -47,8 +47,7 @@ export async function transpile(contents) {
   /** @type {import('esbuild').Plugin} */
   const keepImports = {
     name: 'keep-imports',
-    setup: ({ onResolve }) =>
-      onResolve({ filter: /./ }, ({ path }) => ({ path: path.replace(/\.ts$/, '.js'), external: true })),
+    setup: ({ onResolve }) => onResolve({ filter: /./ }, ({ path }) => ({ path, external: true })),
   };
   const { outputFiles } = await build({
     stdin: { contents, loader: 'ts' },

@@ -1,6 +1,5 @@
 // @ts-check
 // Decides whether the specs catch a mutant: a spec must fail with the mutant, and then pass without it.
-import { compiledPath } from '../runner/files.mjs';
 
 /** @typedef {Pick<import('./tester.mjs').Tester, 'run' | 'stop'>} Tester */
 /** @typedef {{ spec: string, titles?: readonly string[] | undefined, ms: number }} Step */
@@ -36,7 +35,7 @@ export async function judge(mutant, { isStatic, steps }, { shared, isolated }) {
  */
 async function runSteps(mutant, steps, tester, isIsolated) {
   for (const step of steps) {
-    const request = { spec: step.spec, path: compiledPath(step.spec), titles: step.titles };
+    const request = { spec: step.spec, titles: step.titles };
     const { status } = await tester.run({ ...request, mutant }, timeoutOf(step));
     if (status === 'passed') continue;
     if (status === 'aborted') return 'timed out or crashed';

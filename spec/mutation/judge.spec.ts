@@ -4,18 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 interface Tester {
-  run(
-    request: { mutant?: string; spec?: string; path?: string },
-    timeoutMs: number,
-  ): Promise<{ status: string }>;
+  run(request: { mutant?: string; spec?: string }, timeoutMs: number): Promise<{ status: string }>;
   stop(): void;
 }
 interface Plan {
   isStatic: boolean;
   steps: { spec: string; titles?: string[] }[];
 }
-const load = <T>(name: string): Promise<T> =>
-  import(new URL(`../../../spec/mutation/${name}.mjs`, import.meta.url).href);
+const load = <T>(name: string): Promise<T> => import(new URL(`./${name}.mjs`, import.meta.url).href);
 const { judge } = await load<{
   judge(id: string, plan: Plan, testers: Record<string, Tester>): Promise<string>;
 }>('judge');
@@ -65,8 +61,7 @@ describe('the verdict on a mutant @ci', () => {
   function makeTester(): Tester {
     const tester = new worker.Tester([]);
     return {
-      run: (request, timeoutMs) =>
-        tester.run({ ...request, spec: 'spec/run/x.spec.ts', path: join(directory, 'spec.mjs') }, timeoutMs),
+      run: (request, timeoutMs) => tester.run({ ...request, spec: join(directory, 'spec.mjs') }, timeoutMs),
       stop: () => tester.stop(),
     };
   }

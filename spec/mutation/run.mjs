@@ -3,7 +3,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { prepareClone } from '../../lib/launch/setup.mjs';
-import { compiledPath, needsHosts, root, specFiles, temporaryDirectory } from '../runner/files.mjs';
+import { needsHosts, root, specFiles, temporaryDirectory } from '../runner/files.mjs';
 import { getPrograms } from '../runner/programs.mjs';
 import { instrument, transpile } from './instrument.mjs';
 import { judge } from './judge.mjs';
@@ -31,7 +31,7 @@ async function main({ paths, since, count, seed }) {
   const lines = selectLines(root, paths, since);
   await prepareClone({ specs: true });
   const { files, mutants } = await instrument(
-    [...lines.keys()].filter((file) => existsSync(compiledPath(file))),
+    [...lines.keys()].filter((file) => existsSync(join(root, 'dist', file.replace(/\.ts$/, '.js')))),
   );
   const candidates = mutants.filter((mutant) => isSelected(mutant, lines));
   if (candidates.length === 0) {
@@ -63,7 +63,7 @@ async function main({ paths, since, count, seed }) {
 }
 
 /**
- * Writes the files that replace compiled files inside the sandbox. The clone itself never contains a mutant.
+ * Writes the files that replace source files inside the sandbox. The clone itself never contains a mutant.
  * @param {readonly { name: string, content: string }[]} files
  */
 function writeOverlays(files) {
@@ -72,7 +72,7 @@ function writeOverlays(files) {
     files.map(async ({ name, content }, index) => {
       const path = join(directory, `${index}.js`);
       writeFileSync(path, await transpile(content));
-      return /** @type {const} */ ([path, compiledPath(name)]);
+      return /** @type {const} */ ([path, join(root, name)]);
     }),
   );
 }
@@ -92,7 +92,7 @@ async function runBaseline(mutants, tester) {
   console.log(`running ${specs.length} related specs without a mutant`);
   const baseline = [];
   for (const { spec, imports } of specs) {
-    const report = await tester.run({ spec, path: compiledPath(spec) }, BASELINE_TIMEOUT_MS);
+    const report = await tester.run({ spec }, BASELINE_TIMEOUT_MS);
     if (report.status === 'passed') baseline.push({ spec, imports, ...report });
     else
       console.log(`SKIPPED: ${spec} fails in the sandbox without a mutant: ${report.reason.split('\n')[0]}`);

@@ -4,8 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-const load = <T>(name: string): Promise<T> =>
-  import(new URL(`../../../spec/mutation/${name}.mjs`, import.meta.url).href);
+const load = <T>(name: string): Promise<T> => import(new URL(`./${name}.mjs`, import.meta.url).href);
 const { parseOptions } = await load<{ parseOptions(args: string[], env: object): { paths: string[] } }>(
   'options',
 );

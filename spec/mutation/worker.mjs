@@ -1,10 +1,12 @@
 // @ts-check
 // Runs one spec per request. The product is loaded only once, because loading it takes longer than most specs.
+import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import Mocha from 'mocha';
+import { root } from '../runner/files.mjs';
 import { tierOf } from '../runner/tiers.mjs';
 
-/** @typedef {{ spec: string, path: string, titles?: readonly string[] | undefined, mutant?: string }} Request */
+/** @typedef {{ spec: string, titles?: readonly string[] | undefined, mutant?: string }} Request */
 /**
  * Hits are the ids of the mutants whose code was executed.
  * @typedef {object} Report
@@ -39,6 +41,8 @@ const stryker = {
 };
 Object.assign(globalThis, { __stryker__: stryker });
 process.setSourceMapsEnabled(true);
+// Its imports may have mutants, which need the object above.
+await import('../support/setup-process.ts');
 /** @type {string[]} */
 const moduleHits = [];
 const loaded = new Set();
@@ -59,7 +63,8 @@ process.on('disconnect', () => process.exit());
  * @param {Request} request
  * @param {Report} report is filled in
  */
-async function run({ path, titles }, report) {
+async function run({ spec, titles }, report) {
+  const path = resolve(root, spec);
   // Only the first load evaluates the imported modules, so its additional hits are static.
   if (!loaded.has(path)) await load(path);
   loaded.add(path);
@@ -71,9 +76,9 @@ async function run({ path, titles }, report) {
   report.sharedHits = Object.keys(second);
   keepTests(mocha.suite, (title) => titles?.includes(title) ?? tierOf(title) !== 'full');
   let testStart = start;
-  await new Promise((resolve) =>
+  await new Promise((done) =>
     mocha
-      .run(resolve)
+      .run(done)
       .on('test', () => {
         report.sharedHits.push(...Object.keys(takeHits()));
         testStart = now();

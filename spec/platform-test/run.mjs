@@ -1,8 +1,7 @@
 // @ts-check
 // `npm run test:platform`: builds the clone, and starts main.ts.
-import { pathToFileURL } from 'node:url';
 import { prepareClone } from '../../lib/launch/setup.mjs';
-import { compiledPath } from '../runner/files.mjs';
+import '../support/setup-process.ts';
 
 await prepareClone({ specs: true });
 process.setSourceMapsEnabled(true);
@@ -14,4 +13,4 @@ if (process.env['npm_lifecycle_event'] === 'test:platform') process.chdir(proces
 process.env['TS_PLAY_JOURNAL'] = 'false';
 process.env['TS_PLAY_UNDO'] = 'false';
 
-await import(pathToFileURL(compiledPath('spec/platform-test/main.ts')).href);
+await import('./main.ts');

@@ -91,7 +91,7 @@ describe('json @ci', () => {
 
   it('prints no stack trace when a real pipe is closed', async () => {
     const script = `
-      const { jsonReporter } = await import(${JSON.stringify(new URL('../../lib/report/json.js', import.meta.url).href)});
+      const { jsonReporter } = await import(${JSON.stringify(new URL('../../dist/lib/report/json.js', import.meta.url).href)});
       const reporter = jsonReporter(process);
       for (let i = 0; i < 200; i++) {
         reporter.onEvent({ type: 'warning', text: 'x'.repeat(1000) });

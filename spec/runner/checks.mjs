@@ -120,8 +120,19 @@ const CHECKS = {
     script('generated files', 'lib/dev/generate.mjs', '--check'),
   ],
   types: [
-    // The build of every tier checks the types. This repeats it without the compiler's cache.
-    { ...tool('types', TSC, '-p', '.', '--noEmit'), tier: 'full' },
+    {
+      ...tool(
+        'types',
+        TSC,
+        '-p',
+        '.',
+        '--noEmit',
+        '--incremental',
+        '--tsBuildInfoFile',
+        'dist/types.tsbuildinfo',
+      ),
+      tier: 'quick',
+    },
     tool('types of scripts with @ts-check', TSC, '-p', 'spec/tsconfig.scripts.json'),
     tool('types of code for browsers', TSC, '-p', 'lib/extras/html-report/client'),
   ],

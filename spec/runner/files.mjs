@@ -7,11 +7,8 @@ import { fileURLToPath } from 'node:url';
 
 export const root = join(fileURLToPath(import.meta.url), '../../..');
 
-/** @param {string} source */
-export const compiledPath = (source) => join(root, 'dist', source.replace(/\.ts$/, '.js'));
-
-/** @param {string} path the absolute path of a spec or of its compiled file */
-export const sourcePath = (path) => relative(root, path).replace(/^dist\/(.*)\.js$/, '$1.ts');
+/** @param {string} path the absolute path of a spec */
+export const sourcePath = (path) => relative(root, path);
 
 /** @param {string} source */
 export const specName = (source) => basename(source, '.spec.ts');

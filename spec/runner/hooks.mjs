@@ -1,10 +1,11 @@
 // @ts-check
 // The environment and the root hooks of all specs. With `--parallel`, Mocha runs the hooks for each file.
 import { globSync, lstatSync, rmSync } from 'node:fs';
-import { pathToFileURL } from 'node:url';
+import { flushCompileCache } from 'node:module';
 import { inspect } from 'node:util';
 import { HOST_SPECS } from '../host-specs.mjs';
-import { compiledPath, needsHosts, root, sourcePath } from './files.mjs';
+import '../support/setup-process.ts';
+import { needsHosts, root, sourcePath } from './files.mjs';
 import { hasTestsIn, tierOf } from './tiers.mjs';
 
 process.setSourceMapsEnabled(true);
@@ -67,9 +68,11 @@ export const mochaHooks = {
   /** @this {Mocha.Context} */
   async afterAll() {
     process.off('exit', failEarlyExit);
-    const { resetProcess } = await import(pathToFileURL(compiledPath('spec/support/reset-process.ts')).href);
+    const { resetProcess } = await import('../support/reset-process.ts');
     await resetProcess();
-    // Temporal's replay replaces this. Without source maps, a spec in dist/ would count as library code.
+    // Other workers can use it at once.
+    flushCompileCache();
+    // Temporal's replay replaces this.
     Error.prepareStackTrace = prepareStackTrace;
     try {
       this.test?.parent?.eachTest(verify);

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { compiledPath, temporaryDirectory } from './files.mjs';
+import { temporaryDirectory } from './files.mjs';
 import { makeResult } from './results.mjs';
 import { grepPattern } from './tiers.mjs';
 
@@ -38,7 +38,7 @@ export async function runMocha(files, tiers, env = {}, log = undefined) {
   const options = [`--grep=${grepPattern(tiers)}`, `--reporter-option=output=${path}`];
   const child = spawn(
     process.execPath,
-    [...MOCHA, ...options, ...(files.length > 1 ? PARALLEL : []), ...files.map(compiledPath)],
+    [...MOCHA, ...options, ...(files.length > 1 ? PARALLEL : []), ...files],
     { env: { ...process.env, ...env }, stdio: ['ignore', output, output] },
   );
   const interrupt = () => child.kill('SIGINT');

@@ -234,7 +234,7 @@ describe('npm test -- full @full', () => {
     const coverage = clone.list('coverage/raw').map((name) => clone.read(`coverage/raw/${name}`));
     for (const name of ['first', 'second'])
       assert.ok(
-        coverage.some((text) => text.includes(`/dist/spec/${name}.spec.js`)),
+        coverage.some((text) => text.includes(`/spec/${name}.spec.ts`)),
         name,
       );
   });

@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
 
 const NO_CHECKS = `import { makeResult } from './results.mjs';
@@ -31,7 +31,8 @@ export class SmallClone {
     this.write('spec/runner/checks.mjs', NO_CHECKS);
     this.write('spec/runner/programs.mjs', 'export const getPrograms = () => {};');
     this.write('lib/launch/lab-probe.mjs', 'export const whyNoLab = () => process.env.NO_LAB;');
-    this.write('dist/spec/support/reset-process.js', 'export const resetProcess = () => {};');
+    this.write('spec/support/setup-process.ts', '');
+    this.write('spec/support/reset-process.ts', 'export const resetProcess = () => {};');
   }
 
   read(path: string): string {
@@ -61,10 +62,12 @@ git rev-parse HEAD`;
     return execFileSync('sh', ['-ec', script], { cwd: this.#root, env, encoding: 'utf8' }).trim();
   }
 
-  /** The source gets only the tags, so it stays the same. The code can call `ran(word)`. */
+  /** The committed spec gets only the tags, so it stays the same. The code can call `ran(word)`. */
   writeSpec(name: string, code: string): void {
-    this.write(`spec/${name}.spec.ts`, code.match(/ @\w+/g)?.join('') ?? '');
-    this.write(`dist/spec/${name}.spec.js`, `const ran = (word) => console.log('RAN', word);\n${code}`);
+    const file = `dist/${name}.js`;
+    const spec = `spec/${name}.spec.ts`;
+    this.write(spec, `import '${relative(dirname(spec), file)}'; //${code.match(/ @\w+/g)?.join('') ?? ''}`);
+    this.write(file, `const ran = (word) => console.log('RAN', word);\n${code}`);
   }
 
   run(words: readonly string[], variables: Readonly<Record<string, string>> = {}) {

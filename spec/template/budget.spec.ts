@@ -57,7 +57,7 @@ describe('the limits of templates and values @full', () => {
   it('give an error with a place, in a heap of 256 MB', function () {
     this.timeout(180_000);
     const place = new Workplace();
-    const program = `import { loadInventory } from '${new URL('../../lib/index.js', import.meta.url)}';
+    const program = `import { loadInventory } from '${new URL('../../dist/lib/index.js', import.meta.url)}';
 for (const file of process.argv.slice(2)) {
   const read = loadInventory(file).then(({ hosts }) => hosts.get('h').vars.v0);
   console.log(await read.then(() => file, (error) => [file, error.kind, error.where?.line, error.message].join(' ')));

@@ -12,7 +12,7 @@ describe('a relative source in a program that runs in another directory', () => 
         place.write({
           'a.j2': 'a={{ 1 + 1 }}\n',
           'b.txt': 'b\n',
-          'program.mjs': `import { file, parseInventory, run, template } from '${new URL('../../bundle/index.js', import.meta.url).href}';
+          'program.mjs': `import { file, parseInventory, run, template } from '${new URL('../../dist/bundle/index.js', import.meta.url).href}';
             Error.stackTraceLimit = ${limit};
             const tasks = [
               template({ source: 'a.j2', path: ${JSON.stringify(place.path('a'))} }),

@@ -344,7 +344,7 @@ describe('a vault with words and credentials @ci', () => {
   function outputOf(tasks: string): string {
     write(
       'program.mjs',
-      `import { file, loadInventory, run, Secret } from '${new URL('../../lib/index.js', import.meta.url)}';
+      `import { file, loadInventory, run, Secret } from '${new URL('../../dist/lib/index.js', import.meta.url)}';
 const { log } = console;
 const inventory = await loadInventory('hosts.ini', ${JSON.stringify({ vault })});
 await run(

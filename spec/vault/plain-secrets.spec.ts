@@ -18,7 +18,7 @@ import { Workplace } from '../cli/command.ts';
 import { eachWorld } from '../undo/world.ts';
 
 // Like an installed JavaScript playbook, it has another copy of the library than the command line.
-const PLAYBOOK = `import { action, file, line, link, secret, sh } from '${new URL('../../bundle/index.js', import.meta.url).href}';
+const PLAYBOOK = `import { action, file, line, link, secret, sh } from '${new URL('../../dist/bundle/index.js', import.meta.url).href}';
 const at = (name) => process.cwd() + '/' + name;
 export default { plays: [{ name: 'p', hosts: 'all', tasks: ({ vars: { password } }) => [
   line({ path: at('line'), line: password, create: true }),

@@ -11,7 +11,7 @@ import { PASSWORD, type Project, randomProject } from './random-role.ts';
 
 const CASES = caseCount('TS_PLAY_VAULT_CASES', 6);
 const FIRST_SEED = Number(process.env['SEED'] ?? 1);
-const LIBRARY = new URL('../../lib/index.js', import.meta.url).href;
+const LIBRARY = new URL('../../dist/lib/index.js', import.meta.url).href;
 const vault = { passwords: ['example'] };
 
 describe('an encrypted file of variables @ci', () => {

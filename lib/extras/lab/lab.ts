@@ -1,6 +1,7 @@
+import { packageRoot } from '../../util/package.ts';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { requireLabAccess } from '../../connection/lab/access.ts';
 import { hostNames } from '../../connection/lab/names.ts';
@@ -136,7 +137,7 @@ async function ensureRelay(lab: LabPaths): Promise<void> {
       () => false,
     );
   if (await answers()) return;
-  const script = fileURLToPath(new URL('./relay.js', import.meta.url));
+  const script = join(packageRoot, 'dist/bundle/relay.js');
   const argv = ['netns', 'exec', lab.controllerNamespace, process.execPath, script];
   // Without the caller's NODE_OPTIONS.
   const env = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' };

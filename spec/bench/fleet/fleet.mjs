@@ -4,15 +4,13 @@ import { prepareClone } from '../../../lib/launch/setup.mjs';
 
 /** @typedef {import('../../extras/temporal/support/fleet.ts').Fleet} Fleet */
 
-const support = new URL('../../../dist/spec/extras/temporal/support', import.meta.url);
-
 /**
  * Installs the Temporal server if it is missing.
  * @returns {Promise<string>} the server's executable
  */
 export async function installServer() {
   await prepareClone({ specs: true });
-  const { NO_SERVER, temporalProgram } = await import(`${support}/server.js`);
+  const { NO_SERVER, temporalProgram } = await import('../../extras/temporal/support/server.ts');
   const program = temporalProgram();
   if (program === undefined) throw new Error(`runs on Temporal can't be measured: ${NO_SERVER}`);
   return program;
@@ -27,7 +25,7 @@ export async function installServer() {
 export async function withFleet(work, { start, settings = [] } = {}) {
   const program = await installServer();
   /** @type {Fleet} */
-  const fleet = new (await import(`${support}/fleet.js`)).Fleet(program, start);
+  const fleet = new (await import('../../extras/temporal/support/fleet.ts')).Fleet(program, start);
   try {
     await fleet.server.start(...settings);
     return await work(fleet);

@@ -16,8 +16,8 @@ export async function postgres({ temp, rounds }) {
   getAnsible();
   getPostgres();
   await prepareClone({ specs: true });
-  const { Cluster, debianPrograms } = await import(join(root, 'dist/spec/extras/postgres/cluster.js'));
-  const { ansibleTasks, runAnsible } = await import(join(root, 'dist/spec/extras/postgres/community.js'));
+  const { Cluster, debianPrograms } = await import(join(root, 'spec/extras/postgres/cluster.ts'));
+  const { ansibleTasks, runAnsible } = await import(join(root, 'spec/extras/postgres/community.ts'));
   const roles = Array.from({ length: ROLES }, (_, n) => ({ name: `role${n}`, password: `password-${n}` }));
   const databases = roles.slice(0, ROLES / 5).map(({ name }) => ({ name: `of_${name}`, owner: name }));
   const cluster = new Cluster(debianPrograms());

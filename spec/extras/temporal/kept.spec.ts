@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { Workplace } from '../../cli/command.ts';
 
-const lib = (path: string) => new URL(`../../../lib/${path}.js`, import.meta.url).href;
+const lib = (path: string) => new URL(`../../../dist/lib/${path}.js`, import.meta.url).href;
 
 /** `pull` stands for a program that does not belong to the run. Each line of the result is what one call gives. */
 const PROGRAM = `import { execSync, exec } from 'node:child_process';

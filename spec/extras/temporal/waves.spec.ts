@@ -5,7 +5,7 @@ import type * as Real from '../../../lib/extras/temporal/workflow/waves.ts';
 import { Continued, loadWithFakes, reset, server } from './support/fake-workflow.ts';
 
 const { Waves } = await loadWithFakes<typeof Real>(
-  new URL('../../../lib/extras/temporal/workflow/waves.js', import.meta.url),
+  new URL('../../../lib/extras/temporal/workflow/waves.ts', import.meta.url),
 );
 
 function wavesFrom(progress: Partial<Real.Progress> = {}, forks = 1000): Real.Waves {

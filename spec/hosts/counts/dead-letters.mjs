@@ -1,9 +1,9 @@
 // @ts-check
 // Builds a cluster on a new lab, and counts the dead letters that a manual restart and restart-rolling.ts lose.
-// `node spec/hosts/counts/dead-letters.mjs`, after `npm test` has compiled the specs.
+// `node spec/hosts/counts/dead-letters.mjs`, after `npm run build`.
 import { root } from '../../bench/lab.mjs';
 
-const support = (/** @type {string} */ name) => import(`${root}/dist/spec/hosts/support/${name}.js`);
+const support = (/** @type {string} */ name) => import(`${root}/spec/hosts/support/${name}.ts`);
 const { CLASSIC, QUORUM, api, declarePair, deletePairs, withDeadLetters } = await support('dead-letters');
 const { lab, on, site, troubles } = await support('lab');
 const { run } = await support('rolling');

@@ -15,7 +15,7 @@ import { names, root, tsPlay } from '../../bench/lab.mjs';
 
 await prepareClone({ specs: true });
 /** @type {typeof import('../support/random.ts')} */
-const { random } = await import(`${root}/dist/spec/hosts/support/random.js`);
+const { random } = await import(`${root}/spec/hosts/support/random.ts`);
 
 const { values } = parseArgs({
   options: {

@@ -18,7 +18,7 @@ import { underLoad } from '../support/load/load.ts';
 import { assertUnchanged } from '../support/outcomes.ts';
 import { starts, warningsOf } from './support.ts';
 
-const CLIENT = new URL('./requeuing-client.js', import.meta.url).pathname;
+const CLIENT = new URL('./requeuing-client.ts', import.meta.url).pathname;
 const LOGIN = 'admin:lab-admin-password';
 const UNLIMITED = { ha_policy_delivery_limit: -1 };
 const VHOSTS = ['/', 'orders'];

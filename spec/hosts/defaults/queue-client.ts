@@ -1,4 +1,4 @@
-// `queue-client.js URL declare|use|recover TRIALS` does with each trial what an application would, and prints what it has seen.
+// `queue-client.ts URL declare|use|recover TRIALS` does with each trial what an application would, and prints what it has seen.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ConfirmChannel, connect, type Options } from 'amqplib';
 

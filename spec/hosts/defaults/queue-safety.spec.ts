@@ -6,7 +6,7 @@ import { LAB, on, tsPlay } from '../support/lab.ts';
 import { assertUnchanged, endedWith } from '../support/outcomes.ts';
 import type { Kind, Trial } from './queue-client.ts';
 
-const CLIENT = new URL('./queue-client.js', import.meta.url).pathname;
+const CLIENT = new URL('./queue-client.ts', import.meta.url).pathname;
 const LOGIN = 'admin:lab-admin-password';
 const KINDS: readonly Kind[] = ['requeued', 'poison', 'ownLimit', 'ring', 'unroutable', 'expired', 'delay'];
 const VHOSTS = ['/', 'listed', 'by-hand'];

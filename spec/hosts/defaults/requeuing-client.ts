@@ -1,4 +1,4 @@
-// `requeuing-client.js URL QUEUE…` requeues one message of each queue 30 times, and then rejects it. For each queue, it prints
+// `requeuing-client.ts URL QUEUE…` requeues one message of each queue 30 times, and then rejects it. For each queue, it prints
 // the number of deliveries, and whether the message has reached the queue QUEUE.dead.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'amqplib';

@@ -40,7 +40,7 @@ const VHOSTS = ['%2F', 'manual'];
 
 /** The result of declaring each kind of queue in each virtual host. */
 async function declarations(prefix: string): Promise<Readonly<Record<string, unknown>>> {
-  const script = new URL('../support/declare-kinds.js', import.meta.url).pathname;
+  const script = new URL('../support/declare-kinds.ts', import.meta.url).pathname;
   const results: Record<string, unknown> = {};
   for (const vhost of VHOSTS) {
     const url = `amqp://admin@${VIP}:${FRONT_PORT}/${vhost}`;

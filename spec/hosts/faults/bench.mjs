@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const { hostCommand } = await import('../../../dist/lib/extras/lab/inside.js');
-const { random } = await import('../../../dist/spec/hosts/support/random.js');
+const { random } = await import('../support/random.ts');
 
 export const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 /** A random number of milliseconds. */

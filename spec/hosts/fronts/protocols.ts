@@ -84,7 +84,7 @@ export function describeProtocols(): void {
         join(packageRoot, 'spec/hosts/fronts/round_trip.py'),
         service,
       ];
-      const node = [process.execPath, new URL('./stream-client.js', import.meta.url).pathname, folder];
+      const node = [process.execPath, new URL('./stream-client.ts', import.meta.url).pathname, folder];
       const [argv, stdin] =
         service === 'management'
           ? [

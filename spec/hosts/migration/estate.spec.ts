@@ -60,7 +60,7 @@ const deleteVhosts = (host: string, names: readonly string[]) =>
 async function clients(
   job: Pick<Job, 'vhosts' | 'version'>,
 ): Promise<Record<string, readonly Observation[]>> {
-  const script = new URL('./estate/main.js', import.meta.url).pathname;
+  const script = new URL('./estate/main.ts', import.meta.url).pathname;
   const { code, stdout, stderr } = await tsPlay(
     ['lab', 'enter', '--name', LAB, '--', process.execPath, script],
     {

@@ -1,4 +1,4 @@
-// `client.js URL NAME…` declares a quorum queue and a stream for each name, and publishes to both with confirms.
+// `client.ts URL NAME…` declares a quorum queue and a stream for each name, and publishes to both with confirms.
 import { connect } from 'amqplib';
 
 const [, , url = '', ...names] = process.argv;

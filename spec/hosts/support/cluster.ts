@@ -118,7 +118,7 @@ export async function declared(
   names: readonly string[],
   password = 'lab-admin-password',
 ): Promise<readonly string[]> {
-  const script = new URL('./declare-queue.js', import.meta.url).pathname;
+  const script = new URL('./declare-queue.ts', import.meta.url).pathname;
   const { code, stdout, stderr } = await tsPlay(
     ['lab', 'enter', '--name', LAB, '--', process.execPath, script, `amqp://admin@${address}:5672`, ...names],
     { stdin: password, limit: 60_000 },

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type ChannelModel, connect } from 'amqplib';
 
 /**
- * Keeps dead letters on their way: `dead-letter-client.js HOST PORT FILE QUEUE…`, the password on stdin. While the file exists, it
+ * Keeps dead letters on their way: `dead-letter-client.ts HOST PORT FILE QUEUE…`, the password on stdin. While the file exists, it
  * publishes with confirms to each queue, and rejects what it gets from those without `ttl` in their name. Then it prints, for each queue,
  * how many confirmed messages are missing in `QUEUE.dead`.
  */

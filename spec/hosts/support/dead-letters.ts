@@ -65,7 +65,7 @@ export async function withDeadLetters(
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-dead-'));
   const file = join(folder, 'working');
   writeFileSync(file, '');
-  const script = new URL('./dead-letter-client.js', import.meta.url).pathname;
+  const script = new URL('./dead-letter-client.ts', import.meta.url).pathname;
   let isWorking = false;
   const client = tsPlay(
     ['lab', 'enter', '--name', LAB, '--', process.execPath, script, address, String(port), file, ...names],

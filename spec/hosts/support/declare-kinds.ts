@@ -1,7 +1,7 @@
 import { connect, type Options } from 'amqplib';
 
 /**
- * Declares a queue of each usual kind: `declare-kinds.js URL PREFIX`, the password on stdin. Prints a JSON object with `ok` or the
+ * Declares a queue of each usual kind: `declare-kinds.ts URL PREFIX`, the password on stdin. Prints a JSON object with `ok` or the
  * broker's error for each kind.
  */
 const KINDS: Readonly<Record<string, Options.AssertQueue>> = {

@@ -1,7 +1,7 @@
 import { connect } from 'amqplib';
 
 /**
- * Declares durable queues without a type, as many programs do: `declare-queue.js URL NAME…`, the password on stdin.
+ * Declares durable queues without a type, as many programs do: `declare-queue.ts URL NAME…`, the password on stdin.
  * Prints one line for each: `ok`, or the error of the broker.
  */
 const [, , url = '', ...names] = process.argv;

@@ -4,7 +4,7 @@ import { connect } from 'amqplib';
 
 /**
  * Keeps connections open that publish with confirms, and opens further ones all the time. At the end it prints how many
- * were closed or refused: `held-connections.js HOST PORT SECONDS [FILE [USER]]`, the password on stdin. It ends
+ * were closed or refused: `held-connections.ts HOST PORT SECONDS [FILE [USER]]`, the password on stdin. It ends
  * earlier when the file no longer exists.
  */
 const [, , hostname = '', port = '', seconds = '5', file, username = 'admin'] = process.argv;

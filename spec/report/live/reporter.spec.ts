@@ -100,9 +100,9 @@ describe('live @ci', () => {
   it('does not keep the process alive', async () => {
     const url = (path: string) => JSON.stringify(new URL(path, import.meta.url).href);
     const script = `
-      const { liveReporter } = await import(${url('../../../lib/report/live/reporter.js')});
-      const { FakeTerminal } = await import(${url('../../support/fake-terminal.js')});
-      const { failingRun } = await import(${url('../../support/recorded-events.js')});
+      const { liveReporter } = await import(${url('../../../lib/report/live/reporter.ts')});
+      const { FakeTerminal } = await import(${url('../../support/fake-terminal.ts')});
+      const { failingRun } = await import(${url('../../support/recorded-events.ts')});
       const [stdout, stderr] = [new FakeTerminal(), new FakeTerminal()];
       const reporter = liveReporter({ stdout, stderr, verbosity: 0, diff: false, colour: true });
       for (const event of failingRun) reporter.onEvent(event);

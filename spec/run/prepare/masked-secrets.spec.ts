@@ -33,7 +33,9 @@ describe('a secret that is converted to a string', () => {
     export default { plays: [{ name: 'p', hosts: 'all', tasks: async ({ name, vars }) => [${tasks}] }] };`;
 
   async function deploy(tasks: string, top?: string) {
-    place.write({ 'site.mjs': source(new URL('../../../lib/index.js', import.meta.url).href, tasks, top) });
+    place.write({
+      'site.mjs': source(new URL('../../../dist/lib/index.js', import.meta.url).href, tasks, top),
+    });
     const { default: playbook }: { default: Playbook } = await import(place.path('site.mjs'));
     const warnings: string[] = [];
     const errors = await run(playbook, {
@@ -135,7 +137,7 @@ describe('a secret that is converted to a string', () => {
     });
 
   it('is not reported if the console converts it', async () => {
-    const library = new URL('../../../lib/index.js', import.meta.url).href;
+    const library = new URL('../../../dist/lib/index.js', import.meta.url).href;
     const tasks = 'action({ title: "a", run: sh`: ${password}` })';
     place.write({
       'hosts.yml': HOSTS,

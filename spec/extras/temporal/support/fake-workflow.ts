@@ -1,4 +1,5 @@
 // Stands for Temporal's sandbox, so that the rules of a workflow can be tested without a server.
+import { stripTypeScriptTypes } from 'node:module';
 import { readFileSync } from 'node:fs';
 import type { Part, PartResult, Submission } from '../../../../lib/extras/temporal/protocol.ts';
 import type { Progress } from '../../../../lib/extras/temporal/workflow/waves.ts';
@@ -46,14 +47,14 @@ export function runPart(_: Submission, queue: string, part: Part, summary: strin
   });
 }
 
-/** Loads a compiled module of the workflow with this file in the place of the SDK and of the activities. */
+/** Loads a module of the workflow with this file in the place of the SDK and of the activities. */
 export function loadWithFakes<Module>(url: URL): Promise<Module> {
-  const code = readFileSync(url, 'utf8')
-    .replace(/^\/\/# sourceMappingURL=.*/m, '')
-    .replace(/(?<= from )['"](.+)['"](?=;$)/gm, (_, name: string) =>
+  const code = stripTypeScriptTypes(readFileSync(url, 'utf8')).replace(
+    /(?<= from )['"](.+)['"](?=;$)/gm,
+    (_, name: string) =>
       JSON.stringify(
-        ['@temporalio/workflow', './calls.js'].includes(name) ? import.meta.url : new URL(name, url),
+        ['@temporalio/workflow', './calls.ts'].includes(name) ? import.meta.url : new URL(name, url),
       ),
-    );
+  );
   return import(`data:text/javascript,${encodeURIComponent(code)}`);
 }

@@ -101,7 +101,7 @@ type Address = Pick<WorkloadSpec, 'hostname' | 'port'>;
  */
 export async function underWorkload(workload: Scale & Address, work: () => Promise<void>): Promise<Ledger> {
   const spec: WorkloadSpec = { ...workload, ...LOGIN, pika: join(SUPPORT, 'pika_client.py') };
-  const script = new URL('./clients.js', import.meta.url).pathname;
+  const script = new URL('./clients.ts', import.meta.url).pathname;
   const stdout = await beside([process.execPath, script], spec, 'SIGUSR2', work);
   return JSON.parse(stdout.trim().split('\n').at(-1) ?? '');
 }

@@ -79,7 +79,7 @@ function startClients() {
   const [program = '', ...args] = [
     ...IN_LAB,
     process.execPath,
-    fileURLToPath(new URL('./main.js', import.meta.url)),
+    fileURLToPath(new URL('./main.ts', import.meta.url)),
   ];
   const child = spawn(program, args, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'], timeout: 3_600_000 });
   const ended = once(child, 'exit').then(([code, signal]) => [

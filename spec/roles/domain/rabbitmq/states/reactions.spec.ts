@@ -45,7 +45,7 @@ let folder: string;
 
 /** Checks the gates of a shipped playbook, and calls its steps. No task runs, so each of them sees the same cluster. */
 async function simulate(row: Playbook, cluster: Cluster) {
-  const { default: playbook } = await import(`../../../../../playbooks/${row.split(' ')[0]}.js`);
+  const { default: playbook } = await import(`../../../../../playbooks/${row.split(' ')[0]}.ts`);
   const given = await loadInventory(join(folder, row === 'blue-green' ? 'with-proxy.yml' : 'inventory.yml'));
   const params = { ...defaultsOf(playbook.params?.properties ?? {}), ...PARAMS[row] };
   const { plays, inventory = given } =
