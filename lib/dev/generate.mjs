@@ -18,14 +18,11 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 const checkOnly = process.argv.includes('--check');
 const stale = [];
 const SUPPORT = 'docs/reference/support.md';
-const SHAPES = 'lib/tasks/support/argument-shapes.ts';
-const OPTION_SHAPES = 'lib/util/shapes/option-shapes.ts';
-const TEMPORAL_SHAPES = 'lib/extras/temporal/option-shapes.ts';
 
 put('roles/program/shipped.ts', tidy('roles/program/shipped.ts', roleIndex(root)));
-put(SHAPES, tidy(SHAPES, argumentShapes(root)));
-put(OPTION_SHAPES, tidy(OPTION_SHAPES, optionShapes(root)));
-put(TEMPORAL_SHAPES, tidy(TEMPORAL_SHAPES, temporalShapes(root)));
+put('lib/tasks/support/argument-shapes.ts', argumentShapes(root));
+put('lib/util/shapes/option-shapes.ts', optionShapes(root));
+put('lib/extras/temporal/option-shapes.ts', temporalShapes(root));
 putTable('docs/reference/tasks.md', 'tasks', taskReference(root));
 putTable('docs/reference/postgres.md', 'tasks', postgresReference(root));
 putTable('docs/reference/plays.md', 'flow', flowReference(root));
