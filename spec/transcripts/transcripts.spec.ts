@@ -16,7 +16,7 @@ async function play(names: readonly string[], ...flags: readonly string[]): Prom
   mkdirSync(output, { recursive: true });
   for (const name of names) rmSync(played(name), { force: true });
   await promisify(execFile)(process.execPath, [join(here, 'player/main.ts'), ...flags, output, ...names], {
-    env: { PATH: process.env['PATH'], TZ: 'UTC' },
+    env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', TZ: 'UTC' },
   });
 }
 
@@ -64,4 +64,33 @@ describe('transcripts', () => {
       if (fault !== '') assert.fail(fault);
       copyFileSync(played(name, '.full'), played(name, '.passed'));
     });
+
+  it('has one for each task type', () => {
+    const pages = ['tasks', 'postgres'].map((name) =>
+      readFileSync(join(packageRoot, `docs/reference/${name}.md`), 'utf8'),
+    );
+    const types = pages.join('').match(/(?<=^## )[a-z]\w+$/gm) ?? [];
+    const text = names.map((name) => readFileSync(recorded(name), 'utf8')).join('');
+    const roles = new Set<string>(text.match(/(?<=^ {2}task \{"id":"[^"]+","play":"web","role":")\w+/gm));
+    assert.ok(types.length > 50, 'the reference no longer has a heading for each task type');
+    // postgresRows is a fact.
+    assert.deepEqual(
+      types.filter((type) => !roles.has(type)),
+      ['postgresRows'],
+    );
+  });
+
+  it('has one for each shipped playbook and template', () => {
+    const folder = join(packageRoot, 'playbooks');
+    const expected = [
+      ...readdirSync(folder)
+        .filter((file) => file.endsWith('.ts'))
+        .map((file) => `playbook-${basename(file, '.ts')}`),
+      ...readdirSync(join(folder, 'templates')).map((name) => `template-${name}`),
+    ];
+    assert.deepEqual(
+      expected.filter((name) => !names.includes(name)),
+      [],
+    );
+  });
 });

@@ -18,7 +18,9 @@ export interface Session {
 export interface Case {
   /** Default: `web1`. */
   readonly hosts?: readonly string[];
-  /** A script that prepares each host before a recording. */
+  /** A script that prepares each host before a recording. `$1` is the name of the host. */
   readonly given?: string;
+  /** Directories whose content is in the `/srv` of each host before that script. */
+  readonly files?: readonly string[];
   play(session: Session): Promise<void>;
 }

@@ -15,6 +15,8 @@ export interface Request {
 /** What a host has printed after a request, and the exit code if the command has ended. */
 export interface Answer {
   readonly out?: string;
+  /** Replaces a long `out` in a transcript: Brotli in Base64. */
+  readonly packed?: string;
   readonly err?: string;
   readonly exit?: number | null;
 }

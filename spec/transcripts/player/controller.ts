@@ -1,6 +1,8 @@
-// Gives the process a fixed identity and a simulated clock, and notes its random bytes. Import it before the library.
+// Gives the process a fixed identity, a simulated clock and no network, and notes its random bytes. Import it before the library.
 import crypto from 'node:crypto';
+import { once } from 'node:events';
 import { syncBuiltinESMExports } from 'node:module';
+import { Socket } from 'node:net';
 import os from 'node:os';
 import timers from 'node:timers/promises';
 
@@ -9,8 +11,6 @@ const START = Date.parse('2027-01-01T00:00:00Z');
 const PID = 5_000_000;
 /** The sizes of keys and salts. They are constant, because only hashes of them appear. */
 const KEY_SIZES = [16, 32];
-/** What the process may wait for, apart from hosts and timers. */
-const BUSY = /Req|ProcessWrap|Job|Zlib/;
 
 /** The clock of this machine. */
 export const realTime = { setTimeout, clearTimeout, now: performance.now.bind(performance) };
@@ -92,6 +92,11 @@ Object.assign(timers, {
       else signal?.addEventListener('abort', abort, { once: true });
     }),
 });
+Object.assign(Socket.prototype, {
+  connect() {
+    throw new Error('a transcript has no network');
+  },
+});
 syncBuiltinESMExports();
 
 /** Whether this process has generated the hexadecimal text. */
@@ -115,10 +120,7 @@ export function runNextTimer(): boolean {
 
 /** Resolves when the process can only continue after an answer or a timer. */
 export async function idle(): Promise<void> {
-  for (let quietTurns = 0; quietTurns < 8; quietTurns += 1) {
-    await timers.setImmediate();
-    if (!process.getActiveResourcesInfo().some((name) => BUSY.test(name))) continue;
-    quietTurns = 0;
-    await new Promise((resolve) => realTime.setTimeout(resolve, 1));
-  }
+  // The event follows only if the event loop has had work since the last one.
+  setImmediate(() => {});
+  await once(process, 'beforeExit');
 }

@@ -73,12 +73,13 @@ async function play(each: Case, answers: Answers): Promise<Transcript> {
 }
 
 async function record(each: Case): Promise<Transcript> {
-  const sandbox = new Sandbox(each.given ?? '');
+  const sandbox = new Sandbox(each);
   return play(each, async (request, names) =>
     names.store(await sandbox.answer(request), request.channel),
   ).finally(() => sandbox.close());
 }
 
+process.umask(0o022);
 const { values, positionals } = parseArgs({
   options: { record: { type: 'boolean' } },
   allowPositionals: true,

@@ -1,8 +1,10 @@
+import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
 import type { Answer, Channel } from './channel.ts';
 import { isRandom } from './controller.ts';
 
-/** Marks, ids, and the identities of changes, which are hashed with the id of their run. */
+/** Marks and ids. Two kinds are derived: the identity of a change from the id of its run, and the id of a project from its path. */
 const HEX = /(?<![0-9a-f])(?:[0-9a-f]{32}|[0-9a-f]{18}|[0-9a-f]{12})(?![0-9a-f])/g;
+const MAX_READABLE = 8000;
 const KINDS: Readonly<Record<number, string>> = { 12: 'id', 18: 'log', 32: 'change' };
 
 /** Replaces random values and paths of this machine with names, and back. */
@@ -21,8 +23,10 @@ export class Names {
     return this.#withoutPaths(text).replaceAll(HEX, (hex) => {
       if (hex === channel?.mark) return '{{channel}}';
       if (hex === channel?.payloadMark) return '{{payload}}';
-      if (!isRandom(hex) && !text.includes(`echo ${hex}; mark end identity`))
-        return this.#names.get(hex) ?? hex;
+      const isDerived = [`echo ${hex}; mark end identity`, `"project":"${hex}`].some((use) =>
+        text.includes(use),
+      );
+      if (!isRandom(hex) && !isDerived) return this.#names.get(hex) ?? hex;
       return this.#names.getOrInsertComputed(hex, () => this.#next(KINDS[hex.length] ?? ''));
     });
   }
@@ -35,14 +39,17 @@ export class Names {
         .replaceAll(new RegExp(`\n${payloadMark} (.*)\n`, 'g'), '«$1»')
         .replaceAll(HEX, (hex) => (hex === mark ? '{{channel}}' : (this.#names.get(hex) ?? hex)));
     return {
-      ...(out !== '' && { out: short(out) }),
+      ...(out !== '' && packedIfLong(short(out))),
       ...(short(err) !== markersIn(short(out)) && { err: short(err) }),
       ...(exit !== undefined && { exit }),
     };
   }
 
   /** The reverse of {@link store}, with the values of the current run. */
-  restore({ out = '', err = markersIn(out), ...rest }: Answer, { mark = '', payloadMark }: Channel): Answer {
+  restore({ packed, ...stored }: Answer, { mark = '', payloadMark }: Channel): Answer {
+    const unpacked =
+      packed === undefined ? '' : brotliDecompressSync(Buffer.from(packed, 'base64')).toString();
+    const { out = unpacked, err = markersIn(out), ...rest } = stored;
     const values = new Map([...this.#names].map(([value, name]) => [name, value])).set('{{channel}}', mark);
     values.set('{{171}}', '«').set('{{187}}', '»');
     const long = (text: string) =>
@@ -61,6 +68,10 @@ export class Names {
     this.#counts.set(kind, count);
     return `{{${kind}${count}}}`;
   }
+}
+
+function packedIfLong(out: string): Answer {
+  return out.length > MAX_READABLE ? { packed: brotliCompressSync(out).toString('base64') } : { out };
 }
 
 function markersIn(out: string): string {

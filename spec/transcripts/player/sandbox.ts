@@ -2,18 +2,22 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { Socket } from 'node:net';
+import type { Case } from './case.ts';
 import { type Answer, type Channel, payloadMarkIn, type Request } from './channel.ts';
 import { realTime } from './controller.ts';
 
 const BOOT = `mount -t tmpfs tmpfs /mnt; cd /mnt; mkdir upper work root
 mount -t overlay overlay -o lowerdir=/,upperdir=upper,workdir=work root; cd root
 for folder in dev run tmp var/tmp var/cache root home srv; do mount -t tmpfs -o mode=755 tmpfs $folder; done
-mkdir -m 1777 dev/shm run/lock; chmod 1777 tmp var/tmp; ln -s /proc/self/fd dev/fd
+mkdir -m 1777 dev/shm run/lock; mkdir var/cache/apt; chmod 1777 tmp var/tmp; ln -s /proc/self/fd dev/fd
 for name in null zero urandom; do touch dev/$name; mount --bind /dev/$name dev/$name; done
 mount -t proc proc proc; mount --bind -o ro proc/sys proc/sys
+touch dev/node; mount --bind -o ro "$3" dev/node
+for folder in "\${@:4}"; do cp -R "$folder/." srv; done
 pivot_root . mnt; cd /; umount -l /mnt
 rm -rf /var/lib/ts-play* /etc/machine-id; echo "machine-$1" >/etc/machine-id; hostname "$1"
-eval "$2"; echo ready; read -r line`;
+eval "$2" >&2; echo ready; read -r line`;
 const ENV = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', HOME: '/root', USER: 'root' };
 /** After this silence, a command counts as waiting for input. A payload must end, or pause. */
 const SILENCE_MS = { command: 500, payload: 60_000 };
@@ -23,14 +27,19 @@ interface Command {
   printed: { out: string; err: string; exit?: number | null };
 }
 
+/** Lets this process count as idle while the child runs. */
+function detach(child: ChildProcessWithoutNullStreams): void {
+  child.unref();
+  for (const stream of child.stdio) if (stream instanceof Socket) stream.unref();
+}
+
 export class Sandbox {
-  readonly #setUp: string;
+  readonly #case: Case;
   readonly #hosts = new Map<string, Promise<ChildProcessWithoutNullStreams>>();
   readonly #commands = new Map<Channel, Command>();
 
-  /** @param setUp a script that prepares each host */
-  constructor(setUp: string) {
-    this.#setUp = setUp;
+  constructor(recorded: Case) {
+    this.#case = recorded;
   }
 
   async answer({ channel, command, stdin, end }: Request): Promise<Answer> {
@@ -60,7 +69,7 @@ export class Sandbox {
     const words = ['-t', init, '-m', '-n', '-p', '-u', '-i', '/bin/sh', '-c', command];
     const child = spawn('nsenter', words, { env: ENV, detached: true });
     const running: Command = { child, printed: { out: '', err: '' } };
-    child.unref();
+    detach(child);
     child.stdin.on('error', () => {});
     for (const [name, stream] of [
       ['out', child.stdout],
@@ -76,12 +85,25 @@ export class Sandbox {
   }
 
   async #boot(host: string): Promise<ChildProcessWithoutNullStreams> {
-    const words = ['-mnpuif', '--kill-child', 'bash', '-ec', BOOT, 'bash', host, this.#setUp];
+    const { given = '', files = [] } = this.#case;
+    const words = [
+      '-mnpuif',
+      '--kill-child',
+      'bash',
+      '-ec',
+      BOOT,
+      'bash',
+      host,
+      given,
+      process.execPath,
+      ...files,
+    ];
     const child = spawn('unshare', words, { env: ENV });
-    child.stderr.pipe(process.stderr);
+    child.stderr.on('data', (chunk: Buffer) => process.stderr.write(chunk));
     const [first] = await Promise.race([once(child.stdout, 'data'), once(child, 'close')]);
-    if (String(first) !== 'ready\n') throw new Error(`the sandbox did not start, which needs root: ${first}`);
-    child.unref();
+    if (String(first) !== 'ready\n')
+      throw new Error(`the sandbox needs root, and its setup has ended with ${first}`);
+    detach(child);
     return child;
   }
 }
