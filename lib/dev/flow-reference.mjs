@@ -31,8 +31,8 @@ export function factReference(root) {
     'A function of tasks gets these values as `facts`: `tasks: ({ facts }) => [ … ]`. Sizes are in bytes, and a field with `?` may be undefined. [Roles and steps](../guide/roles.md#facts) explains other facts.',
     fieldTable(facts, 'HostFacts'),
     functionSection(root, 'facts/files.ts', 'stat', 'StatOptions', 'FileInfo').replace(
-      '`exists` (`true`)',
-      '`exists` (`boolean`)',
+      '| `exists` | `true` |',
+      '| `exists` | `boolean` |',
     ),
     'A missing path has only `path` and `exists`.',
     functionSection(root, 'facts/files.ts', 'find', 'FindOptions'),
@@ -72,8 +72,5 @@ function fieldTable(file, type) {
           ],
         ];
       });
-  const rows = rowsOf(type, '');
-  const plain = rows.filter(([, , description]) => !description).map(([name, kind]) => `${name} (${kind})`);
-  const described = rows.filter(([, , description]) => description);
-  return `${table(['field', 'type', 'description'], described)}\n\nThe other fields are ${plain.join(', ')}.`;
+  return table(['field', 'type', 'description'], rowsOf(type, ''));
 }
