@@ -398,7 +398,7 @@ const WRITTEN: Readonly<Record<string, readonly [Project, out: string]>> = {
 describe('a value that is known to be wrong @ci', () => {
   let place: Workplace;
   beforeEach(() => {
-    place = new Workplace();
+    place = new Workplace({ inProcess: true });
   });
   afterEach(() => place.dispose());
 

@@ -140,10 +140,23 @@ const WITHOUT_TIMER: Replacements = [
   ['logger -t', ':'],
 ];
 
+let ofSuite: Replacements = [];
+
+/** Adds replacements to all worlds while the tests of the current `describe` run. */
+export function withReplacements(make: () => Replacements): void {
+  before(() => {
+    ofSuite = make();
+  });
+  after(() => {
+    ofSuite = [];
+  });
+}
+
 /** A connection to this machine that replaces texts in all scripts. Pending handlers stay in the world. */
 export function rewriting({ top }: World, given: Replacements): Connection {
   const replacements: Replacements = [
     ...given,
+    ...ofSuite,
     ...WITHOUT_TIMER,
     ['/var/lib/ts-play-pruned', `${top}/ts-play-pruned`],
     ['[ -O /var/lib ]', 'true'],

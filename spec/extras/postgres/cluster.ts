@@ -3,18 +3,20 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import {
   appendFileSync,
+  chmodSync,
   existsSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { PostgresServer } from '../../../lib/extras/postgres/api.ts';
 import { quote } from '../../../lib/util/sh.ts';
-import { IS_ROOT } from '../../undo/world.ts';
+import { IS_ROOT, withReplacements } from '../../undo/world.ts';
 
 const DEBIAN = '/usr/lib/postgresql';
 /** PostgreSQL refuses to run as root. */
@@ -133,6 +135,18 @@ export class Cluster {
   }
 }
 
+/** Debian's /usr/bin/psql is a Perl script that selects a release, and takes longer than most queries. The host specs use it. */
+function withoutPsqlWrapper(): void {
+  let directory = '';
+  withReplacements(() => {
+    directory = mkdtempSync(join(tmpdir(), 'ts-play-psql-'));
+    chmodSync(directory, 0o755);
+    symlinkSync(join(debianPrograms(), 'psql'), join(directory, 'psql'));
+    return [['LC_ALL=C PATH=/usr/local/sbin:', `LC_ALL=C PATH=${directory}:/usr/local/sbin:`]];
+  });
+  after(() => rmSync(directory, { recursive: true, force: true }));
+}
+
 /** Declares the tests for Debian's server, and in the tier `full` for the oldest and the newest one. Each gets one cluster, at its first use. */
 export function withEachRelease(declare: (cluster: () => Cluster, programs: () => string) => void): void {
   for (const [release, programs] of [
@@ -142,6 +156,7 @@ export function withEachRelease(declare: (cluster: () => Cluster, programs: () =
   ] as const)
     describe(`with ${release}`, function () {
       this.timeout('10m');
+      withoutPsqlWrapper();
       let cluster: Cluster | undefined;
       after(() => cluster?.remove());
       declare(() => (cluster ??= new Cluster(programs())), programs);
