@@ -71,7 +71,7 @@ import { apps, make, options, show, team } from './parts.mjs';\n`;
     assert.deepEqual(reports(['run.mjs'], cli('team.mjs')), [true, true]);
   });
 
-  it('belongs to one playbook of the program that makes it, also after an edit', () => {
+  it('belongs to one playbook of the program that makes it, also after an edit @full', () => {
     const program = `const [, , which, name = 'p'] = process.argv;
 if (which === 'team')
   show(await run({ plays: [{ ...team, name }] }, options));

@@ -148,7 +148,7 @@ describe('a handler followed by a wait, on a real host @ci', function () {
     assert.equal(await ports(), '8084');
   });
 
-  it('does not stop the service when a killed run has left a broken configuration', async () => {
+  it('does not stop the service when a killed run has left a broken configuration @full', async () => {
     await killedAfterChange('none');
     const before = await failures();
     const corrected = await parrot(8085);

@@ -94,7 +94,7 @@ export default definePlaybook({ plays: [{ name: 'x', hosts: 'hadoop001', tasks: 
     assertUnchanged(last);
   });
 
-  it('reports the running task when the connection is lost during a change', async () => {
+  it('reports the running task when the connection is lost during a change @full', async () => {
     let cut: Promise<string> | undefined;
     const played = await play(await playbook(slow), [], {
       onLine: (line) => {

@@ -57,7 +57,7 @@ describe("the manual's playbooks for a clustered service @ci", () => {
   const rollout = HOSTS.map((host) => `${restart(host)}resume ${host}\n`).join('');
 
   for (const playbook of ['handler.ts', 'tasks.ts'])
-    it(`${playbook} restarts changed hosts in turn, stops at a failure and continues later`, async () => {
+    it(`${playbook} restarts changed hosts in turn, stops at a failure and continues later${playbook === 'tasks.ts' ? ' @full' : ''}`, async () => {
       place.write({ 'app1.broken': '' });
       assert.equal(await run(2, playbook), restart('app1'));
       assert.equal(await run(2, playbook, '--limit', 'app2'), '');

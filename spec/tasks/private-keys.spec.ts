@@ -79,8 +79,11 @@ describe('a private key without a mode @ci', () => {
     'download on the host': (given) => download({ to: path(), source: { onHost: source() }, mode: given }),
   };
 
+  const tierOf = (way: string) =>
+    ['download of a path', 'download on the host'].includes(way) ? ' @full' : '';
+
   for (const [way, task] of Object.entries(WAYS)) {
-    it(`gets 0600 through ${way}, and other content gets 0644`, async () => {
+    it(`gets 0600 through ${way}, and other content gets 0644${tierOf(way)}`, async () => {
       for (const [name, text] of Object.entries({ KEY, ...KEYS, ...OTHERS })) {
         writeFileSync(source(), text);
         world().sh('rm -f host/f; chmod 644 keys/f');
@@ -126,7 +129,7 @@ describe('a private key without a mode @ci', () => {
     'download of a URL',
     'download on the host',
   ])
-    it(`gets 0600 in the format DER through ${way}, and a public key gets 0644`, async () => {
+    it(`gets 0600 in the format DER through ${way}, and a public key gets 0644${tierOf(way)}`, async () => {
       for (const [name, bytes] of Object.entries(DER)) {
         writeFileSync(source(), bytes);
         world().sh('rm -f host/f');

@@ -2,6 +2,7 @@
 // written into the line without `sh`. TS_PLAY_SH_CORPUS=all adds bash and more values.
 import assert from 'node:assert/strict';
 import { sh } from '../../lib/util/sh.ts';
+import { sampleOf } from '../support/sample.ts';
 import { corpus, observe, SPECIAL, tagArguments } from './sh-corpus/judge.ts';
 
 const IS_FULL = process.env['TS_PLAY_SH_CORPUS'] === 'all';
@@ -13,8 +14,8 @@ describe('sh in deployment scripts @ci', function () {
   const files = { data: VALUES, launchers: VALUES, interpreters: ['Ann Lee'] };
   for (const shell of IS_FULL ? ['dash', 'bash'] : ['dash'])
     for (const [file, values] of Object.entries(files))
-      it(`delivers the exact value in each line of ${file}.txt under ${shell}`, () => {
-        const templates = corpus(file);
+      it(`delivers the exact value in the lines of ${file}.txt under ${shell}`, () => {
+        const templates = sampleOf(corpus(file));
         const run = (script: (template: string) => string) => observe(shell, templates.map(script));
         const plain = run((template) => template.replaceAll('§', WORD));
         for (const value of values) {

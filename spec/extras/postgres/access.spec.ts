@@ -108,7 +108,7 @@ function tests(cluster: () => Cluster): void {
     }
   });
 
-  it('switches TLS on only with files that the server can start with', async () => {
+  it('switches TLS on only with files that the server can start with @full', async () => {
     const { data } = cluster();
     const [cert, key] = [join(data, 'own.crt'), join(data, 'own.key')];
     await refuses(world(), setting('ssl', true), /can't use the ssl_cert_file .*server.crt/);

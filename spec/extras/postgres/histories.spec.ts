@@ -79,8 +79,8 @@ function tests(_: () => Cluster, programs: () => string): void {
     }
   }
 
-  it('give the catalogs of community.postgresql, and no second run changes anything', () =>
-    compare(SEED, KINDS));
+  it('give the catalogs of community.postgresql, and no second run changes anything', () => compare(SEED, 6));
+  it('also with every kind of step @full', () => compare(SEED, KINDS));
   it('also if they are long @full', () => compare(SEED + 1, STEPS)).timeout(LONG);
   it('also through PgBouncer, for an administrator who is no superuser @full', () =>
     compare(SEED + 2, STEPS, true)).timeout(LONG);

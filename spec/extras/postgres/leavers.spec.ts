@@ -189,7 +189,7 @@ function tests(cluster: () => Cluster, programs: () => string): void {
     };
     const LOST = /^2 .*has resources of pruned "logins", including PostgreSQL role/s;
 
-    it('is no leftover on the former primary, and is locked after a switch back', async () => {
+    it('is no leftover on the former primary, and is locked after a switch back @full', async () => {
       const first = started(new Cluster(programs()));
       assert.equal(await run('db1', logins(['app', 'ann', 'bob', 'eve'], first)), '0');
       const second = started(first.standby());

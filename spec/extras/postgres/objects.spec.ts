@@ -182,7 +182,7 @@ function tests(cluster: () => Cluster): void {
     assert.equal(call('three'), '1');
   });
 
-  it('work for an administrator who is no superuser, or fail before any change', async () => {
+  it('work for an administrator who is no superuser, or fail before any change @full', async () => {
     const server = { ...cluster().server, user: 'admin', passwordFile: world().at('pgpass') };
     world().sh("echo '*:*:*:admin:pw' >pgpass; chmod 600 pgpass");
     const memberships = () => sql('SELECT * FROM pg_auth_members ORDER BY 1, 2');

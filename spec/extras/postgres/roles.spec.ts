@@ -97,7 +97,7 @@ function tests(cluster: () => Cluster, programs: () => string): void {
     assert.equal(world().sh(`ls ${world().top}/postgres-passwords.1 | wc -l`), '1');
   });
 
-  it('takes the login of a role that leaves pruned, and drops only one that owns nothing', async () => {
+  it('takes the login of a role that leaves pruned, and drops only one that owns nothing @full', async () => {
     const { server } = cluster();
     const database = 'crm\n';
     const list = (names: readonly string[], maxRemoved: number) =>

@@ -116,7 +116,7 @@ function tests(cluster: () => Cluster): void {
     assert.equal(cluster().client('waiter', 'word', 'SHOW lock_timeout'), '6s');
   });
 
-  it('fails for a value that a library rejects when the restart loads it', async () => {
+  it('fails for a value that a library rejects when the restart loads it @full', async () => {
     const library = setting('shared_preload_libraries', 'pg_prewarm', restart());
     const interval = (value: number) => setting('pg_prewarm.autoprewarm_interval', value, restart());
     const { exitCode, said } = await world().play([library, interval(-5)]);

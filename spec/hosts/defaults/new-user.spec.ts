@@ -84,7 +84,7 @@ function firstRun(this: Mocha.Suite, image: string): void {
     assertUnchanged(await succeeds('site.ts'));
   });
 
-  it('reports a file in conf.d that sets a managed key, before any change', async () => {
+  it('reports a file in conf.d that sets a managed key, before any change @full', async () => {
     const path = '/etc/rabbitmq/conf.d/90-own.conf';
     const named = /90-own\.conf on hadoop002 sets management\.tcp\.ip, cluster_partition_handling, which/;
     await on(

@@ -78,7 +78,7 @@ export function describeWebapp(workstation: Workstation): void {
       assert.deepEqual(await onWebHosts(MAIN_PID), processes);
     });
 
-    it('starts a database that is down @ci', async () => {
+    it('starts a database that is down', async () => {
       await on(BALANCER, "systemctl stop 'postgresql@*'");
       await workstation.tsPlay('site.ts');
       assert.equal(await on(BALANCER, REQUEST), 'We sell tea');

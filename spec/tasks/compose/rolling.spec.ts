@@ -36,7 +36,7 @@ describe('the Docker commands of a rolling release @full', function () {
     assert.deepEqual((await deploy(release('2'))).changes, []);
   });
 
-  it('remove a renamed database before its successor starts, also in undo @ci', async () => {
+  it('remove a renamed database before its successor starts, also in undo', async () => {
     const release = (name: string) => ({ [name]: { image: 'db', ...data }, app: app(name, needs(name)) });
     await deploy(release('db'));
     const { changes } = await deploy(release('postgres'));
@@ -147,7 +147,7 @@ describe('the Docker commands of a rolling release @full', function () {
     assert.deepEqual((await undo()).changes.slice(-3), ['show app-1', 'stop web-1', 'rm web-1']);
   });
 
-  it('follow depends_on through other services, also in undo @ci', async () => {
+  it('follow depends_on through other services, also in undo', async () => {
     const release = (image: string) => ({
       app: app(image, needs('cache')),
       cache: { image, ...needs('api') },

@@ -81,7 +81,7 @@ describe('the scripts of compose @ci', function () {
     assert.deepEqual([undone.exitCode, read('container')], [0, '1'], undone.said);
   });
 
-  it('let undo find a bad release behind its retry, without a journal', async () => {
+  it('let undo find a bad release behind its retry, without a journal @full', async () => {
     await deploy('1');
     await deploy('bad');
     await deploy('bad');
@@ -108,7 +108,7 @@ describe('the scripts of compose @ci', function () {
     assert.deepEqual([exitCode, read('container')], [0, '1'], said);
   });
 
-  it('let undo return to the last healthy release after a bad release and a failed pull', async () => {
+  it('let undo return to the last healthy release after a bad release and a failed pull @full', async () => {
     for (const image of ['1', 'bad', '404']) await deploy(image);
     const { exitCode, said } = await world().undo({}, { connect });
     assert.deepEqual([exitCode, read('container')], [0, '1'], said);

@@ -346,14 +346,15 @@ describe('a pruned block @ci', () => {
     assert.doesNotMatch(shown, /zz-/);
   });
 
-  it('removes many files in few round trips, and undo restores them', async () => {
-    const files = Array.from({ length: 120 }, (_, n) => write(`d/${n}`));
-    await quiet(pruned({ name: 'list', tasks: [write('a'), directory({ path: at('d') }), files] }));
-    const before = world().state();
-    const { roundTrips } = await quiet(list('a'), { confirmRemoval: 'list' });
-    assert.equal(ls(), 'a');
-    assert.ok(roundTrips <= 10, `${roundTrips} round trips`);
-    await world().undo();
-    assert.equal(world().state(), before);
-  });
+  for (const length of [30, 120])
+    it(`removes ${length} files in few round trips, and undo restores them${length > 30 ? ' @full' : ''}`, async () => {
+      const files = Array.from({ length }, (_, n) => write(`d/${n}`));
+      await quiet(pruned({ name: 'list', tasks: [write('a'), directory({ path: at('d') }), files] }));
+      const before = world().state();
+      const { roundTrips } = await quiet(list('a'), { confirmRemoval: 'list' });
+      assert.equal(ls(), 'a');
+      assert.ok(roundTrips <= 10, `${roundTrips} round trips`);
+      await world().undo();
+      assert.equal(world().state(), before);
+    });
 });
