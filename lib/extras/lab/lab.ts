@@ -1,4 +1,3 @@
-import { packageRoot } from '../../util/package.ts';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -8,6 +7,7 @@ import { hostNames } from '../../connection/lab/names.ts';
 import { type LabPaths, labPaths } from '../../connection/lab/paths.ts';
 import { relayDelay } from '../../connection/lab/relay-client.ts';
 import { inputError } from '../../util/errors.ts';
+import { packageRoot } from '../../util/package.ts';
 import { type Description, readDescription, systemOf, writeDescription } from './description.ts';
 import { ensureDisk, writeKnownHosts } from './disk.ts';
 import { bootHost, isOn, killHost, nameNewHosts } from './host.ts';

@@ -1,6 +1,7 @@
 // Stands for Temporal's sandbox, so that the rules of a workflow can be tested without a server.
-import { stripTypeScriptTypes } from 'node:module';
+
 import { readFileSync } from 'node:fs';
+import { stripTypeScriptTypes } from 'node:module';
 import type { Part, PartResult, Submission } from '../../../../lib/extras/temporal/protocol.ts';
 import type { Progress } from '../../../../lib/extras/temporal/workflow/waves.ts';
 
