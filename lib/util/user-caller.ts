@@ -9,8 +9,9 @@ const MAX_FRAMES = 100;
 /** Whether ts-play is part of a program's bundle. A stack then can't tell the program's code from the library's. */
 export const isBundled: boolean = version() === 'bundled';
 
-/** The directories of ts-play's own code, in all copies that the process has loaded. */
-export const libraryFolders: string[] = sharedValue('library-folders.1', (): string[] => []);
+/** Further directories for which {@link isCalledByUser} is false. The specs add theirs. */
+export const ownCallers: string[] = sharedValue('own-callers.1', (): string[] => []);
+const libraryFolders = sharedValue('library-folders.1', (): string[] => []);
 if (!isBundled) libraryFolders.push(...['dist', 'lib', 'roles'].map((name) => join(packageRoot, name, '/')));
 
 /**
@@ -23,7 +24,7 @@ export function isCalledByUser(called: (...args: never[]) => unknown): boolean {
     if (name.startsWith('node:internal/console/')) return false;
     if (name === '' || name.startsWith('node:')) continue;
     const file = name.startsWith('file://') ? decodeURIComponent(name.slice('file://'.length)) : name;
-    return !isLibraryFile(file);
+    return !isLibraryFile(file) && !ownCallers.some((folder) => file.startsWith(folder));
   }
   return false;
 }

@@ -97,7 +97,7 @@ describe('the line that has built a task', () => {
     };
     const roles = [
       Object.assign(roleOf('shipped'), { [IS_SHIPPED]: Reflect.get(haPolicy(), IS_SHIPPED) }),
-      // Specs count as the library's code.
+      // Calls from specs count as the library's own.
       Object.assign(roleOf('own'), { [IS_SHIPPED]: false }),
     ];
     const inventory = parseInventory('all: {hosts: {h: {}}}', 'hosts.yml');
