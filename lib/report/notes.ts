@@ -25,8 +25,7 @@ export function predictionNotes(tasks: readonly TaskEvent[]): readonly string[] 
 export function unlistedNote(tasks: readonly TaskEvent[]): readonly string[] {
   let count = 0;
   for (const task of tasks)
-    if (task.auxiliary && ['changed', 'would change'].includes(task.status) && !isRecordsUpdate(task))
-      count++;
+    if (task.auxiliary && task.status === 'changed' && !isRecordsUpdate(task)) count++;
   return count === 0
     ? []
     : [`note: the recap includes ${plural(count, 'change')} that only a verbose log (-v) lists`];

@@ -3,6 +3,7 @@ import { eventClock } from '../util/event-clock.ts';
 import { LONG_MS, longChanges, longQueries } from './long-changes.ts';
 import type { Reporter, ReporterOptions } from './options.ts';
 import { recapText } from './recap.ts';
+import { dryRunText } from './review/dry-run.ts';
 import { countTasks, isQuiet, shownDiff, type TaskEvent } from './state.ts';
 import { Sink } from './stream/sink.ts';
 import { AlikeErrors } from './text/alike.ts';
@@ -13,7 +14,6 @@ import {
   describeScript,
   describeTask,
   STATUS_STYLE,
-  statusWord,
 } from './text/describe.ts';
 import { ShownDiffs, showDiff } from './text/diff.ts';
 import { columnsOf } from './text/fold.ts';
@@ -32,6 +32,9 @@ import { Tracker } from './track.ts';
 
 /** After this many with the same error, unreachable hosts are only in the recap. */
 const MAX_UNREACHABLE = 10;
+
+/** The events that a dry run prints when they come. Its review at the end has the others. */
+const PRINTED_IN_CHECKS = new Set(['run', 'connected', 'script', 'output', 'gate', 'report', 'warning']);
 
 /** Prints events as lines, in order, for logs and CI; nothing is redrawn. */
 export function plainReporter(options: ReporterOptions): Reporter {
@@ -52,6 +55,7 @@ export function plainReporter(options: ReporterOptions): Reporter {
     },
     end() {
       clearInterval(timer);
+      for (const line of lines.review()) sink.line(line);
       return sink.end();
     },
   };
@@ -69,7 +73,7 @@ class PlainLines {
   #heading = '';
   readonly #diffs = new ShownDiffs();
   readonly #alike = new AlikeErrors();
-  /** The warnings and the errors of unreachable hosts that were printed. */
+  /** The errors of unreachable hosts that were printed. */
   readonly #printed = new Set<string>();
 
   constructor(options: ReporterOptions, paint: Paint) {
@@ -79,6 +83,7 @@ class PlainLines {
 
   of(event: RunEvent, now: number): string[] {
     this.#tracker.take(event, now);
+    if (this.#tracker.check) return PRINTED_IN_CHECKS.has(event.type) ? this.#linesOf(event, now) : [];
     const isVerbose = this.#options.verbosity > 0;
     if (!isVerbose && ['task', 'role-end', 'recap'].includes(event.type) && this.#tracker.isReported)
       return [];
@@ -94,6 +99,13 @@ class PlainLines {
       () => this.#linesOf(event, now),
       event.type === 'applying',
     );
+  }
+
+  /** The last lines of a dry run. */
+  review(): string[] {
+    const look = { ...this.#options, paint: this.#paint, columns: columnsOf(this.#options.stdout) };
+    const text = this.#tracker.check && dryRunText(this.#tracker, look, true);
+    return text ? ['', text] : [];
   }
 
   /** Prints a play's title above its first lines, so a play without any has no title. */
@@ -148,13 +160,10 @@ class PlainLines {
           `${paint('red', 'failed:')} ${event.host} — ${oneLine(event.error.what)}`,
           ...this.#details(event.host, event.error),
         ];
-      case 'warning': {
-        const text = warningText(event, ' | ');
-        // Several steps of a dry run can lack the same information.
-        if (this.#tracker.check && this.#printed.has(text)) return [];
-        this.#printed.add(text);
-        return [`${paint('yellow', 'warning:')} ${text}`];
-      }
+      case 'warning':
+        // The review names the other hosts with this warning.
+        if (this.#tracker.check && this.#tracker.firstWarnings.get(event.text) !== event) return [];
+        return [`${paint('yellow', 'warning:')} ${warningText(event, ' | ')}`];
       case 'gate': {
         const { gate, moment, reasons } = event;
         if (reasons.length === 0)
@@ -164,9 +173,8 @@ class PlainLines {
       case 'report':
         return ['', paint('bold', oneLine(event.title)), clean(event.text)];
       case 'recap': {
-        const { check, firstErrors, stops } = this.#tracker;
+        const { firstErrors, stops } = this.#tracker;
         const context = {
-          check,
           firstErrors,
           stops,
           columns: columnsOf(this.#options.stdout),
@@ -212,7 +220,7 @@ class PlainLines {
     const { verbosity, diff: showsDiff } = this.#options;
     if (isQuiet(event) && verbosity < 1) return [];
     const paint = this.#paint;
-    const word = paint(STATUS_STYLE[status], `${statusWord(status, this.#tracker.check)}:`);
+    const word = paint(STATUS_STYLE[status], `${status}:`);
     const diff = shownDiff(event);
     const time = status === 'changed' && durationMs >= 1000 ? ` (${duration(durationMs)})` : '';
     return [
@@ -259,7 +267,7 @@ class PlainLines {
     if (role === undefined) return [];
     // A role that had nothing to do on this host.
     if (role.tasks.length === 0 && role.ended?.ok === true && this.#options.verbosity < 1) return [];
-    const counts = describeCounts(countTasks(role.tasks), this.#tracker.check, this.#paint);
+    const counts = describeCounts(countTasks(role.tasks), false, this.#paint);
     const unfinished = role.ended?.ok === false ? ', not finished' : '';
     return [
       `${this.#playOf({ play })}${host} | ${role.role}: ${counts}${unfinished} (${duration(now - role.since)})`,

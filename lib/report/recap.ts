@@ -19,7 +19,6 @@ const MAX_NAMES = 300;
 
 /** What a recap needs in addition to its event. */
 export interface RecapContext {
-  readonly check: boolean;
   readonly firstErrors: ReadonlyMap<string, FirstError>;
   readonly paint: Paint;
   /** The gates that did not hold. */
@@ -31,9 +30,9 @@ export interface RecapContext {
 
 /** The table, a blank line, and the closing lines: totals, the causes of failure with their hosts, interrupted tasks. */
 export function recapText(recap: RecapEvent, context: RecapContext): string {
-  const { check, paint, columns = COLUMNS, verbosity = 0 } = context;
+  const { paint, columns = COLUMNS, verbosity = 0 } = context;
   const closing = closingLines(recap, context).join('\n');
-  const table = recapTable(withoutLost(recap.hosts), check, paint, columns, verbosity > 0);
+  const table = recapTable(withoutLost(recap.hosts), false, paint, columns, verbosity > 0);
   return fold(table === '' ? closing : `${table}\n\n${closing}`, columns);
 }
 
@@ -46,7 +45,7 @@ function withoutLost(hosts: RecapEvent['hosts']): RecapEvent['hosts'] {
 }
 
 function closingLines(recap: RecapEvent, context: RecapContext): string[] {
-  const { check, firstErrors, paint, stops = [] } = context;
+  const { firstErrors, paint, stops = [] } = context;
   const entries = Object.entries(recap.hosts);
   const sum = (key: keyof HostRecap) => entries.reduce((total, [, host]) => total + host[key], 0);
   const { failed, unreachable } = countTroubled(Object.values(recap.hosts));
@@ -55,10 +54,9 @@ function closingLines(recap: RecapEvent, context: RecapContext): string[] {
     plural(entries.length, 'host'),
     failed > 0 && paint('red', `${failed} failed`),
     unreachable > 0 && paint('red', `${unreachable} unreachable`),
-    ...changeParts(sum('changed'), sum('unknown'), check, hasProblems, paint),
+    ...changeParts(sum('changed'), sum('unknown'), hasProblems, paint),
     ...RARE.map(({ key, title }) => sum(key) > 0 && paint('magenta', `${sum(key)} ${title}`)),
     duration(recap.durationMs),
-    check && 'nothing was changed',
   ];
   const line = parts.filter((part) => part !== false).join(', ');
   const gates = stops.flatMap(({ gate, reasons }) => [
@@ -68,14 +66,13 @@ function closingLines(recap: RecapEvent, context: RecapContext): string[] {
   return [line, ...causeLines(context), ...gates, ...interruptedLines(recap, paint)];
 }
 
-function changeParts(changed: number, unknown: number, check: boolean, hasProblems: boolean, paint: Paint) {
-  const word = check ? 'would change' : 'changed';
+function changeParts(changed: number, unknown: number, hasProblems: boolean, paint: Paint) {
   const parts = [
-    changed > 0 && paint('yellow', `${changed} ${word}`),
+    changed > 0 && paint('yellow', `${changed} changed`),
     unknown > 0 && paint('magenta', `${unknown} unknown`),
   ];
   if (changed + unknown > 0 || hasProblems) return parts;
-  return [paint('green', check ? 'nothing would change' : 'nothing changed')];
+  return [paint('green', 'nothing changed')];
 }
 
 function causeLines({ firstErrors, paint, columns = COLUMNS, verbosity = 0 }: RecapContext): string[] {
@@ -105,7 +102,7 @@ function whyLines(why = ''): string[] {
   );
 }
 
-function interruptedLines({ interrupted, exitCode }: RecapEvent, paint: Paint): string[] {
+export function interruptedLines({ interrupted, exitCode }: RecapEvent, paint: Paint): string[] {
   if (interrupted === undefined) return [];
   const how =
     exitCode === EXIT.aborted

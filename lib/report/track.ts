@@ -9,6 +9,7 @@ import {
   type PlayState,
   type RecapEvent,
   type RoleState,
+  type TaskEvent,
   taskError,
 } from './state.ts';
 import { oneLine, outputLine } from './text/text.ts';
@@ -26,6 +27,8 @@ export class Tracker {
   readonly connecting = new Map<string, number>();
   readonly firstErrors = new Map<string, FirstError>();
   readonly warnings: EventOf<'warning'>[] = [];
+  /** The first warning with each text. */
+  readonly firstWarnings = new Map<string, EventOf<'warning'>>();
   /** The gates that did not hold. */
   readonly stops: EventOf<'gate'>[] = [];
   /** The last warning of each host that has not continued since then, such as why it waits. */
@@ -70,6 +73,7 @@ export class Tracker {
       case 'warning':
         if (isRestart(event)) this.#restart();
         this.warnings.push(event);
+        this.firstWarnings.getOrInsert(event.text, event);
         if (event.host !== undefined) this.notices.set(event.host, event.text);
         return;
       case 'slow-query':
@@ -135,8 +139,15 @@ export class Tracker {
 
   /** The notes above the recap. */
   notes(verbosity: number): readonly string[] {
-    const tasks = this.plays.flatMap(({ hosts }) => [...hosts.values()].flatMap(hostTasks));
-    return [...predictionNotes(tasks), ...(verbosity > 0 ? [] : unlistedNote(tasks))];
+    return [...this.predictionNotes, ...(verbosity > 0 ? [] : unlistedNote(this.#tasks))];
+  }
+
+  get predictionNotes(): readonly string[] {
+    return predictionNotes(this.#tasks);
+  }
+
+  get #tasks(): readonly TaskEvent[] {
+    return this.plays.flatMap(({ hosts }) => [...hosts.values()].flatMap(hostTasks));
   }
 
   /** Whether a report states the result of the whole run, so that failed tasks and a recap would only repeat it. */

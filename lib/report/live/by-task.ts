@@ -2,7 +2,7 @@ import { counted } from '../../util/counted.ts';
 import { describePlace } from '../../util/errors.ts';
 import { shownDiff, type TaskEvent, taskError } from '../state.ts';
 import { causesOf, commonText, withoutHost } from '../text/alike.ts';
-import { describeError, describeTask, labelOf, STATUS_STYLE, statusWord } from '../text/describe.ts';
+import { describeError, describeTask, labelOf, STATUS_STYLE } from '../text/describe.ts';
 import { showDiff } from '../text/diff.ts';
 import { hostList } from '../text/host-list.ts';
 import { oneLine } from '../text/text.ts';
@@ -21,11 +21,10 @@ const MAX_NAMES = 60;
 export function linesByTask(
   tasks: readonly TaskEvent[],
   total: number,
-  { tracker, paint }: DrawContext,
+  { paint }: DrawContext,
   diff: boolean,
 ): string[] {
-  const head = ({ status, role }: TaskEvent) =>
-    `${paint(STATUS_STYLE[status], `${statusWord(status, tracker.check)}:`)} ${role} | `;
+  const head = ({ status, role }: TaskEvent) => `${paint(STATUS_STYLE[status], `${status}:`)} ${role} | `;
   const line = (task: TaskEvent) => head(task) + describeTask(task);
   const named = (all: readonly string[]) => {
     const hosts = [...new Set(all)];

@@ -1,6 +1,7 @@
 import type { RunEvent } from '../../model/results/events.ts';
 import { eventClock } from '../../util/event-clock.ts';
 import type { Reporter, ReporterOptions } from '../options.ts';
+import { dryRunText } from '../review/dry-run.ts';
 import { hasFailed } from '../state.ts';
 import { Sink } from '../stream/sink.ts';
 import { columnsOf, fold } from '../text/fold.ts';
@@ -54,7 +55,9 @@ export function liveReporter(options: ReporterOptions): Reporter {
       conditions.end();
       const [drawn] = await Promise.allSettled([drawing]);
       const columns = columnsOf(stdout);
-      const text = fold(summary(context(), { ...options, columns }), columns);
+      const text = tracker.check
+        ? dryRunText(tracker, { ...options, paint, columns })
+        : fold(summary(context(), { ...options, columns }), columns);
       if (text !== '') sink.line(text);
       await sink.end();
       if (drawn.status === 'rejected') throw drawn.reason;

@@ -1,3 +1,4 @@
+import { reportTexts, warningLines } from '../messages.ts';
 import type { ReporterOptions } from '../options.ts';
 import { recapText } from '../recap.ts';
 import {
@@ -13,15 +14,12 @@ import {
   type TaskEvent,
 } from '../state.ts';
 import { AlikeErrors, MAX_EXPLAINED } from '../text/alike.ts';
-import { describeCounts, describeError, describeTask, STATUS_STYLE, statusWord } from '../text/describe.ts';
+import { describeCounts, describeError, describeTask, STATUS_STYLE } from '../text/describe.ts';
 import { ShownDiffs } from '../text/diff.ts';
-import { FEW_HOSTS, hostList } from '../text/host-list.ts';
-import { clean, duration, indent, oneLine, plural, warningText } from '../text/text.ts';
+import { FEW_HOSTS } from '../text/host-list.ts';
+import { duration, indent, oneLine, plural } from '../text/text.ts';
 import { linesByTask, MAX_CHANGES } from './by-task.ts';
 import { type DrawContext, failureOf, roleLine, UNFINISHED } from './host-lines.ts';
-
-/** Characters for the names of the hosts with one warning. */
-const MAX_NAMES = 60;
 
 interface Options extends Pick<ReporterOptions, 'verbosity' | 'diff'> {
   readonly columns?: number | undefined;
@@ -35,18 +33,13 @@ interface Shown extends Options {
 /** The text that stays on the terminal after a run: changes and failures by play, host and role, or with many hosts by task; then the recap. */
 export function summary(context: DrawContext, options: Options): string {
   const { tracker, paint } = context;
-  const warnings = [...Map.groupBy(tracker.warnings, ({ text }) => text)].map(([text, same]) => {
-    const host = hostList([...new Set(same.flatMap(({ host }) => host ?? []))], MAX_NAMES);
-    return `${paint('yellow', '⚠')} ${warningText({ type: 'warning', ...same[0], text, host })}`;
-  });
+  const warnings = warningLines(tracker, paint('yellow', '⚠'));
   const shown = { ...options, diffs: new ShownDiffs() };
   const plays = tracker.plays
     .filter((play) => options.verbosity > 0 || !isEmpty(play))
     .map((play) => playLines(play, context, shown).join('\n'));
-  const { recap, check, firstErrors, stops } = tracker;
-  const reports = tracker.reports.map(
-    ({ title, text }) => `${paint('bold', oneLine(title))}\n${clean(text)}`,
-  );
+  const { recap, firstErrors, stops } = tracker;
+  const reports = reportTexts(tracker, paint);
   if (tracker.isReported && options.verbosity < 1) {
     const errors = tracker.plays
       .flatMap(({ hosts }) => [...hosts.values()].filter(hasOwnError))
@@ -58,7 +51,7 @@ export function summary(context: DrawContext, options: Options): string {
     ...reports,
     warnings.join('\n'),
     tracker.notes(options.verbosity).join('\n'),
-    recap && recapText(recap, { ...options, check, firstErrors, stops, paint }),
+    recap && recapText(recap, { ...options, firstErrors, stops, paint }),
   ];
   return parts.filter(Boolean).join('\n\n');
 }
@@ -72,8 +65,8 @@ function isEmpty({ ended, hosts }: PlayState): boolean {
 }
 
 function playLines(play: PlayState, context: DrawContext, options: Shown): string[] {
-  const { paint, now, tracker } = context;
-  const name = paint('bold', oneLine(play.play)) + (tracker.check ? ' (check mode)' : '');
+  const { paint, now } = context;
+  const name = paint('bold', oneLine(play.play));
   if (play.since === undefined) return [`${UNFINISHED} ${name}  ${paint('dim', 'not run')}`];
   const hosts = [...play.hosts.values()];
   const mark = hosts.some(hasFailed) ? paint('red', '✖') : paint('green', '✔');
@@ -125,11 +118,11 @@ function hostSummary(
   context: DrawContext,
   options: Shown,
 ): string[] {
-  const { paint, tracker } = context;
+  const { paint } = context;
   const failed = hasFailed(host);
   const done = openRole(host) ? UNFINISHED : paint('green', '✔');
   const mark = failed ? paint('red', '✖') : done;
-  const counts = describeCounts(countTasks(hostTasks(host)), tracker.check, paint);
+  const counts = describeCounts(countTasks(hostTasks(host)), false, paint);
   const lines = [`${mark} ${failed ? paint('red', host.host) : host.host}: ${counts}`];
   for (const role of roles) {
     lines.push(...roleSummary(role, context, options).map((line) => indent(line, 2)));
@@ -156,12 +149,8 @@ function roleSummary(role: RoleState, context: DrawContext, options: Shown): str
   return [roleLine(role, context), ...lines.map((line) => indent(line, 2))];
 }
 
-function taskLines(
-  task: TaskEvent,
-  { tracker, paint }: DrawContext,
-  { diff, diffs, verbosity }: Shown,
-): string[] {
-  const word = paint(STATUS_STYLE[task.status], `${statusWord(task.status, tracker.check)}:`);
+function taskLines(task: TaskEvent, { paint }: DrawContext, { diff, diffs, verbosity }: Shown): string[] {
+  const word = paint(STATUS_STYLE[task.status], `${task.status}:`);
   return [
     `${word} ${describeTask(task, verbosity)}`,
     ...(task.error ? describeError(task.error, paint) : []),

@@ -7,14 +7,17 @@ const MAX_CAUSES = 5;
 /** After this many hosts with the same error, its reason and advice are not repeated. */
 export const MAX_EXPLAINED = 3;
 
+/** The text with a placeholder for the name of a host. */
+export function withoutName(text: string, host: string, placeholder = '<host>'): string {
+  const isWord = (character = '') => /[a-z\d]/i.test(character);
+  return text.replaceAll(host, (name, at: number) =>
+    isWord(text[at - 1]) || isWord(text[at + name.length]) ? name : placeholder,
+  );
+}
+
 /** The text of an error without what differs from host to host: its name and addresses. */
 export function withoutHost(text: string, host: string): string {
-  const isWord = (character = '') => /[a-z\d]/i.test(character);
-  return text
-    .replaceAll(host, (name, at: number) =>
-      isWord(text[at - 1]) || isWord(text[at + name.length]) ? name : '<host>',
-    )
-    .replaceAll(/\b\d+\.\d+\.\d+\.\d+\b/g, '<address>');
+  return withoutName(text, host).replaceAll(/\b\d+\.\d+\.\d+\.\d+\b/g, '<address>');
 }
 
 /** Counts errors that differ only in the host. */

@@ -1,16 +1,20 @@
 import type { Paint } from './paint.ts';
 import { clean } from './text.ts';
 
-/** A diff for display: coloured, carriage returns visible, terminal escape sequences removed. */
+/** A diff for display, in colour. */
 export function showDiff(diff: string, paint: Paint): string {
-  return clean(diff.replaceAll('\r', '␍'))
-    .split('\n')
-    .map((line) => paintLine(line, paint))
+  return visibleDiff(diff)
+    .map((line) => (/^(?:---|\+\+\+)/.test(line) ? paint('bold', line) : paintDiffLine(line, paint)))
     .join('\n');
 }
 
-function paintLine(line: string, paint: Paint): string {
-  if (line.startsWith('---') || line.startsWith('+++')) return paint('bold', line);
+/** The lines of a diff: carriage returns visible, terminal escape sequences removed. */
+export function visibleDiff(diff: string): readonly string[] {
+  return clean(diff.replaceAll('\r', '␍')).split('\n');
+}
+
+/** Paints a line of a hunk. */
+export function paintDiffLine(line: string, paint: Paint): string {
   if (line.startsWith('+')) return paint('green', line);
   if (line.startsWith('-')) return paint('red', line);
   if (line.startsWith('@@')) return paint('cyan', line);

@@ -3,12 +3,20 @@ import { plural } from '../../util/text/plural.ts';
 /** Up to this number, each host has lines of its own. */
 export const FEW_HOSTS = 10;
 
+let collator: Intl.Collator | undefined;
+
+/** Creating a collator is slow, so it waits for its first use. */
+function byNumber(): (a: string, b: string) => number {
+  collator ??= new Intl.Collator('en', { numeric: true });
+  return collator.compare;
+}
+
 /**
  * Names hosts: `a, b`, or `97 hosts (web001 to web095, db1, db2)`.
  * @param room characters for the names; past them, consecutive numbers become ranges, and then the rest is left out
  */
 export function hostList(hosts: readonly string[], room: number): string {
-  const sorted = hosts.toSorted(new Intl.Collator('en', { numeric: true }).compare);
+  const sorted = hosts.toSorted(byNumber());
   const all = sorted.join(', ');
   if (hosts.length <= FEW_HOSTS && (all.length <= room || hosts.length === 1)) return all;
   const items = all.length <= room ? sorted : ranges(sorted);

@@ -1,11 +1,25 @@
-import type { RunEvent } from '../../../model/results/events.ts';
+import { isPruningRecord } from '../../../model/flow/pruning.ts';
+import { isRecordsUpdate, type RunEvent } from '../../../model/results/events.ts';
 import { adHocReporter } from '../../../report/ad-hoc.ts';
-import type { Reporter, ReporterOptions } from '../../../report/options.ts';
+import type { Reporter, ReporterOptions, Stream } from '../../../report/options.ts';
+import { hasColour } from '../../../report/reporter.ts';
+import { actionOf } from '../../../report/review/classify.ts';
+import { findingsOf } from '../../../report/review/finding.ts';
+import { type HostRollback, rollbackLines } from '../../../report/review/undo.ts';
+import type { TaskEvent } from '../../../report/state.ts';
+import { Sink } from '../../../report/stream/sink.ts';
+import { labelOf } from '../../../report/text/describe.ts';
+import { columnsOf } from '../../../report/text/fold.ts';
+import { painter } from '../../../report/text/paint.ts';
 import { printable } from '../../../report/text/printable.ts';
 import { plural } from '../../../report/text/text.ts';
-import type { UndoneRun } from '../../../undo/restore/options.ts';
+import type { UndoneRun, UndoProposal } from '../../../undo/restore/options.ts';
 import { describeResults, type UndoResult } from '../../../undo/restore/result.ts';
 import { describeRun } from '../../../undo/restore/run-order.ts';
+import { withoutSecrets } from '../../../util/secrets/redact.ts';
+
+/** The warnings whose facts the list of the rollback has. */
+const LISTED_WARNING = /^(.+?): undo (can't roll back|would keep) (.*)$/s;
 
 /** The first line of the output. */
 export function headingOf(run: UndoneRun, [newest, ...others]: readonly UndoneRun[]): string {
@@ -13,12 +27,39 @@ export function headingOf(run: UndoneRun, [newest, ...others]: readonly UndoneRu
   return `undo: ${describeRun(run)}${newer ?? ''}${others.length > 0 ? `, and ${others.length} more` : ''}`;
 }
 
+/** What the operator is asked to approve. */
+export function proposalText(proposals: readonly UndoProposal[], stream: Stream, verbosity: number): string {
+  // Secrets are masked first, because a shortened secret is not recognized.
+  const mask = (text: string) => printable(withoutSecrets(text));
+  const rollbacks = proposals.map(({ host, changes, handlers, refused, lost }) => ({
+    host: printable(host),
+    changes: changes.map(({ what, from, to }) => ({
+      what: mask(what),
+      from: from && mask(from),
+      to: to && mask(to),
+    })),
+    handlers: handlers.map(mask),
+    refused: refused.map(mask),
+    lost: lost.filter(isOfUser).map(mask),
+  }));
+  const look = { paint: painter(hasColour(stream)), columns: columnsOf(stream), verbosity, diff: false };
+  const sum = (key: 'changes' | 'refused' | 'lost') =>
+    rollbacks.reduce((all, each) => all + each[key].length, 0);
+  const counts = [
+    `${sum('changes')} to restore`,
+    `${sum('refused')} remaining`,
+    sum('lost') > 0 && `${sum('lost')} not covered by undo`,
+  ];
+  return [...rollbackLines(rollbacks, look), '', `undo: ${counts.filter(Boolean).join(', ')}`].join('\n');
+}
+
 /**
- * Shows undo like an ad hoc command. The last line counts what was restored and what remains.
+ * Shows output, warnings and errors when they come, and the rollback of all hosts at the end. The last line counts what was restored
+ * and what remains.
  * @param selection fires `selected` after the first line; the events wait for it
  */
 export function undoReporter(options: ReporterOptions, selection: EventTarget): Reporter {
-  const inner = adHocReporter(options, true);
+  const inner = adHocReporter(options);
   let held: RunEvent[] | undefined = [];
   const release = () => {
     for (const event of held ?? []) inner.onEvent(event);
@@ -26,37 +67,115 @@ export function undoReporter(options: ReporterOptions, selection: EventTarget): 
   };
   selection.addEventListener('selected', release);
   const results: UndoResult[] = [];
+  const tasks: TaskEvent[] = [];
+  /** The changes that undo does not cover. A host that fails has them in no result. */
+  const lost = new Map<string, string[]>();
+  let hosts: readonly string[] = [];
   let failed: readonly string[] = [];
   let check = false;
+
+  /** @returns the event, if it is shown at once */
+  function take(event: RunEvent): RunEvent | undefined {
+    if (event.type === 'run') check = event.check;
+    if (event.type === 'report') {
+      const result = event.data as UndoResult;
+      results.push({ ...result, irreversible: result.irreversible.filter(isOfUser) });
+    }
+    if (event.type === 'task' && event.status !== 'failed' && !isRecordsUpdate(event)) tasks.push(event);
+    if (event.type === 'warning') {
+      const [, host, verb, text = ''] = LISTED_WARNING.exec(event.text) ?? [];
+      if (host === undefined) return event.code === 'role' ? { ...event, code: undefined } : event;
+      if (verb === "can't roll back" && isOfUser(text)) lost.getOrInsert(host, []).push(text);
+      return undefined;
+    }
+    if (event.type !== 'recap') return event;
+    hosts = Object.keys(event.hosts);
+    const troubled = Object.entries(event.hosts).filter(([, host]) => host.failed + host.unreachable > 0);
+    failed = [
+      ...new Set([...troubled.map(([name]) => name), ...(event.interrupted ?? []).map(({ host }) => host)]),
+    ];
+    // After a success, the last line says all that the recap would.
+    return event.exitCode === 0 && results.length > 0 ? undefined : event;
+  }
+
+  function rollbacks(): readonly HostRollback[] {
+    const byHost = Map.groupBy(tasks, ({ host }) => host);
+    const remaining = new Map(results.map((result) => [result.host, result.remaining]));
+    return hosts.map((host) => ({
+      host,
+      ...workOf(byHost.get(host) ?? [], options.verbosity),
+      // After a real rollback, the host's error lists them.
+      refused: (check && remaining.get(host)) || [],
+      lost: [...new Set(lost.get(host))],
+    }));
+  }
+
   return {
-    onEvent(event) {
-      // A host whose records were only read so far must not appear as unchanged.
-      if (event.type !== 'role-end' || event.role === 'undo') {
-        if (held) held.push(event);
-        else inner.onEvent(event);
-      }
-      if (event.type === 'run') check = event.check;
-      if (event.type === 'report') results.push(event.data as UndoResult);
-      if (event.type !== 'recap') return;
-      const hosts = Object.entries(event.hosts);
-      failed = hosts.flatMap(([name, host]) => (host.failed + host.unreachable > 0 ? name : []));
-      failed = [...new Set([...failed, ...(event.interrupted ?? []).map(({ host }) => host)])];
+    onEvent(given) {
+      const event = take(given);
+      if (event && held) held.push(event);
+      else if (event) inner.onEvent(event);
     },
     async end() {
       release();
       await inner.end();
-      if (results.length + failed.length === 0) return;
-      const saved = results.flatMap(({ host, trash }) =>
-        trash.map((path) => `${host}: the replaced files are in ${path}`),
-      );
-      const unknown = failed.filter((name) => !results.some(({ host }) => host === name)).length;
-      const counts = [
-        results.length > 0 && describeResults(results, check, failed.length > 0),
-        unknown > 0 && `no result from ${plural(unknown, 'host')}`,
-        failed.length > unknown && `${plural(failed.length - unknown, 'host')} failed`,
-      ];
-      const text = [...saved, `undo: ${counts.filter(Boolean).join('; ')}`].map(printable).join('\n');
-      await new Promise((resolve) => options.stderr.write(`${text}\n`, resolve));
+      const { stdout, stderr, colour } = options;
+      const look = { ...options, paint: painter(colour), columns: columnsOf(stdout), isDone: !check };
+      const lines = rollbackLines(rollbacks(), look);
+      await print(stdout, lines.length > 0 ? [...lines, ''] : []);
+      await print(stderr, closingLines(results, failed, check));
     },
   };
+}
+
+/** False for the directory with the records of `pruned`, which stays without any effect. */
+function isOfUser(lost: string): boolean {
+  const directory = /^the new directory (.+?): it stays/.exec(lost)?.[1];
+  return directory === undefined || !isPruningRecord(`${directory}/`);
+}
+
+/** What the finished tasks of a host have done. */
+function workOf(
+  tasks: readonly TaskEvent[],
+  verbosity: number,
+): Pick<HostRollback, 'changes' | 'handlers' | 'others'> {
+  const {
+    restoring = [],
+    handlers = [],
+    others = [],
+  } = Object.groupBy(tasks, (task) => {
+    if (task.status !== 'changed' && task.status !== 'would change') return 'others';
+    if (actionOf(task.changes) === 'handler') return 'handlers';
+    return task.task.startsWith('undo ') ? 'restoring' : 'others';
+  });
+  return {
+    changes: restoring.flatMap(({ changes }) => changes),
+    handlers: handlers.map(labelOf),
+    others: others.flatMap((task) => findingsOf(task, verbosity)).map(({ kind, text }) => ({ kind, text })),
+  };
+}
+
+function closingLines(
+  results: readonly UndoResult[],
+  failed: readonly string[],
+  check: boolean,
+): readonly string[] {
+  if (results.length + failed.length === 0) return [];
+  const saved = results.flatMap(({ host, trash }) =>
+    trash.map((path) => `${host}: the replaced files are in ${path}`),
+  );
+  const reported = new Set(results.map(({ host }) => host));
+  const unknown = failed.filter((name) => !reported.has(name)).length;
+  const counts = [
+    results.length > 0 && describeResults(results, check, failed.length > 0),
+    unknown > 0 && `no result from ${plural(unknown, 'host')}`,
+    failed.length > unknown && `${plural(failed.length - unknown, 'host')} failed`,
+  ];
+  return [...saved, `undo: ${counts.filter(Boolean).join('; ')}`].map(printable);
+}
+
+async function print(stream: Stream, lines: readonly string[]): Promise<void> {
+  const sink = new Sink(stream);
+  for (const line of lines) sink.line(line);
+  await sink.end();
 }

@@ -2,7 +2,6 @@ import { Command, InvalidArgumentError } from 'commander';
 import { withoutLiveView } from '../../../report/live/suspension.ts';
 import { printable } from '../../../report/text/printable.ts';
 import { openUndoing } from '../../../request/undo.ts';
-import { describeChange } from '../../../run/converge/outcome.ts';
 import type { UndoOptions, UndoProposal } from '../../../undo/restore/options.ts';
 import { inputError } from '../../../util/errors.ts';
 import { withoutSecrets } from '../../../util/secrets/redact.ts';
@@ -12,10 +11,7 @@ import { ask } from '../../process/ask.ts';
 import { failedCommand } from '../../process/failed.ts';
 import { writeErr } from '../../process/terminal.ts';
 import { runCommand } from '../../run-command.ts';
-import { headingOf, undoReporter } from './undo-reporter.ts';
-
-/** The most lines of one kind that are shown for a host. */
-const MAX_LINES = 200;
+import { headingOf, proposalText, undoReporter } from './undo-reporter.ts';
 
 interface UndoFlags {
   readonly temporal?: string | false;
@@ -74,7 +70,7 @@ export function undoCommand({ args, exit }: CommandContext): Command {
       let isUnasked = false;
       const approve = (proposals: readonly UndoProposal[]) =>
         withoutLiveView(async () => {
-          writeErr(`${proposals.flatMap(linesOf).map(withoutSecrets).map(printable).join('\n')}\n`);
+          process.stderr.write(`${proposalText(proposals, process.stderr, flags.verbose ?? 0)}\n`);
           isUnasked = !process.stdin.isTTY || !process.stderr.isTTY;
           return !isUnasked && /^y(es)?$/i.test((await ask('Roll back? (y)es, (N)o: ')).trim());
         });
@@ -106,18 +102,4 @@ export function undoCommand({ args, exit }: CommandContext): Command {
 function integer(text: string): number {
   if (!/^\d+$/.test(text)) throw new InvalidArgumentError('It must be a whole number.');
   return Number(text);
-}
-
-function linesOf({ host, changes, handlers, refused, lost }: UndoProposal): readonly string[] {
-  const some = (verb: string, all: readonly string[]) =>
-    [...all.slice(0, MAX_LINES), ...(all.length > MAX_LINES ? [`${all.length - MAX_LINES} more`] : [])].map(
-      (text) => `  ${verb} ${text}`,
-    );
-  return [
-    `${host}:`,
-    ...some('restore', changes.map(describeChange)),
-    ...some('run the handler', handlers),
-    ...some('keep', refused),
-    ...some("can't roll back", lost),
-  ];
 }

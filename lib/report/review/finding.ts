@@ -1,0 +1,128 @@
+// What a review says about one task on one host.
+import { isRecordsUpdate, NOT_CHECKED } from '../../model/results/events.ts';
+import type { Change } from '../../model/task.ts';
+import { isQuiet, type TaskEvent } from '../state.ts';
+import { describeChanges } from '../text/changes.ts';
+import { describeTask, labelOf } from '../text/describe.ts';
+import { MAX_VALUE } from '../text/long-values.ts';
+import { oneLine } from '../text/text.ts';
+import { type Action, actionOf, isIrreversible, isMeantToRemove, isRemoval } from './classify.ts';
+
+/** The kinds of lines. `restore`, `recreate`, `keep` and `lost` belong to `undo`. */
+export type Kind =
+  | Action
+  | 'restore'
+  | 'recreate'
+  | 'keep'
+  | 'lost'
+  | 'unknown'
+  | 'unchecked'
+  | 'failed'
+  | 'unreachable'
+  | 'ignored'
+  | 'rescued'
+  | 'skipped'
+  | 'ok';
+
+export interface Finding {
+  readonly kind: Kind;
+  readonly text: string;
+  /** Such as `NO UNDO`. */
+  readonly alert?: string | undefined;
+  /** What is removed, if the text has no room for it. */
+  readonly items?: readonly string[] | undefined;
+  /** Arguments and scripts. */
+  readonly preview?: string | undefined;
+  readonly diff?: string | undefined;
+}
+
+/** More removals of one task get a line each. */
+const MAX_INLINE = 3;
+/** A title that has the value of such an argument says the same. In a title, the value of `as` or `force` may be a coincidence. */
+const ARGUMENT_OF_TITLE = /^ {2}(?:state|path|names?|to|source|key|value|line|port|url|repo|run): (.+)$/;
+
+/** The lines of a task without an error. Removals have a line of their own, so that no summary of other changes hides them. */
+export function findingsOf(event: TaskEvent, verbosity: number): readonly Finding[] {
+  const { status, reason = '' } = event;
+  const details = { preview: newArguments(event), diff: event.diff };
+  if (reason.startsWith(NOT_CHECKED))
+    return [{ kind: 'unchecked', text: `${labelOf(event)} — ${oneLine(reason.slice(NOT_CHECKED.length))}` }];
+  if (status === 'unknown') {
+    const alert = isMeantToRemove(event) ? 'MAY REMOVE' : undefined;
+    return [{ kind: status, text: describeTask(event, verbosity), alert, ...details }];
+  }
+  if (status !== 'changed' && status !== 'would change')
+    return verbosity === 0 && isQuiet(event)
+      ? []
+      : [{ kind: status, text: describeTask(event, verbosity), ...details }];
+  if (isRecordsUpdate(event)) return verbosity === 0 ? [] : [{ kind: 'ok', text: labelOf(event) }];
+  const alert = isIrreversible(event) ? 'NO UNDO' : undefined;
+  const { removals = [], others = [] } = Object.groupBy(event.changes, (change) =>
+    isRemoval(change) ? 'removals' : 'others',
+  );
+  const findings = [
+    ...(removals.length > 0 ? [removalOf(event, removals, verbosity)] : []),
+    ...(others.length > 0 || removals.length === 0 ? [changeOf(event, others, verbosity)] : []),
+  ];
+  return findings.map((each, at) => ({ ...each, alert, ...(at === findings.length - 1 && details) }));
+}
+
+function removalOf(event: TaskEvent, removals: readonly Change[], verbosity: number): Finding {
+  const changes = removals.map((change) =>
+    change.to === 'removed' && change.from
+      ? { what: `${change.what} ${change.from}` }
+      : withoutPresence(change),
+  );
+  const isInline = changes.length <= MAX_INLINE;
+  const label = labelOf(event).replace(/ absent(?=(?: \(on \S+\))?$)/, '');
+  return {
+    kind: 'remove',
+    // A title that is said to state the whole change may still not name what goes.
+    text: describeTask(
+      { ...event, label, changes: isInline ? changes : [], selfExplanatory: false },
+      verbosity,
+    ),
+    items: isInline
+      ? undefined
+      : changes.flatMap((each) => describeChanges([each], { title: label, isVerbose: true }) || []),
+  };
+}
+
+function changeOf(event: TaskEvent, given: readonly Change[], verbosity: number): Finding {
+  // The title of a link has its new target.
+  const changes = given.map((change) =>
+    change.what === 'target' && /^link .* → /.test(labelOf(event)) ? { ...change, what: 'link' } : change,
+  );
+  const action = actionOf(given);
+  const kind = action === 'run' && isMeantToRemove(event) ? 'remove' : action;
+  const text = describeTask(
+    { ...event, changes: kind === 'add' ? changes.map(withoutPresence) : changes },
+    verbosity,
+  );
+  // The kind says that the command runs, and that the link is new.
+  return { kind, text: text.replace(kind === 'run' ? /(?<= — )run: / : / — currently absent$/, '') };
+}
+
+/** The kind of the line already says `absent → present`, or the reverse. */
+function withoutPresence(change: Change): Change {
+  const isPresence = [change.from, change.to].every((each) => each === 'absent' || each === 'present');
+  return isPresence ? { what: change.what } : change;
+}
+
+function newArguments(event: TaskEvent): string | undefined {
+  if (!event.preview) return undefined;
+  const title = ` ${labelOf(event).replaceAll(/[:,] /g, ' ')} `;
+  const isRepeated = (line: string) => {
+    if (
+      !event.selfExplanatory &&
+      event.changes.some(({ what, to }) => line === `  ${what}: ${to}` && line.length < MAX_VALUE)
+    )
+      return true;
+    const value = ARGUMENT_OF_TITLE.exec(line)?.[1];
+    return value !== undefined && title.includes(` ${value.replaceAll(/[:,] /g, ' ')} `);
+  };
+  return event.preview
+    .split('\n')
+    .filter((line) => !isRepeated(line))
+    .join('\n');
+}
