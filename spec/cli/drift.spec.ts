@@ -28,11 +28,11 @@ describe('ts-play drift @ci', () => {
   it('lists what differs, changes nothing, and exits with 2', async () => {
     const { code, stdout, stderr } = await drift('--diff');
     assert.equal(code, 2, stderr);
-    assert.match(stdout, /^one\n {2}file \S+motd: absent → present\n/);
+    assert.match(stdout, /^site on one\n\+ add: +file \S+motd\n/);
     // The second line is compared with the file after the first one.
-    assert.match(stdout, /b=1: differs\n(?: .*\n)*---.*\n\+\+\+.*\n@@.*\n a=1\n\+b=1\n/);
+    assert.match(stdout, /~ change: .*b=1\n(?: {4}\w.*\n)* {4}@@.*\n {5}a=1\n {4}\+b=1\n/);
     assert.doesNotMatch(stdout, /every time|reload/);
-    assert.match(stdout, /\n1 host, 1 with drift, \S+ s\n$/);
+    assert.match(stdout, /\n1 host, 1 with drift, 2 to add, 1 to change, \S+ s\n$/);
     assert.throws(() => readFileSync(`${place.folder}/motd`));
   });
 
@@ -66,6 +66,6 @@ describe('ts-play drift @ci', () => {
     });
     const gone = await place.run('drift', 'site.ts', '-i', 'gone.yml');
     assert.equal(gone.code, 4, gone.stderr);
-    assert.match(gone.stdout, /^one\n {2}unreachable: [\s\S]*1 host, 1 unreachable/);
+    assert.match(gone.stdout, /^✖ unreachable: .*\[one\]\n[\s\S]*1 host, 1 unreachable/);
   });
 });

@@ -94,7 +94,7 @@ async function changesNothing(inventory) {
     const isUnchanged = code === 0 && /hosts, nothing (would change|changed)/.test(stdout);
     unchanged &&= isUnchanged;
     console.log(
-      isUnchanged ? stdout.slice(stdout.indexOf('RECAP')).trimEnd() : `exit ${code}\n${stdout}${stderr}`,
+      isUnchanged ? stdout.trimEnd().split('\n').at(-1) : `exit ${code}\n${stdout}${stderr}`,
     );
   }
   return unchanged;

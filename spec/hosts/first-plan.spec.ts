@@ -38,7 +38,7 @@ for (const image of ['trixie', 'bookworm'])
     after(remove);
 
     it('shows the tasks that it cannot list as unknown', async () => {
-      assert.match(await plan(), /^unknown: hadoop001 .* the cluster's other tasks/m);
+      assert.match(await plan(), /^\? unknown: .*the cluster's other tasks/m);
     });
 
     it('changes nothing after an edit of the inventory', async () => {
@@ -51,7 +51,7 @@ for (const image of ['trixie', 'bookworm'])
     it('builds the whole cluster', assertBuilt);
 
     it('lists all tasks from then on', async () => {
-      assert.doesNotMatch(await plan(), /^unknown: /m);
+      assert.doesNotMatch(await plan(), /unknown: /);
     });
   });
 

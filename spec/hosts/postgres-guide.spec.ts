@@ -209,7 +209,7 @@ describe('the guide to PostgreSQL @full', function () {
       const predicted = await workstation.shell(
         'ts-play site.ts -i swapped.yml --promote switchover --check',
       );
-      assert.match(predicted.stdout, /would change: .* role primary → replica of 192.0.2.12/);
+      assert.match(predicted.stdout, /^[~!] \w+: .* role primary → replica of 192.0.2.12/m);
     });
     await followSection('Switch over');
     await assertHealthy(DB2, DB1);

@@ -37,8 +37,8 @@ describe('ts-play undo @full', () => {
 
   it('takes the hosts from the journal, and changes nothing without consent @ci', async () => {
     await write('new');
-    assert.match(command(), /^1 [\s\S]*restore .*\/f old content[\s\S]*add --yes/);
-    assert.match(command('1', '--check'), /^0 [\s\S]*would change: undo file/);
+    assert.match(command(), /^1 [\s\S]*~ restore: \S+\/f — old content[\s\S]*add --yes/);
+    assert.match(command('1', '--check'), /^0 rollback on here\n~ restore: \S+\/f — old content\n/);
     assert.equal(world().sh('cat f'), 'new');
     assert.match(command('--yes', '--limit', 'here'), /^0 /);
     assert.equal(world().sh('cat f'), 'old');
@@ -91,7 +91,7 @@ describe('ts-play undo @full', () => {
   it('passes --serial on, and shows only the result of the rollback', async () => {
     await write('new');
     assert.match(command('--serial', '0'), /^1 serial of undo must be/);
-    assert.match(command('--serial', '1', '--yes'), /^0 here \| changed: undo file/);
+    assert.match(command('--serial', '1', '--yes'), /^0 rollback on here\n~ restored: \S+\/f — old content\n\nundo: /);
     await assert.rejects(undoRun(1, { journal: journal() }, { serial: 0 }), /serial of undo must be/);
   });
 

@@ -74,7 +74,7 @@ function removalOf(event: TaskEvent, removals: readonly Change[], verbosity: num
       : withoutPresence(change),
   );
   const isInline = changes.length <= MAX_INLINE;
-  const label = labelOf(event).replace(/ absent(?=(?: \(on \S+\))?$)/, '');
+  const label = verbosity > 0 ? labelOf(event) : labelOf(event).replace(/ absent(?=(?: \(on \S+\))?$)/, '');
   return {
     kind: 'remove',
     // A title that is said to state the whole change may still not name what goes.

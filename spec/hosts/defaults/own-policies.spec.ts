@@ -202,16 +202,17 @@ for (const [image, count] of [
           `lab_name=${LAB}`,
         ]);
         assert.equal(code, 2, stdout);
-        return stdout;
+        // Without the titles of plays and roles.
+        return stdout.replaceAll(/^(?:\w.*(?::| on .*))?\n/gm, '');
       }
       const files = '/etc/haproxy/haproxy.cfg /etc/keepalived/keepalived.conf';
       await on('hadoop002', `for f in /etc/rabbitmq/rabbitmq.conf ${files}; do echo '# by hand' >>$f; done`);
       assert.match(
         await drift(),
-        /^hadoop002\n( {2}file \S+(\.conf|\.cfg): .*\n){3}\d hosts, 1 with drift, \S+ s\n$/,
+        /^(~ change: +file \S+(\.conf|\.cfg) — .*\[only hadoop002\]\n){3}\d hosts, 1 with drift, 3 to change, \S+ s\n$/,
       );
       await on('hadoop002', `sed -i '$d' /etc/rabbitmq/rabbitmq.conf ${files}`);
-      assert.match(await drift(), /^hadoop002\n {2}restart the broker.*\n\d hosts, 1 with drift, \S+ s\n$/);
+      assert.match(await drift(), /^! RESTART: restart the broker.*\[only hadoop002\]\n\d hosts, 1 with drift, 1 to restart, \S+ s\n$/);
     });
 
     if (count > BROKERS.length)

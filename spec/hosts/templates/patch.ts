@@ -39,7 +39,7 @@ export function describePatch(workstation: Workstation): void {
     it('names the packages in a preview, and upgrades nothing', async () => {
       await workstation.tsPlay('site.ts --tags refresh', UNREACHABLE);
       const { stdout } = await workstation.ok('ts-play site.ts --check', UNREACHABLE);
-      assert.match(stdout, /hadoop001 .*sample 1 → 2[\s\S]*hadoop002 .*sample 1 → 2/);
+      assert.match(stdout, /sample 1 → 2.*\(NO UNDO\) \[(?:all \d hosts|(?:only|all except) .*)\]$/m);
       assert.deepEqual(await versions(), ['1', '1']);
     });
 
@@ -66,7 +66,7 @@ export function describePatch(workstation: Workstation): void {
     it('fails to undo an upgrade, and names it', async () => {
       const { code, stdout } = await workstation.shell('ts-play undo --yes 2>&1');
       assert.equal(code, 2, stdout);
-      assert.match(stdout, /can't roll back .*upgrade/);
+      assert.match(stdout, /NO UNDO: .*upgrade/);
       assert.deepEqual(await versions(), ['3', '3']);
     });
 

@@ -78,7 +78,7 @@ export function itSetsUpAServer(workstation: Workstation, isPortOpen: () => Prom
     await workstation.tsPlay('site.ts -e @team.yml');
     assert.equal(await on(HOST, 'runuser -u dev.one -- sudo -n whoami'), 'root');
     const { code, stdout } = await workstation.shell('ts-play drift site.ts');
-    assert.deepEqual([code, /user dev.one absent/.test(stdout)], [2, true]);
+    assert.deepEqual([code, /REMOVE: +user dev.one/.test(stdout)], [2, true]);
     await workstation.tsPlay('site.ts');
     const left =
       'id dev.one 2>/dev/null; grep -rl dev.one /etc/sudoers.d; wc -l </home/dev.one/.ssh/authorized_keys';

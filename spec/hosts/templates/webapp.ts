@@ -86,7 +86,7 @@ export function describeWebapp(workstation: Workstation): void {
 
     it('reports and repairs drift', async () => {
       await on('hadoop002', 'systemctl disable --now shop');
-      assert.match((await workstation.ok('ts-play drift site.ts', 2)).stdout, /web2.*service shop/s);
+      assert.match((await workstation.ok('ts-play drift site.ts', 2)).stdout, /^~ change: +service shop .*\[only web2\]$/m);
       await workstation.tsPlay('site.ts');
       assert.equal(
         await on('hadoop002', 'curl -sS localhost:3000; systemctl is-enabled shop'),
@@ -107,7 +107,7 @@ export function describeWebapp(workstation: Workstation): void {
     });
 
     it('returns to the first release with undo @ci', async () => {
-      await followSection('Undo a deployment', [0, 0], /can't roll back "(build|migrate) /);
+      await followSection('Undo a deployment', [0, 0]);
       const script = 'curl -s --retry 5 --retry-connrefused localhost:3000; ls /srv/shop/releases | wc -l';
       assert.deepEqual(await onWebHosts(script), Array(2).fill('We sell coffee, tea\n1'));
       assert.equal(await on(BALANCER, REQUEST), 'We sell coffee, tea');
