@@ -51,7 +51,7 @@ export function driftReporter(options: ReporterOptions): Reporter {
           `${paint('red', 'gate')} ${event.gate} of play ${event.play} does not hold`,
           ...event.reasons.map((reason) => `  ${oneLine(reason)}`),
         ]);
-      if (event.type === 'warning' && tracker.firstWarnings.get(event.text) === event)
+      if (event.type === 'warning' && tracker.warningCounts.get(event.text) === 1)
         say([`${warning} ${warningText(event)}`]);
       if (event.type !== 'recap') return;
       say(warningLines(tracker, warning, true));

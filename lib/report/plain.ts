@@ -162,7 +162,7 @@ class PlainLines {
         ];
       case 'warning':
         // The review names the other hosts with this warning.
-        if (this.#tracker.check && this.#tracker.firstWarnings.get(event.text) !== event) return [];
+        if (this.#tracker.check && this.#tracker.warningCounts.get(event.text) !== 1) return [];
         return [`${paint('yellow', 'warning:')} ${warningText(event, ' | ')}`];
       case 'gate': {
         const { gate, moment, reasons } = event;

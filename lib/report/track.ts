@@ -1,5 +1,6 @@
 import type { GateMoment } from '../model/flow/gate.ts';
 import { type EventError, isRestart, type RunEvent, type TaskRef } from '../model/results/events.ts';
+import { counted } from '../util/counted.ts';
 import { predictionNotes, unlistedNote } from './notes.ts';
 import {
   type FirstError,
@@ -27,8 +28,8 @@ export class Tracker {
   readonly connecting = new Map<string, number>();
   readonly firstErrors = new Map<string, FirstError>();
   readonly warnings: EventOf<'warning'>[] = [];
-  /** The first warning with each text. */
-  readonly firstWarnings = new Map<string, EventOf<'warning'>>();
+  /** How many warnings have each text. */
+  readonly warningCounts = new Map<string, number>();
   /** The gates that did not hold. */
   readonly stops: EventOf<'gate'>[] = [];
   /** The last warning of each host that has not continued since then, such as why it waits. */
@@ -73,7 +74,7 @@ export class Tracker {
       case 'warning':
         if (isRestart(event)) this.#restart();
         this.warnings.push(event);
-        this.firstWarnings.getOrInsert(event.text, event);
+        counted(this.warningCounts, event.text);
         if (event.host !== undefined) this.notices.set(event.host, event.text);
         return;
       case 'slow-query':

@@ -93,9 +93,7 @@ async function changesNothing(inventory) {
     const { code, stdout, stderr } = await tsPlay(site, { codes });
     const isUnchanged = code === 0 && /hosts, nothing (would change|changed)/.test(stdout);
     unchanged &&= isUnchanged;
-    console.log(
-      isUnchanged ? stdout.trimEnd().split('\n').at(-1) : `exit ${code}\n${stdout}${stderr}`,
-    );
+    console.log(isUnchanged ? stdout.trimEnd().split('\n').at(-1) : `exit ${code}\n${stdout}${stderr}`);
   }
   return unchanged;
 }

@@ -36,7 +36,7 @@ describe('the report of drift @ci', () => {
   it('lists converged tasks only if it is verbose', async () => {
     const events = [task('motd', { status: 'ok' })];
     assert.equal((await shown(events, { ok: 1 })).stdout, '1 host, no drift, 2.0 s\n');
-    assert.match((await shown(events, { ok: 1 }, { verbosity: 1 })).stdout, /^a\n {2}motd: ok\n/);
+    assert.match((await shown(events, { ok: 1 }, { verbosity: 1 })).stdout, /^p on a\nr:\n· ok: +motd\n/);
   });
 
   it('has what would change, its diff on request, and what is unknown', async () => {
@@ -46,7 +46,10 @@ describe('the report of drift @ci', () => {
       task('reload', { status: 'unknown', reason: 'it is a script' }),
     ];
     const { stdout } = await shown(events, { changed: 1, unknown: 1 });
-    assert.match(stdout, /^a\n {2}motd: .*0644\n {2}reload: unknown: it is a script\n1 host, 1 with drift/);
+    assert.match(
+      stdout,
+      /^p on a\nr:\n~ change: +motd — .*0644\n\? unknown: reload — it is a script\n\n1 host, 1 with drift/,
+    );
     assert.match((await shown(events, { changed: 1 }, { diff: true })).stdout, /-old\n\s*\+new/);
   });
 
@@ -59,15 +62,18 @@ describe('the report of drift @ci', () => {
     const text = async (events: readonly RunEvent[], edits: number, options = {}) =>
       (await shown(events, { changed: 1, unknown: 1 }, options, { b: { ...NO_TASKS, changed: edits } }))
         .stdout;
-    const end = '2 hosts, 1 with drift, 2.0 s\n';
-    assert.equal(await text([edit('r'), ...restart], 1), `b\n  conf: differs\n${end}`);
-    assert.equal(await text(restart, 0), `b\n  restart: differs\n${end}`);
+    const end = (count: number) => `\n2 hosts, 1 with drift, ${count} to change, 2.0 s\n`;
+    assert.equal(await text([edit('r'), ...restart], 1), `p on b\nr:\n~ change:  conf\n${end(1)}`);
+    assert.equal(await text(restart, 0), `p on b\nr:\n~ change:  restart\n${end(1)}`);
     assert.equal(
       await text([edit('other'), ...restart], 1),
-      `b\n  conf: differs\n  restart: differs\n${end}`,
+      `p on b\nother:\n~ change:  conf\nr:\n~ change:  restart\n${end(2)}`,
     );
-    assert.match(await text(restart.slice(0, 1), 0), /^b\n {2}drain: unknown/);
-    assert.match(await text([edit('r'), ...restart], 1, { verbosity: 1 }), /drain.*\n.*restart/);
+    assert.match(await text(restart.slice(0, 1), 0), /^p on b\nproxy:\n\? unknown: drain\n/);
+    assert.match(
+      await text([edit('r'), ...restart], 1, { verbosity: 1 }),
+      /^(?=.*unknown: drain)(?=.*change: +restart)/s,
+    );
   });
 
   it('does not call a host with a failure free of drift', async () => {
@@ -76,7 +82,7 @@ describe('the report of drift @ci', () => {
       { type: 'host-failed', play: 'p', host: 'a', error: ERROR },
     ];
     const { stdout } = await shown(events, { failed: 2 });
-    assert.match(stdout, /motd: it broke\n.*failed: it broke\n.*1 host, 1 failed, 2\.0 s\n$/s);
+    assert.match(stdout, /motd — it broke\n.*failed: +it broke \[a\]\n.*1 host, 1 failed, 2\.0 s\n$/s);
   });
 
   it('writes gates that do not hold, and warnings, to stderr', async () => {

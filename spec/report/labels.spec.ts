@@ -22,22 +22,22 @@ async function dryRun(tasks: readonly Task[], options: Partial<RunOptions> = {},
 describe('the label of a task @ci', () => {
   it('replaces the title in the log and in drift, but not in events', async () => {
     const { text, tasks } = await dryRun([takeOut(broker)]);
-    assert.match(text, /^would change: a \| tasks \| drain the broker$/m);
+    assert.match(text, /^~ change: +drain the broker$/m);
     assert.equal(tasks[0]?.task, "take out the broker's clients (maintenance mode)");
-    assert.match((await dryRun([takeOut(broker)], {}, driftReporter)).text, /^ {2}drain the broker:/m);
+    assert.match((await dryRun([takeOut(broker)], {}, driftReporter)).text, /^~ change: +drain the broker$/m);
   });
 
-  it('names a failed task in the recap', async () => {
+  it('names a failed task', async () => {
     const { text } = await dryRun([takeOut({ ...broker, read: () => assert.fail('planted') })]);
-    assert.match(text, /RECAP.*\| drain the broker/s);
+    assert.match(text, /^✖ failed: +drain the broker — planted$/m);
   });
 
   it('names the host to which the task is delegated', async () => {
-    assert.match((await dryRun([takeOut(broker, { on: 'b' })])).text, /\| drain the broker \(on b\)$/m);
+    assert.match((await dryRun([takeOut(broker, { on: 'b' })])).text, /: +drain the broker \(on b\)$/m);
   });
 
   it('does not replace a title from the options', async () => {
-    assert.match((await dryRun([takeOut(broker, { title: 'mine' })])).text, /\| mine$/m);
+    assert.match((await dryRun([takeOut(broker, { title: 'mine' })])).text, /: +mine$/m);
   });
 
   for (const startAtTask of ['drain the broker', 'drain the*', 'take out the*'])

@@ -35,7 +35,7 @@ function runOf(
     const n = (wanted: string) => results.filter(({ status }) => status === wanted).length;
     counts[host] = {
       ...NO_TASKS,
-      changed: n('would change'),
+      changed: n('changed'),
       unknown: n('unknown'),
       failed: n('failed'),
       roundTrips: 2 + (index % 2),
@@ -55,7 +55,7 @@ function runOf(
     ];
   });
   return [
-    { type: 'run', playbook: 'site', check: true, plays: [{ play: 'p', hosts }] },
+    { type: 'run', playbook: 'site', check: false, plays: [{ play: 'p', hosts }] },
     { type: 'play', play: 'p', hosts },
     ...events,
     { type: 'play-end', play: 'p' },
@@ -81,7 +81,7 @@ const recapOf = async (events: readonly RunEvent[], options = {}) =>
   (await shown(plainReporter, events, options)).split('RECAP\n')[1] ?? '';
 const motd = {
   task: 'file /etc/motd',
-  status: 'would change',
+  status: 'changed',
   changes: [{ what: 'content' }],
   diff: '-old\n+hello',
 } as const;
@@ -102,7 +102,7 @@ describe('the views of 100 hosts @ci', () => {
     const text = await shown(liveReporter, events);
     assert.deepEqual(tooWide(text), []);
     assert.ok(text.trim().split('\n').length <= 25, text);
-    assert.match(text, /would change: app \| file \/etc\/motd — content\n +on all 100 hosts\n/);
+    assert.match(text, /changed: app \| file \/etc\/motd — content\n +on all 100 hosts\n/);
     assert.match(text, /^web000\S+ and 95 more +0 +1 +0 +2-3$/m);
     assert.match(
       text,
@@ -166,7 +166,9 @@ describe('the views of 100 hosts @ci', () => {
 
 describe('a headline @ci', () => {
   it('counts unknown tasks in every view', async () => {
-    const events = runOf(1, () => [{ task: 'script', status: 'unknown', reason: 'it runs every time' }]);
+    const events = runOf(1, () => [{ task: 'script', status: 'unknown', reason: 'it runs every time' }]).map(
+      (event) => (event.type === 'run' ? { ...event, check: true } : event),
+    );
     const start = {
       program: '1',
       started: '2026-01-01T00:00:00.000Z',

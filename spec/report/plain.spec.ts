@@ -30,16 +30,22 @@ describe('plain @ci', () => {
   it('lists the auxiliary tasks of a dry run only with -v', async () => {
     const events = checkRun.map((event) => (event.type === 'task' ? { ...event, auxiliary: true } : event));
     const count = async (verbosity: 0 | 1) =>
-      (await drawLines(events, { verbosity })).filter((line) => line.startsWith('would change:')).length;
+      (await drawLines(events, { verbosity })).filter((line) => line.startsWith('~ change:')).length;
     assert.deepEqual([await count(0), (await count(1)) > 0], [0, true]);
   });
 
   it('counts the changes that only -v lists', async () => {
-    const events = checkRun.map((event) => (event.type === 'task' ? { ...event, auxiliary: true } : event));
-    const note = 'note: the recap includes 2 changes that only a verbose log (-v) lists';
+    const auxiliary = (run: readonly RunEvent[]) =>
+      run.map((event) => (event.type === 'task' ? { ...event, auxiliary: true } : event));
+    has(
+      await drawLines(auxiliary(checkRun)),
+      '1 host, 2 auxiliary (see -v), 1 unknown, 0.6 s, nothing was changed',
+    );
+    const events = auxiliary(firstRun);
+    const note = 'note: the recap includes 5 changes that only a verbose log (-v) lists';
     has(await drawLines(events), note);
     assert(!(await drawLines(events, { verbosity: 1 })).includes(note));
-    assert(!(await drawLines(checkRun)).some((line) => line.startsWith('note: the recap')));
+    assert(!(await drawLines(firstRun)).some((line) => line.startsWith('note: the recap')));
   });
 
   it('prints the code of a warning', async () => {
@@ -50,7 +56,10 @@ describe('plain @ci', () => {
   it('prints a repeated warning of a dry run once', async () => {
     const warning = { type: 'warning', text: 'a' } as const;
     const lines = await drawLines([...checkRun, warning, warning, { ...warning, host: 'h' }]);
-    assert.deepEqual(lines.slice(lines.indexOf('warning: a')), ['warning: a', 'warning: h | a', '']);
+    assert.deepEqual(
+      lines.filter((line) => line.startsWith('warning:')),
+      ['warning: a', 'warning: h: a'],
+    );
   });
 
   it('says that a gate does not hold, because its name states the opposite', async () => {
@@ -203,16 +212,14 @@ describe('plain @ci', () => {
 
   it('shows in check mode what would change, what is unknown, and that nothing was changed', async () => {
     const lines = await drawLines(checkRun);
+    has(lines, '~ change:  link /usr/local/haproxy — target → /opt/haproxy-2.6.12');
     has(
       lines,
-      'would change: hadoop001 | haproxy-build | link /usr/local/haproxy — target → /opt/haproxy-2.6.12',
+      '? unknown: file /etc/haproxy/haproxy.cfg — "source haproxy-2.6.12" has to be applied first: haproxy: not found',
     );
-    has(
-      lines,
-      'unknown: hadoop001 | haproxy-build | file /etc/haproxy/haproxy.cfg — "source haproxy-2.6.12" has to be applied first: haproxy: not found',
-    );
-    has(lines, 'hadoop001 | haproxy-build: 1 ok, 2 would change, 1 unknown (0.0 s)');
-    has(lines, '1 host, 2 would change, 1 unknown, 0.6 s, nothing was changed');
+    has(lines, 'RabbitMQ cluster on hadoop001');
+    has(lines, 'haproxy-build:');
+    has(lines, '1 host, 2 to change, 1 unknown, 0.6 s, nothing was changed');
     assert(!lines.some((line) => line.startsWith('changed:')));
   });
 

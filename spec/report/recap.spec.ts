@@ -5,7 +5,7 @@ import type { RecapEvent } from '../../lib/report/state.ts';
 import { painter } from '../../lib/report/text/paint.ts';
 import { NO_TASKS } from '../support/recorded-events.ts';
 
-const plain = { check: false, firstErrors: new Map(), paint: painter(false) };
+const plain = { firstErrors: new Map(), paint: painter(false) };
 
 function recap(hosts: RecapEvent['hosts'], rest: Partial<RecapEvent> = {}): RecapEvent {
   return { type: 'recap', exitCode: 0, durationMs: 800, hosts, ...rest };
@@ -35,13 +35,6 @@ describe('recap @ci', () => {
     assert.deepEqual(closing(recap({ a: NO_TASKS })), ['1 host, nothing changed, 0.8 s']);
     assert.deepEqual(closing(recap({ a: { ...NO_TASKS, changed: 2 }, b: NO_TASKS })), [
       '2 hosts, 2 changed, 0.8 s',
-    ]);
-    const check = { ...plain, check: true };
-    assert.deepEqual(closing(recap({ a: NO_TASKS }), check), [
-      '1 host, nothing would change, 0.8 s, nothing was changed',
-    ]);
-    assert.deepEqual(closing(recap({ a: { ...NO_TASKS, changed: 1, unknown: 3 } }), check), [
-      '1 host, 1 would change, 3 unknown, 0.8 s, nothing was changed',
     ]);
   });
 

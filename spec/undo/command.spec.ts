@@ -91,7 +91,10 @@ describe('ts-play undo @full', () => {
   it('passes --serial on, and shows only the result of the rollback', async () => {
     await write('new');
     assert.match(command('--serial', '0'), /^1 serial of undo must be/);
-    assert.match(command('--serial', '1', '--yes'), /^0 rollback on here\n~ restored: \S+\/f — old content\n\nundo: /);
+    assert.match(
+      command('--serial', '1', '--yes'),
+      /^0 rollback on here\n~ restored: \S+\/f — old content\n\nundo: /,
+    );
     await assert.rejects(undoRun(1, { journal: journal() }, { serial: 0 }), /serial of undo must be/);
   });
 

@@ -17,7 +17,8 @@ const RESTORED =
 const NOT_RESTORED =
   /^(?:(?:package|hold of|mark of) (?!lists$)|(?:installation|virtualenv|user|mount|remount|extension|running name|name at boot|choice|selected)$)/;
 /** These types name their changes like the attributes of files, so only their default titles tell them apart. */
-const NOT_RESTORED_TITLE = /^(?:user|group|pip|mount|timezone|alternative|PostgreSQL (?:primary|replica))(?: |$)/;
+const NOT_RESTORED_TITLE =
+  /^(?:user|group|pip|mount|timezone|alternative|PostgreSQL (?:primary|replica))(?: |$)/;
 
 /** Whether the change takes something away, even if it puts something else in its place. */
 export function isRemoval({ what, from, to = '' }: Change): boolean {

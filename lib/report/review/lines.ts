@@ -3,7 +3,7 @@ import { withoutName } from '../text/alike.ts';
 import { describeError } from '../text/describe.ts';
 import { paintDiffLine, visibleDiff } from '../text/diff.ts';
 import { fold } from '../text/fold.ts';
-import { hostList } from '../text/host-list.ts';
+import { FEW_HOSTS, hostList } from '../text/host-list.ts';
 import type { Paint, Style } from '../text/paint.ts';
 import { indent, plural } from '../text/text.ts';
 import type { Kind } from './finding.ts';
@@ -120,9 +120,9 @@ export function detailLines({ variants, hosts, text }: Entry, look: Look): reado
 function hiddenVariants({ variants }: Entry, { paint, verbosity }: Look): readonly string[] {
   const [usual, ...others] = variants;
   if (!usual || others.length === 0) return [];
-  const names = hostList(
+  const names = namesOf(
     others.flatMap(({ hosts }) => hosts),
-    verbosity > 0 ? Infinity : ENTRY_NAMES,
+    verbosity,
   );
   const where = usual.hosts.length > 1 ? `on ${names}` : 'on each host';
   return [paint(['bold', 'cyan'], `    the details differ ${where}`)];
@@ -148,9 +148,16 @@ function variantLines(
   ];
 }
 
+/** With many hosts, ranges are easier to read than a full line of names. */
+function namesOf(hosts: readonly string[], verbosity: number): string {
+  if (verbosity > 0) return hostList(hosts, Infinity);
+  const short = hostList(hosts, TITLE_NAMES);
+  return hosts.length > FEW_HOSTS && !short.endsWith('…)') ? short : hostList(hosts, ENTRY_NAMES);
+}
+
 /** Names some of the hosts, by the exceptions if these are fewer. Empty if there is only one host. */
 function scopeOf(some: readonly string[], all: readonly string[], look: Look, isBrief = true): string {
-  const list = (hosts: readonly string[]) => hostList(hosts, look.verbosity > 0 ? Infinity : ENTRY_NAMES);
+  const list = (hosts: readonly string[]) => namesOf(hosts, look.verbosity);
   if (all.length === 0) return list(some);
   if (some.length === all.length) return all.length === 1 ? '' : `all ${plural(all.length, 'host')}`;
   if (some.length * 2 <= all.length) return `only ${list(some)}`;

@@ -64,7 +64,7 @@ export function dryRunTotals(tracker: Tracker, recap: RecapEvent, verbosity: num
     ...(results.length > 0 ? results : [paint('green', 'nothing would change')]),
     part(sum('ignored'), 'ignored', 'magenta'),
     part(sum('rescued'), 'rescued', 'magenta'),
-    tracker.firstWarnings.size > 0 && paint('yellow', plural(tracker.firstWarnings.size, 'warning')),
+    tracker.warningCounts.size > 0 && paint('yellow', plural(tracker.warningCounts.size, 'warning')),
     duration(recap.durationMs),
     'nothing was changed',
   ]

@@ -212,7 +212,10 @@ for (const [image, count] of [
         /^(~ change: +file \S+(\.conf|\.cfg) — .*\[only hadoop002\]\n){3}\d hosts, 1 with drift, 3 to change, \S+ s\n$/,
       );
       await on('hadoop002', `sed -i '$d' /etc/rabbitmq/rabbitmq.conf ${files}`);
-      assert.match(await drift(), /^! RESTART: restart the broker.*\[only hadoop002\]\n\d hosts, 1 with drift, 1 to restart, \S+ s\n$/);
+      assert.match(
+        await drift(),
+        /^! RESTART: restart the broker.*\[only hadoop002\]\n\d hosts, 1 with drift, 1 to restart, \S+ s\n$/,
+      );
     });
 
     if (count > BROKERS.length)

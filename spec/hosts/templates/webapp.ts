@@ -86,7 +86,10 @@ export function describeWebapp(workstation: Workstation): void {
 
     it('reports and repairs drift', async () => {
       await on('hadoop002', 'systemctl disable --now shop');
-      assert.match((await workstation.ok('ts-play drift site.ts', 2)).stdout, /^~ change: +service shop .*\[only web2\]$/m);
+      assert.match(
+        (await workstation.ok('ts-play drift site.ts', 2)).stdout,
+        /^~ change: +service shop .*\[only web2\]$/m,
+      );
       await workstation.tsPlay('site.ts');
       assert.equal(
         await on('hadoop002', 'curl -sS localhost:3000; systemctl is-enabled shop'),

@@ -18,7 +18,7 @@ describe('a failed task in the view of many hosts', () => {
       durationMs: 1,
       error: { kind: 'failed', what: 'exit code 1', where: 'task "migrate"', builtAt },
     };
-    const context = { tracker: { check: false }, paint: painter(false) } as unknown as DrawContext;
+    const context = { paint: painter(false) } as unknown as DrawContext;
     return linesByTask([task], 12, context, false).join('\n');
   }
 

@@ -37,15 +37,25 @@ describe('the errors of many hosts @ci', () => {
     assert.match(text, /47 more hosts, unreachable for the same reasons\n\n50 hosts, 50 unreachable/);
   });
 
-  it('are explained three times by ad hoc commands and drift, which name every host', async () => {
-    for (const make of [adHocReporter, driftReporter]) {
-      const terminal = new FakeTerminal({ isTTY: false });
-      const reporter = make({ stdout: terminal, stderr: terminal, verbosity: 0, diff: false, colour: false });
-      for (const event of lost) reporter.onEvent(event);
-      await reporter.end();
-      assert.equal(terminal.text.match(/start sshd/g)?.length, 3);
-      assert.equal(terminal.text.match(/no route to h/g)?.length, 50);
-    }
+  async function shownBy(make: typeof driftReporter): Promise<string> {
+    const terminal = new FakeTerminal({ isTTY: false });
+    const reporter = make({ stdout: terminal, stderr: terminal, verbosity: 0, diff: false, colour: false });
+    for (const event of lost) reporter.onEvent(event);
+    await reporter.end();
+    return terminal.text;
+  }
+
+  it('are explained three times by ad hoc commands, which name every host', async () => {
+    const text = await shownBy(adHocReporter);
+    assert.equal(text.match(/start sshd/g)?.length, 3);
+    assert.equal(text.match(/no route to h/g)?.length, 50);
+  });
+
+  it('are explained once by drift, with all hosts', async () => {
+    assert.match(
+      await shownBy(driftReporter),
+      /^✖ unreachable: no route to <host> \[50 hosts \(h0 to h49\)\]\n +next: start sshd\n\n50 hosts, 50 unreachable/,
+    );
   });
 
   it("do not present one host's key as the key of all hosts in the recap", async () => {

@@ -32,7 +32,7 @@ describe('the last line of drift @ci', () => {
   it('counts an action whose result decides about other tasks', async () => {
     assert.match(
       await report({ tasks: dependent() }),
-      /read: not checked: .*\n1 host, 0 with drift, 1 task not checked,/,
+      /not checked: read — .*\n\n1 host, 0 with drift, 1 task not checked,/,
     );
   });
 
