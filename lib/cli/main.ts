@@ -104,9 +104,10 @@ async function printHelp(topic: readonly string[], shipped: Shipped): Promise<nu
   const [name] = topic;
   if (name === 'help') return printHelp(topic.slice(1), shipped);
   if (name === undefined) return runMain(['--help'], shipped);
-  const { text, usage } = (await import('./reference/help-topic.ts')).helpOf(topic, shipped);
+  const { text, usage, isUsageLast } = (await import('./reference/help-topic.ts')).helpOf(topic, shipped);
+  if (isUsageLast) process.stdout.write(`${text}\n`);
   const exitCode = usage ? await runMain([...usage, '--help'], shipped) : EXIT.ok;
-  if (text) process.stdout.write(`${usage ? '\n' : ''}${text}`);
+  if (text && !isUsageLast) process.stdout.write(`${usage ? '\n' : ''}${text}`);
   return exitCode;
 }
 

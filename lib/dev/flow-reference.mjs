@@ -2,7 +2,7 @@
 // The references in docs/reference/plays.md, generated from types and doc comments.
 import { join } from 'node:path';
 import { Declarations } from './declarations.mjs';
-import { argumentTable, prose, table } from './task-reference.mjs';
+import { argumentTable, prose, table, withKeys } from './task-reference.mjs';
 
 /** @param {string} root */
 export function flowReference(root) {
@@ -20,7 +20,7 @@ export function playReference(root) {
   const forms = new Declarations(join(root, 'lib/model/play.ts')).forms('Play');
   // Only `parallel` sets the branches.
   const written = forms.map((form) => form.filter(({ name }) => name !== 'branches'));
-  return argumentTable(written, 'key').replaceAll('| `T` |', '| `TaskList \\| TaskFunction` |');
+  return argumentTable(written.map(withKeys), 'key').replaceAll('| `T` |', '| `TaskList \\| TaskFunction` |');
 }
 
 /** @param {string} root */

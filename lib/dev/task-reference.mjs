@@ -12,6 +12,12 @@ const TASK = /^\w+ = defineTask\b|^function \w+(?:<[^>]*>)?\([^)]*\): (?:Script)
 const DEFAULT = / ?\bDefault:? (.*?)\.(?= |$)/;
 /** The row of the argument that all PostgreSQL tasks have. */
 const SERVER_ROW = /\n\| `server` .*/;
+/** The types whose keys have rows, each with the keys that users rarely need. */
+const NESTED = new Map([
+  ['Retry', []],
+  ['Gate', ['allow']],
+  ['Handler', ['replaces', 'resources']],
+]);
 /** Maps a task type to a related type, whose section describes the arguments that both have in common. */
 const RELATED = new Map([
   ['action', 'command'],
@@ -39,7 +45,7 @@ export function taskReference(root) {
     ...sectionsOf(tasks),
     '## Options of every task',
     "Pass these options as the second argument: `file({ path, content }, { notify: restart('nginx') })`.",
-    argumentTable(new Declarations(join(root, 'lib/model/task.ts')).forms('TaskOptions'), 'option'),
+    argumentTable(new Declarations(join(root, 'lib/model/task.ts')).forms('TaskOptions').map(withKeys), 'option'),
   ].join('\n\n');
 }
 
@@ -129,13 +135,28 @@ function tasksIn(path, types, module = 'ts-play') {
     });
 }
 
+/**
+ * Adds the keys of nested objects after their properties, as in `retry.attempts`.
+ * @param {Form} form
+ * @returns {Form}
+ */
+export function withKeys(form) {
+  return form.flatMap((property) => {
+    const type = property.types[0]?.replace('[]', '') ?? '';
+    const omitted = NESTED.get(type);
+    const keys = omitted ? property.file.forms(type).flat().filter(({ name }) => !omitted.includes(name)) : [];
+    return [property, ...keys.map((key) => ({ ...key, name: `${property.name}.${key.name}` }))];
+  });
+}
+
 /** @param {readonly Form[]} forms @param {string} [heading] of the first column */
 export function argumentTable(forms, heading = 'argument') {
   const required = forms.map((form) => form.filter(({ isOptional }) => !isOptional));
   const isRequired = (/** @type {string} */ name) =>
     required.every((form) => form.some((each) => each.name === name));
   const names = [...new Set(forms.flat().map(({ name }) => name))];
-  const rows = [...names.filter(isRequired), ...names.filter((name) => !isRequired(name))].map((name) => {
+  const isFirst = (/** @type {string} */ name) => isRequired(name.replace(/\..*/, ''));
+  const rows = [...names.filter(isFirst), ...names.filter((name) => !isFirst(name))].map((name) => {
     const all = forms.flat().filter((each) => each.name === name);
     const type = [...new Set(all.flatMap((each) => each.types))]
       .join(' | ')

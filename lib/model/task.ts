@@ -551,7 +551,9 @@ export interface Assessment {
  * until it succeeds. A marker file on the host keeps this across runs.
  */
 export interface Handler {
+  /** Its name in the output. */
   readonly name: string;
+  /** What it runs. */
   readonly script: Script;
   /** What runs instead after its tasks were taken back. Default: its script. */
   readonly afterUndo?: Script;
@@ -559,6 +561,7 @@ export interface Handler {
   readonly replaces?: { readonly script: Script; readonly by: Script };
   /** What it does, so that check mode can predict later tasks. */
   readonly resources?: readonly Resource[];
+  /** How many seconds it may take. */
   readonly timeLimit?: number;
   /**
    * Handlers with the same key run on one host at a time. If one fails, the others fail in this run without being started, and

@@ -120,6 +120,13 @@ describe('help for words of the manual @ci', () => {
     assert.match(help('run_once'), /write once in its place.*^once \(option of every task\)/ms);
   });
 
+  it('prints the keys of a type', () => {
+    for (const typed of ['retry', 'Retry', 'retries'])
+      assert.match(help(typed), /^retry\.attempts\n.*^retry\.delay\n/ms);
+    assert.match(help('Gate'), /^gates\.check\n/m);
+    assert.match(help('Handler'), /^notify\.script\n/m);
+  });
+
   it('prints an option of a run beside other entries of its name', () => {
     for (const typed of ['limit', '--limit', '-l'])
       assert.match(help(typed), /^-[-\w]+ \(option of a run\)\n\n-l, --limit PATTERN\n.*#host-patterns/s);

@@ -123,6 +123,14 @@ describe('help @ci', () => {
     );
   });
 
+  it("begins with the task for a command that is also Ansible's module", async () => {
+    assert.match(
+      (await place.run('help', 'copy')).stdout,
+      /^For Ansible's copy, write file\(.*^file \(task type\).*^Usage: ts-play copy /ms,
+    );
+    assert.match((await place.run('copy', '--help')).stdout, /^Usage: ts-play copy /);
+  });
+
   it('accepts the topic after --help', async () => {
     assert.match((await place.run('--help', 'undo')).stdout, /^Usage: ts-play undo /);
   });

@@ -10,6 +10,8 @@ import { type Section, search, termsOf } from './search.ts';
 import { optionsNamed, type Topic, topics } from './topics.ts';
 
 const MOST_LISTED = 5;
+/** The commands that are also modules of Ansible. */
+const MODULE_COMMANDS = ['copy', 'fetch'];
 const PLAYBOOK = /(?<!\.config)\.(?:[cm]?[jt]s|ya?ml)$|^\.*\//;
 
 /**
@@ -38,7 +40,7 @@ export function helpOf(words: readonly string[], { playbooks = {} }: Pick<Shippe
       didYouMean(query, names) ?? (sections[0] ? '' : 'try another word; to list the commands: ts-play help');
     if (next) throw inputError(`there is no help for ${query}`, { why: 'the manual lacks that word', next });
   }
-  const found = exact.length > 0 ? exact : named(advice?.topic ?? '', all);
+  const found = exact.length > 0 ? exact : named(advice?.topic ?? optionOfType(query, all) ?? '', all);
   const entries = [...options, ...found];
   const best = entries.length > 0 || usage?.length === 1 ? [] : sections.slice(0, 1);
   const others = sections.filter(({ page }) => ![...best, ...entries].some((each) => each.page === page));
@@ -50,7 +52,15 @@ export function helpOf(words: readonly string[], { playbooks = {} }: Pick<Shippe
     ...best.map((each) => describe(withMatchingRows(each, query), 'table')),
     listed.length > 0 && `More in the manual:\n${listed.join('')}`,
   ];
-  return { text: parts.filter(Boolean).join('\n'), usage };
+  // The task would be far below the options of a command with the module's name.
+  const isUsageLast = isCommand && MODULE_COMMANDS.includes(query);
+  return { text: parts.filter(Boolean).join('\n'), usage, isUsageLast };
+}
+
+/** The option that lists the keys of a type, such as `notify` for `Handler`. */
+function optionOfType(type: string, all: readonly Topic[]): string | undefined {
+  const hasKeys = ({ name, markdown }: Topic) => markdown.includes(`| \`${name}.`);
+  return all.find((topic) => hasKeys(topic) && topic.markdown.includes(`| \`${topic.name}\` | \`${type} `))?.name;
 }
 
 /** The entries with this name, or else with another form of it: `any_errors_fatal`, `Templates`. */

@@ -9,7 +9,7 @@ export interface Topic {
   readonly kind: string;
   /** The path of its page. */
   readonly page: string;
-  /** A section, or a table with one row. */
+  /** A section, or a table with one row and the rows of its keys. */
   readonly markdown: string;
   readonly layout: 'arguments' | 'row' | 'table';
 }
@@ -85,6 +85,9 @@ function rowsIn(
     const [head = '', rule, ...rows] = table.trim().split('\n');
     if (!head.startsWith(`| ${heading} |`)) return [];
     const namesIn = (row: string) => row.split('|')[1]?.match(names) ?? [];
-    return rows.flatMap((row) => namesIn(row).map((name) => [name, [head, rule, row].join('\n')] as const));
+    const keysOf = (name: string) => rows.filter((row) => row.startsWith(`| \`${name}.`));
+    return rows.flatMap((row) =>
+      namesIn(row).map((name) => [name, [head, rule, row, ...keysOf(name)].join('\n')] as const),
+    );
   });
 }
