@@ -1,12 +1,21 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { parse } from 'yaml';
 import { encryptVault } from '../../lib/index.ts';
+import { packageRoot } from '../../lib/util/package.ts';
 import { Workplace } from '../cli/command.ts';
 import { type Sshd, startSshd, whyNoSshd } from '../connection/sshd.ts';
 import { manual } from '../support/manual.ts';
 import { writeFiles } from '../support/walkthrough.ts';
+
+describe("the manual's CI image @ci", () => {
+  it('has the major version of Node.js that the package requires', () => {
+    const { engines } = JSON.parse(readFileSync(join(packageRoot, 'package.json'), 'utf8'));
+    assert.deepEqual(manual('guide/dry-runs.md').match(/(?<=image: node:)\S+/g), [/\d+/.exec(engines.node)?.[0]]);
+  });
+});
 
 describe("the manual's CI jobs, with an sshd on loopback @ci", () => {
   const host = new Workplace();
@@ -56,7 +65,7 @@ describe("the manual's CI jobs, with an sshd on loopback @ci", () => {
     };
     const { status, stdout, stderr } = spawnSync(
       'sh',
-      ['-c', parse(read('.gitlab-ci.yml', runner))[job].script],
+      ['-ec', [parse(read('.gitlab-ci.yml', runner))[job].script].flat().join('\n')],
       {
         cwd,
         env: { ...env, ...secrets, TARGET: target },
@@ -72,6 +81,9 @@ describe("the manual's CI jobs, with an sshd on loopback @ci", () => {
 
   it('plan and apply the values of one environment', () => {
     assert.match(runJob('plan', 'production'), /\+workers = 16/);
+    const comment = read('plan.md', runners.plan);
+    assert.match(comment, /^\*\*1 host, 2 to add, .*<details>.*\+workers = 16/s);
+    assert.doesNotMatch(comment, /k7x9/);
     assert.ok(!existsSync(host.path('shop.conf')));
     runJob('apply', 'production');
     assert.equal(read('shop.conf') + read('shop.password'), 'workers = 16\nproduction-k7x9\n');
