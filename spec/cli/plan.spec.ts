@@ -51,7 +51,7 @@ describe('a plan @full', () => {
     assert.equal(statSync(place.path('plan.json')).mode & 0o777, 0o600);
     const short = await place.run('show', 'plan.json');
     assert.match(short.stdout, /ts-play plan site\.ts -i hosts\.yml -o plan\.json\n/);
-    assert.match(short.stdout, /two.*conf/);
+    assert.match(short.stdout, / on one, two\n(?:.*\n)*.*<host>\.conf.*\[all 2 hosts\]/);
     assert.doesNotMatch(short.stdout, /\+hello/);
     assert.match((await place.run('show', 'plan.json', '--diff')).stdout, /\+hello/);
 

@@ -124,7 +124,7 @@ export default t.definePlaybook({ plays: [{ name: 'p', ${play}, tasks: ({ name, 
         readdirSync(place.folder).filter((name) => name.endsWith('.conf')),
         [],
       );
-      assert.match(await run('show', 'plan.json'), /^0 .*b\.conf/);
+      assert.match(await run('show', 'plan.json'), /^0 .*p on a, b .*<host>\.conf \[all 2 hosts\]/);
     });
   });
 

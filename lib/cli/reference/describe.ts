@@ -2,7 +2,7 @@
 import { COLUMNS, fold } from '../../report/text/fold.ts';
 import { LINK, type Section, targetOf } from './search.ts';
 
-/** What a table is: the arguments of a function, the one row of an entry, or any other. */
+/** What a table is: the arguments of a function, the row of an entry with those of its keys, or any other. */
 type Layout = 'arguments' | 'row' | 'table';
 
 export function describe({ heading, page, markdown }: Section, layout: Layout): string {
@@ -28,13 +28,13 @@ function linesOfTable(table: string, layout: Layout): readonly string[] {
       .slice(1, -1)
       .map((cell) => cell.trim()),
   );
-  return rows.flatMap(([name, ...cells]) => {
+  return rows.flatMap(([name, ...cells], row) => {
     const labelled = cells.map((cell, at) =>
       cell === '' || cell === '**required**' ? cell : `${head[at + 1]}: ${cell}`,
     );
     if (layout !== 'arguments')
       return [name ?? '', ...labelled.filter(Boolean).map((line) => `  ${line}`)].slice(
-        layout === 'row' ? 1 : 0,
+        layout === 'row' && row === 0 ? 1 : 0,
       );
     const short = [cells[0], ...labelled.slice(1, -1)].filter(Boolean).join('; ');
     return [`  ${name} (${short})`, ...(cells.at(-1) ? [`      ${cells.at(-1)}`] : [])];
