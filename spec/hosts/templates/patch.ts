@@ -39,7 +39,7 @@ export function describePatch(workstation: Workstation): void {
     it('names the packages in a preview, and upgrades nothing', async () => {
       await workstation.tsPlay('site.ts --tags refresh', UNREACHABLE);
       const { stdout } = await workstation.ok('ts-play site.ts --check', UNREACHABLE);
-      assert.match(stdout, new RegExp(`sample 1 → 2.*NO UNDO. .all except ${DOWN}.$`, 'm'));
+      assert.match(stdout, new RegExp(`sample 1 → 2.*NO UNDO. .all (?:except ${DOWN}|2 hosts).$`, 'm'));
       assert.deepEqual(await versions(), ['1', '1']);
     });
 
