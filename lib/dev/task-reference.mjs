@@ -45,7 +45,10 @@ export function taskReference(root) {
     ...sectionsOf(tasks),
     '## Options of every task',
     "Pass these options as the second argument: `file({ path, content }, { notify: restart('nginx') })`.",
-    argumentTable(new Declarations(join(root, 'lib/model/task.ts')).forms('TaskOptions').map(withKeys), 'option'),
+    argumentTable(
+      new Declarations(join(root, 'lib/model/task.ts')).forms('TaskOptions').map(withKeys),
+      'option',
+    ),
   ].join('\n\n');
 }
 
@@ -144,7 +147,12 @@ export function withKeys(form) {
   return form.flatMap((property) => {
     const type = property.types[0]?.replace('[]', '') ?? '';
     const omitted = NESTED.get(type);
-    const keys = omitted ? property.file.forms(type).flat().filter(({ name }) => !omitted.includes(name)) : [];
+    const keys = omitted
+      ? property.file
+          .forms(type)
+          .flat()
+          .filter(({ name }) => !omitted.includes(name))
+      : [];
     return [property, ...keys.map((key) => ({ ...key, name: `${property.name}.${key.name}` }))];
   });
 }

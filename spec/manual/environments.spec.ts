@@ -13,7 +13,9 @@ import { writeFiles } from '../support/walkthrough.ts';
 describe("the manual's CI image @ci", () => {
   it('has the major version of Node.js that the package requires', () => {
     const { engines } = JSON.parse(readFileSync(join(packageRoot, 'package.json'), 'utf8'));
-    assert.deepEqual(manual('guide/dry-runs.md').match(/(?<=image: node:)\S+/g), [/\d+/.exec(engines.node)?.[0]]);
+    assert.deepEqual(manual('guide/dry-runs.md').match(/(?<=image: node:)\S+/g), [
+      /\d+/.exec(engines.node)?.[0],
+    ]);
   });
 });
 

@@ -60,7 +60,8 @@ export function helpOf(words: readonly string[], { playbooks = {} }: Pick<Shippe
 /** The option that lists the keys of a type, such as `notify` for `Handler`. */
 function optionOfType(type: string, all: readonly Topic[]): string | undefined {
   const hasKeys = ({ name, markdown }: Topic) => markdown.includes(`| \`${name}.`);
-  return all.find((topic) => hasKeys(topic) && topic.markdown.includes(`| \`${topic.name}\` | \`${type} `))?.name;
+  return all.find((topic) => hasKeys(topic) && topic.markdown.includes(`| \`${topic.name}\` | \`${type} `))
+    ?.name;
 }
 
 /** The entries with this name, or else with another form of it: `any_errors_fatal`, `Templates`. */

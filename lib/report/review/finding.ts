@@ -91,7 +91,9 @@ function removalOf(event: TaskEvent, removals: readonly Change[], verbosity: num
 function changeOf(event: TaskEvent, given: readonly Change[], verbosity: number): Finding {
   // The title of a link has its new target.
   const changes = given.map((change) =>
-    change.what === 'target' && /^link .* \u2192 /.test(labelOf(event)) ? { ...change, what: 'link' } : change,
+    change.what === 'target' && /^link .* \u2192 /.test(labelOf(event))
+      ? { ...change, what: 'link' }
+      : change,
   );
   const action = actionOf(given);
   const kind = action === 'run' && isMeantToRemove(event) ? 'remove' : action;
@@ -100,7 +102,10 @@ function changeOf(event: TaskEvent, given: readonly Change[], verbosity: number)
     verbosity,
   );
   // The kind says that the command runs, and that the link is new.
-  return { kind, text: text.replace(kind === 'run' ? /(?<= \u2014 )run: / : / \u2014 currently absent$/, '') };
+  return {
+    kind,
+    text: text.replace(kind === 'run' ? /(?<= \u2014 )run: / : / \u2014 currently absent$/, ''),
+  };
 }
 
 /** The kind of the line already says `absent → present`, or the reverse. */
