@@ -24,6 +24,7 @@ export {
   stat,
 } from './facts/files.ts';
 export { hostFacts } from './facts/host-facts.ts';
+export { type Prepared, prepare } from './features/run.ts';
 export {
   defineInventory,
   type GivenValue,
@@ -174,7 +175,6 @@ export type { VarsFiles } from './model/vars/role-source.ts';
 export type { SchemaOf } from './model/vars/role-types.ts';
 export type { GivenParams, GivenVars, Schema, SettingOf, VarsOf, VarsSchema } from './model/vars/schema.ts';
 export type { Connect, RunOptions, Selection } from './run/options.ts';
-export { type Prepared, prepare } from './run/prepare/prepare.ts';
 export type { ListedPlay } from './run/prepare/steps/listing.ts';
 export type { TaskResult } from './run/result.ts';
 export type { RunResult } from './run/run.ts';

@@ -1,4 +1,5 @@
 import { loadTemporalRun } from '../extras/temporal/index.ts';
+import { prepareRun } from '../features/run.ts';
 import type { Job } from '../job/job.ts';
 import { isAnsiblePlaybook } from '../load/find-playbook.ts';
 import { EXIT } from '../model/results/exit-code.ts';
@@ -6,7 +7,6 @@ import { warningText } from '../report/text/text.ts';
 import { type Opening, openJob } from '../request/job.ts';
 import { withExternalPlays } from '../run/prepare/external-playbooks.ts';
 import { makePlaybook } from '../run/prepare/make.ts';
-import { prepareRun } from '../run/prepare/prepare.ts';
 import { listPlays } from '../run/prepare/steps/listing.ts';
 import { ansibleTerminal, ansibleVerbosity } from '../util/ansible-program.ts';
 import { PlayError } from '../util/errors.ts';

@@ -1,9 +1,9 @@
+import type { execute } from '../features/run.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RunStart } from '../model/results/recorded-run.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import type { RunDocument } from '../report/documents.ts';
 import type { RunOptions } from '../run/options.ts';
-import type { execute } from '../run/run.ts';
 
 /** What a request names, loaded. `run`, `prepare` and `lintPlaybook` take its playbook and its options. */
 export interface Project {

@@ -1,13 +1,12 @@
 import { refuseKeyFile } from '../connection/ssh/vars.ts';
+import { execute, prepareRun } from '../features/run.ts';
 import { hashKey } from '../journal/key.ts';
 import type { RunEvent } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { eventError, lastEvents, redacting } from '../run/emit.ts';
 import type { RunOptions } from '../run/options.ts';
-import { prepareRun } from '../run/prepare/prepare.ts';
 import { type RunResult, resultOf } from '../run/result.ts';
-import { execute } from '../run/run.ts';
 import { unbegunEvents } from '../run/stop.ts';
 import { setUnfinishedLookup } from '../undo/record/unfinished.ts';
 import { allEnded } from '../util/all-ended.ts';

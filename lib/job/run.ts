@@ -1,3 +1,4 @@
+import { execute } from '../features/run.ts';
 import { readAnsibleConfig, withLoginUser } from '../inventory/ansible-cfg/config.ts';
 import type { InventoryData, InventoryFunction, WithRows } from '../inventory/define-inventory.ts';
 import type { Inventory } from '../inventory/inventory.ts';
@@ -9,7 +10,7 @@ import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { asRun } from '../run/as-run.ts';
 import type { Offered, RunOptions } from '../run/options.ts';
-import { execute, type RunResult } from '../run/run.ts';
+import type { RunResult } from '../run/run.ts';
 import { runCall } from '../run/schedule/hosts/playbook-source.ts';
 import { currentStack } from '../util/caller.ts';
 import { inputError } from '../util/errors.ts';

@@ -1,3 +1,4 @@
+import { prepareRun } from '../features/run.ts';
 import { limitHosts } from '../inventory/patterns/patterns.ts';
 import type { CheckedVars } from '../model/host-view.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
@@ -6,7 +7,6 @@ import type { LintContext, LintUse, RoleUse } from '../model/role.ts';
 import { asRun } from '../run/as-run.ts';
 import type { RunOptions } from '../run/options.ts';
 import { hostsOf, type PlannedPlay } from '../run/prepare/plan.ts';
-import { prepareRun } from '../run/prepare/prepare.ts';
 import { inputError, messageOf } from '../util/errors.ts';
 import type { WithUndefined } from '../util/with-undefined.ts';
 

@@ -569,3 +569,10 @@ export interface Handler {
    */
   readonly oneAtATime?: string;
 }
+
+/** A change that is about to be sent to a host. */
+export interface TaskChange {
+  readonly task: Task;
+  readonly assessment: Assessment;
+  readonly apply: Apply;
+}

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { prepareRun } from '../features/run.ts';
 import { factBook } from '../inventory/facts/book.ts';
 import type { Project } from '../job/job.ts';
 import { openPlaybook } from '../load/load-playbook.ts';
@@ -8,7 +9,6 @@ import { knownHandlers } from '../model/flow/pruning.ts';
 import { handlerTasks } from '../model/flow/task-handler.ts';
 import type { Task } from '../model/task.ts';
 import { isTemplatedTask } from '../model/vars/templated-task.ts';
-import { prepareRun } from '../run/prepare/prepare.ts';
 import { type PlannedStep, plannedStepsOf } from '../run/prepare/steps/planned-step.ts';
 import { previewOf } from '../run/prepare/steps/preview.ts';
 import { TagBook } from '../run/prepare/steps/tag-book.ts';

@@ -8,10 +8,11 @@ import { orUndefined } from '../util/or-undefined.ts';
 import { runRedactor } from '../util/secrets/redact.ts';
 import { Turns } from './converge/turns.ts';
 import { redacting } from './emit.ts';
+import type { Features } from './feature.ts';
 import type { Connect, Proposal } from './options.ts';
 import { PendingChanges } from './predict/pending-changes.ts';
 import { sudoPassword } from './prepare/become.ts';
-import type { PreparedRun } from './prepare/prepare.ts';
+import type { PreparedRun } from './prepare/check-input.ts';
 import { Handoffs } from './prepare/steps/handoffs.ts';
 import { Omissions } from './prepare/steps/omissions.ts';
 import { runTags } from './prepare/steps/unknown-tags.ts';
@@ -46,7 +47,11 @@ export function runEvent(prepared: PreparedRun): RunEvent {
  * Ends the connections of a run. Before that, it reports orphaned handlers and blocks, and warns if the run has locked the user out.
  * @param isComplete whether all steps have succeeded; `part` if other processes run some of them, and judge the leftovers
  */
-export async function closeRunning(running: Running, isComplete: boolean | 'part' = false): Promise<void> {
+export async function closeRunning(
+  running: Running,
+  features: Features,
+  isComplete: boolean | 'part' = false,
+): Promise<void> {
   const { drift, limit, roles = [], tags = [], skipTags = [] } = running.options;
   const { orphans, blocks } = running.pool;
   try {
@@ -63,6 +68,7 @@ export async function closeRunning(running: Running, isComplete: boolean | 'part
     const unseen = unseenFollowUps();
     if (unseen) running.emit({ type: 'warning', code: 'unseen-follow-up', text: unseen });
     reportLateWarnings((text, code) => running.emit({ type: 'warning', code, text }));
+    await features.close(running, isComplete);
     if (running.loginRisks.size > 0 && !running.options.signal?.aborted)
       await (await import('./schedule/hosts/lock-outs.ts')).warnOfLockOuts(running);
   } finally {
@@ -73,6 +79,7 @@ export async function closeRunning(running: Running, isComplete: boolean | 'part
 /** The state of a run that has not contacted a host yet. The caller closes it. */
 export function openRunning(
   prepared: PreparedRun,
+  features: Features,
   listener: Listener,
   signal: AbortSignal,
   { onSession, beforeChange, awaitClaims, mayWaitFor, isPart, ...hooks }: RunHooks = {},
@@ -112,6 +119,7 @@ export function openRunning(
     playbookFolder: options.inventory.playbookFolder,
     sudoPassword: (host) => sudoPassword(host, prepared),
     run: options,
+    sessionHooks: (host) => features.session(host, running),
     onSession,
     beforeChange,
     awaitClaims,
@@ -119,8 +127,9 @@ export function openRunning(
     stop,
   });
   const pending = new Map<string, PendingChanges>();
-  return {
+  const running: Running = {
     ...prepared,
+    hooks: features,
     options,
     emit,
     pool,
@@ -143,6 +152,7 @@ export function openRunning(
     forks: new PQueue({ concurrency: options.forks ?? Number.POSITIVE_INFINITY }),
     ...hooks,
   };
+  return running;
 }
 
 /** A connection of the user's own may ignore the signal. If it opens too late, it is closed. */

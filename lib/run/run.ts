@@ -11,15 +11,16 @@ import { OPTION_SHAPES } from '../util/shapes/option-shapes.ts';
 import { conclude } from './conclude.ts';
 import { temporaryStates } from './converge/temporary-states.ts';
 import { eventError, redacting } from './emit.ts';
+import type { Features } from './feature.ts';
 import { closeRunning, openRunning, runEvent } from './open-running.ts';
 import type { RunOptions } from './options.ts';
+import type { PreparedRun } from './prepare/check-input.ts';
 import { withExternalPrograms } from './prepare/external-playbooks.ts';
-import { type PreparedRun, prepareRun } from './prepare/prepare.ts';
+import { prepareWith } from './prepare/prepare.ts';
 import { hasSideEffects } from './prepare/steps/planned-step.ts';
 import { taskCache } from './prepare/steps/task-cache.ts';
 import { type RunResult, resultOf } from './result.ts';
 import { resumeHandlers } from './schedule/external/pending-handlers.ts';
-import { withLock } from './schedule/hosts/lock.ts';
 import { runPlays } from './schedule/run-plays.ts';
 import type { Running } from './schedule/running.ts';
 import { stopOf, unbegunEvents } from './stop.ts';
@@ -27,8 +28,9 @@ import { Tally } from './tally.ts';
 
 export type { RunResult };
 
-/** Runs a playbook with the secrets and caches of the current run. @throws PlayError `input` */
-export async function execute(
+/** Prepares and runs a playbook. @throws PlayError `input` */
+export async function executeWith(
+  features: Features,
   requested: Playbook | ParametricPlaybook,
   given: RunOptions,
 ): Promise<RunResult> {
@@ -38,8 +40,10 @@ export async function execute(
   repeatLateWarnings();
   return resultOf([given.onEvent], given.signal, (listener, signal) =>
     withExternalPrograms(async () => {
-      const prepared = await unlessAborted(signal, async () => unlocked(await prepareRun(requested, given)));
-      if (prepared) return runPrepared(prepared, listener, signal, started);
+      const prepared = await unlessAborted(signal, async () =>
+        unlocked(await prepareWith(features, requested, given, {})),
+      );
+      if (prepared) return runPrepared(prepared, features, listener, signal, started);
       const name = given.playbookName ?? requested.name ?? 'playbook';
       const emit = redacting(listener, runRedactor());
       for (const event of unbegunEvents(name, Boolean(given.check || given.drift), signal)) emit(event);
@@ -57,6 +61,7 @@ async function unlocked(prepared: PreparedRun): Promise<PreparedRun> {
 
 async function runPrepared(
   prepared: PreparedRun,
+  features: Features,
   listener: Listener,
   signal: AbortSignal,
   started: number,
@@ -67,7 +72,7 @@ async function runPrepared(
     taskCache().listen(event);
     listener(event);
   };
-  let running = openRunning(prepared, counted, signal);
+  let running = openRunning(prepared, features, counted, signal);
   const { warnings, emit } = running;
 
   emit(runEvent(prepared));
@@ -81,7 +86,7 @@ async function runPrepared(
     changedHost = host;
     running.stop(new PlayError({ kind: 'aborted', what: 'the run starts again' }));
   };
-  let aborted = await runAndClose(running, tally, { restart });
+  let aborted = await runAndClose(running, features, tally, { restart });
   if (changedHost !== undefined && !signal.aborted) {
     for (const ref of tally.inProgress) emit({ type: 'applied', ...ref });
     const text = 'another run has changed this host since this run began to read it; starting again';
@@ -89,9 +94,9 @@ async function runPrepared(
     tally = new Tally();
     tally.listen(runEvent(prepared));
     temporaryStates().clear();
-    running = openRunning(prepared, counted, signal, { author: running.author, ids: running.ids });
+    running = openRunning(prepared, features, counted, signal, { author: running.author, ids: running.ids });
     refuseLostHandlers = resumeHandlers(running);
-    aborted = await runAndClose(running, tally, { isRestarted: true });
+    aborted = await runAndClose(running, features, tally, { isRestarted: true });
   }
   const { options, pool, tags, omissions } = running;
   for (const text of temporaryStates().values()) emit({ type: 'warning', code: 'temporary-state', text });
@@ -114,17 +119,18 @@ async function runPrepared(
 /** @returns whether the run was aborted */
 async function runAndClose(
   running: Running,
+  features: Features,
   tally: Tally,
-  how: Parameters<typeof runPlays>[2],
+  how: Parameters<typeof runPlays>[3],
 ): Promise<boolean> {
   let aborted = false;
   try {
-    await withLock(running, () => runPlays(running.plays, running, how));
+    await features.run(running, async () => void (await runPlays(running.plays, running, features, how)));
   } catch (thrown) {
     if (!running.options.signal?.aborted && asPlayError(thrown, 'failed').kind !== 'aborted') throw thrown;
     aborted = true;
   } finally {
-    await closeRunning(running, !aborted && tally.exitCode === EXIT.ok);
+    await closeRunning(running, features, !aborted && tally.exitCode === EXIT.ok);
   }
   return aborted;
 }

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
+import { execute } from '../features/run.ts';
 import { runAsJson } from '../journal/format.ts';
 import { readRun } from '../journal/read.ts';
 import type { LoadedPlaybook } from '../load/load-playbook.ts';
@@ -7,7 +8,6 @@ import { EXIT } from '../model/results/exit-code.ts';
 import type { RecordedRun, RunStart } from '../model/results/recorded-run.ts';
 import type { RunDocument } from '../report/documents.ts';
 import type { RunOptions } from '../run/options.ts';
-import { execute } from '../run/run.ts';
 import { inputError } from '../util/errors.ts';
 import { sha256Of } from '../util/sha256.ts';
 import { absolutePath } from '../util/working-directory.ts';

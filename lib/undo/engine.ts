@@ -4,15 +4,8 @@ import type { HostSession, Shell } from '../host/session.ts';
 import type { Login } from '../model/flow/confirmation.ts';
 import type { Playbook } from '../model/play.ts';
 import type { RecordPlace } from '../model/resources/undo.ts';
-import type { Apply, Assessment, Task } from '../model/task.ts';
+import type { Assessment, Task } from '../model/task.ts';
 import type { PlayError } from '../util/errors.ts';
-
-/** A change that is about to be sent to a host. */
-export interface TaskChange {
-  readonly task: Task;
-  readonly assessment: Assessment;
-  readonly apply: Apply;
-}
 
 /** Names the records of `pruned` that come with a change. `undo` removes them if it covers the whole change. */
 export interface RecordSource {

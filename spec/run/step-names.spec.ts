@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { taskLines } from '../../lib/cli/list.ts';
+import { prepare } from '../../lib/features/run.ts';
 import { step } from '../../lib/index.ts';
 import type { RunEvent } from '../../lib/model/results/events.ts';
 import { frame } from '../../lib/report/live/frame.ts';
 import { Results } from '../../lib/report/record/results.ts';
 import { painter } from '../../lib/report/text/paint.ts';
 import { Tracker } from '../../lib/report/track.ts';
-import { prepare } from '../../lib/run/prepare/prepare.ts';
 import { draw } from '../report/draw.ts';
 import { inventory, role, Site } from './site.ts';
 import { thing } from './things.ts';

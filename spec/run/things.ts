@@ -5,6 +5,7 @@ import { withHandlers } from '../../lib/model/handler.ts';
 import type { Task, TaskType } from '../../lib/model/task.ts';
 import { converge } from '../../lib/run/converge/converge.ts';
 import type { TaskOutcome } from '../../lib/run/converge/outcome.ts';
+import { combineHooks } from '../../lib/run/converge/step-hooks.ts';
 import { TaskList } from '../../lib/run/converge/task-list.ts';
 import { Turns } from '../../lib/run/converge/turns.ts';
 import { PendingChanges } from '../../lib/run/predict/pending-changes.ts';
@@ -151,27 +152,31 @@ export async function convergeOn(
   const warnings: string[] = [];
   const lines: string[] = [];
   try {
-    const ok = await converge(all, {
-      host: setup.name ?? 'h',
-      shell: () => session,
-      changes: () => session.changes,
-      check,
-      turns,
-      pendingChanges: () => pendingChanges,
-      selected,
-      isConfirmed: () => true,
-      isFatal: () => true,
-      warn: (text) => void warnings.push(text),
-      progressOf: ({ title }) => ({
-        applying: () => void applying.push(title),
-        applied: () => void applying.push(`${title} over`),
-        line: (_stream, line) => void lines.push(`${title}: ${line}`),
-        done: (outcome) => {
-          results.push({ ...outcome, task: title });
-          setup.onResult?.(`${title} ${outcome.status}`);
-        },
-      }),
-    });
+    const ok = await converge(
+      all,
+      {
+        host: setup.name ?? 'h',
+        shell: () => session,
+        changes: () => session.changes,
+        check,
+        turns,
+        pendingChanges: () => pendingChanges,
+        selected,
+        isConfirmed: () => true,
+        isFatal: () => true,
+        warn: (text) => void warnings.push(text),
+        progressOf: ({ title }) => ({
+          applying: () => void applying.push(title),
+          applied: () => void applying.push(`${title} over`),
+          line: (_stream, line) => void lines.push(`${title}: ${line}`),
+          done: (outcome) => {
+            results.push({ ...outcome, task: title });
+            setup.onResult?.(`${title} ${outcome.status}`);
+          },
+        }),
+      },
+      combineHooks([]),
+    );
     const summary = results.map(({ task, status }) => `${task} ${status}`);
     return { ok, results, applying, warnings, lines, session, summary };
   } finally {

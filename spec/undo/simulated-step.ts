@@ -1,7 +1,9 @@
 // A step whose host executes nothing, for the decisions of the controller about records and logins.
+
 import type { Shell } from '../../lib/host/session.ts';
 import { file, PlayError, sh, type Task, type TaskOptions } from '../../lib/index.ts';
-import type { HostLogin, RecordedStep, TaskChange } from '../../lib/undo/engine.ts';
+import type { TaskChange } from '../../lib/model/task.ts';
+import type { HostLogin, RecordedStep } from '../../lib/undo/engine.ts';
 import { StepRecords } from '../../lib/undo/record/step-records.ts';
 import { elapsed } from '../support/simulated-clock.ts';
 

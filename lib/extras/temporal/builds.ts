@@ -1,7 +1,8 @@
 // Only the worker that ran a build has its output, so the output must not be part of a fingerprint.
+
 import { resolve } from 'node:path';
 import type { Task } from '../../model/task.ts';
-import type { PreparedRun } from '../../run/prepare/prepare.ts';
+import type { PreparedRun } from '../../run/prepare/check-input.ts';
 import { plannedStepsOf } from '../../run/prepare/steps/planned-step.ts';
 import { previewOf } from '../../run/prepare/steps/preview.ts';
 import { runSources } from '../../util/run-sources.ts';

@@ -1,11 +1,12 @@
 // Each process evaluates the playbook again, so a timestamp or an environment variable can give it other tasks. Processes compare
 // digests of the tasks that are known without a host.
+
 import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { AllowOption } from '../../model/results/strict.ts';
 import type { Task } from '../../model/task.ts';
-import type { PreparedRun } from '../../run/prepare/prepare.ts';
+import type { PreparedRun } from '../../run/prepare/check-input.ts';
 import { type PlannedStep, plannedStepsOf } from '../../run/prepare/steps/planned-step.ts';
 import { type HostPreview, previewOf } from '../../run/prepare/steps/preview.ts';
 import { undoPlay } from '../../run/schedule/batch-work.ts';

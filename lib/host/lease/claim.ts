@@ -1,4 +1,5 @@
 // A claim reserves a host until the run takes its lease there. It is a marked process, so other runs treat it as a lease.
+
 import { lines, type Script, sh } from '../../util/sh.ts';
 import {
   type Author,

@@ -11,7 +11,7 @@ import { awaitsHandlers, pendingBefore, runHandlersBefore } from './pending-hand
 import { repeatAfterHandlers } from './repeated-checks.ts';
 import { report, reportHeld } from './results.ts';
 import { runTask } from './run-task.ts';
-import type { HostStep, StepHook } from './step.ts';
+import type { HostStep, StepHook, StepHooks } from './step.ts';
 import { StepMarkers } from './step-markers.ts';
 import { type Entry, TaskList } from './task-list.ts';
 import { requireReloaded } from './unit-reloads.ts';
@@ -25,6 +25,7 @@ import { requireReloaded } from './unit-reloads.ts';
 export async function converge(
   tasks: readonly Task[],
   options: ConvergeOptions,
+  hooks: StepHooks,
   hook?: StepHook,
   outer?: HostStep,
 ): Promise<boolean> {
@@ -37,16 +38,19 @@ export async function converge(
     markers: new StepMarkers(list, options.turns.steps, { ...options, hook }),
     prediction: new Prediction(options.pendingChanges, options.isSelfContained),
     hook,
+    hooks,
     isNested: outer !== undefined,
     hasRescue: outer?.hasRescue ?? false,
     // After a lost worker, an executor repeats the whole list.
     nest: (inner, own) =>
-      converge(inner, { ...options, around: undefined, halt: undefined, ...own }, hook, step),
+      converge(inner, { ...options, around: undefined, halt: undefined, ...own }, hooks, hook, step),
     run: (entry) => runTask(entry, step),
   };
   try {
-    const isOk = await runBlocks(step, (entry) => runEntry(entry, step));
-    const hasSucceeded = hook ? await hook.afterList(isOk, step) : isOk;
+    const hasSucceeded = await hooks.list(step, async () => {
+      const isOk = await runBlocks(step, (entry) => runEntry(entry, step));
+      return hook ? hook.afterList(isOk, step) : isOk;
+    });
     if (hasSucceeded) requireReloaded(step);
     return hasSucceeded;
   } finally {
@@ -68,7 +72,8 @@ async function runEntry(entry: Entry, step: HostStep): Promise<boolean> {
   // A handler on another host leaves the answers of this one valid.
   if (entry.repetition) step.answers.outdate(entry);
   const refusal = step.hook?.beforeTask(entry, step);
-  const own = (refusal && (await refusal)) ?? (await runTask(entry, step));
+  const own =
+    (refusal && (await refusal)) ?? (await step.hooks.entry(entry, step, () => runTask(entry, step)));
   const outcome = (await step.hook?.afterTask(entry, own, step)) ?? own;
   if (!report(entry, outcome, step.list)) return false;
   if (outcome.status === 'ok' && !step.check && hasTrait(task, 'isCheck'))

@@ -2,9 +2,10 @@ import { builtinConnections } from '../../connection/builtin.ts';
 import { Connections } from '../../connection/registry.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { isTemplateRefusal } from '../../inventory/vars/evaluation.ts';
+import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { noExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { externalPlayOf } from '../../model/external.ts';
-import type { Playbook } from '../../model/play.ts';
+import type { ParametricPlaybook, Playbook } from '../../model/play.ts';
 import { errorsIn, filePlace } from '../../util/errors.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 import type { RunOptions } from '../options.ts';
@@ -13,11 +14,27 @@ import { becomeUser } from './become.ts';
 import { draftPlan, type PlanDraft, type PlannedPlay, type PlannedRun } from './plan.ts';
 import { checkSteps } from './steps/check-steps.ts';
 import type { Purpose } from './steps/preview.ts';
-import type { CheckedStep } from './steps/step-check.ts';
+import type { CheckedStep, Pass } from './steps/step-check.ts';
 import { TagBook } from './steps/tag-book.ts';
 import { checkTags } from './steps/unknown-tags.ts';
 import { rejectUnsupported } from './unsupported.ts';
 import type { Warnings } from './warnings.ts';
+
+/** The input of a run, before its plays are checked. */
+export interface RunInput {
+  /** The playbook as the caller has passed it. */
+  readonly requested: Playbook | ParametricPlaybook;
+  readonly playbook: Playbook;
+  readonly options: RunOptions;
+  readonly mistakes: Mistakes;
+  readonly warnings: Warnings;
+  /** Whether another process has checked the tasks and the connections of all hosts. */
+  readonly isChecked: boolean;
+  /** For a list, mistakes in tasks and connections are warnings: the real run may get more variables. */
+  readonly purpose: Purpose;
+  /** It is disposed when the run has ended. Undefined if no run follows. */
+  readonly cleanup: AsyncDisposableStack | undefined;
+}
 
 /** What a run needs of its input, which has no mistakes. */
 export interface CheckedInput extends PlanDraft, PlannedRun {
@@ -33,17 +50,11 @@ export interface CheckedInput extends PlanDraft, PlannedRun {
 
 /**
  * Checks the plays against the inventory.
- * @param isChecked another process has checked the tasks and the connections of all hosts
- * @param purpose for a list, mistakes in tasks and connections are warnings: the real run may get more variables
  * @throws PlayError `input` with all mistakes, also those that were found earlier
  */
 export async function checkInput(
-  playbook: Playbook,
-  options: RunOptions,
-  mistakes: Mistakes,
-  warnings: Warnings,
-  isChecked: boolean,
-  purpose: Purpose,
+  { playbook, options, mistakes, warnings, isChecked, purpose }: RunInput,
+  { inspect }: Pick<Pass, 'inspect'>,
 ): Promise<CheckedInput> {
   const isList = purpose === 'hosts' || purpose === 'tasks';
   const { inventory, extraVars: extra = noExtraVars } = options;
@@ -57,10 +68,12 @@ export async function checkInput(
   const staging = { options, tags, secretFiles };
   const steps = isChecked
     ? []
-    : await checkSteps(plays, staging, { mistakes: ofRun, warn, purpose }).catch((thrown: unknown) => {
-        ofRun.add(thrown);
-        return [];
-      });
+    : await checkSteps(plays, staging, { mistakes: ofRun, warn, purpose, inspect }).catch(
+        (thrown: unknown) => {
+          ofRun.add(thrown);
+          return [];
+        },
+      );
   const stepTags = tags.known;
   // Only with right variables are the tasks known, and so their tags.
   if (!isChecked && !mistakes.error && !ofRun.error) checkTags(run, steps, tags, { mistakes, warn });
@@ -113,4 +126,10 @@ export function connectionsOf(playbook: Playbook, options: RunOptions): Connecti
       hostKeyChecking: options.acceptNew ? 'accept-new' : undefined,
     },
   );
+}
+
+/** The checked input of a run. */
+export interface PreparedRun extends CheckedInput {
+  readonly extra: ExtraVars;
+  readonly warnings: Warnings;
 }

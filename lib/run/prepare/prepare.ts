@@ -1,6 +1,6 @@
 import type { Vars } from '../../inventory/inventory.ts';
 import { maskLoadedValues } from '../../inventory/vars/decrypted-strings.ts';
-import { type ExtraVars, noExtraVars, withExtraVars } from '../../inventory/vars/extra-vars.ts';
+import { noExtraVars, withExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { withoutTemplates } from '../../inventory/vars/templates.ts';
 import { wholeRunOf } from '../../model/external.ts';
 import { renewed } from '../../model/flow/renewal.ts';
@@ -12,7 +12,6 @@ import { isFatal } from '../../model/results/warning-codes.ts';
 import { ruleMode } from '../../model/vars/read-rules.ts';
 import { UnsetSecret } from '../../model/vars/unset-secret.ts';
 import { inputError } from '../../util/errors.ts';
-import { interruptible } from '../../util/interrupt.ts';
 import { reportLateWarnings } from '../../util/late-warnings.ts';
 import { Mistakes, validateAll } from '../../util/mistakes.ts';
 import { plainValues } from '../../util/secrets/plain-values.ts';
@@ -25,16 +24,15 @@ import { OPTION_SHAPES } from '../../util/shapes/option-shapes.ts';
 import { secretArguments } from '../../util/shell/secret-arguments.ts';
 import type { WithUndefined } from '../../util/with-undefined.ts';
 import { inheritPasswords, useRunPasswords } from '../../vault/current.ts';
-import { asRun } from '../as-run.ts';
-import type { Offered, RunOptions } from '../options.ts';
-import { type CheckedInput, checkInput } from './check-input.ts';
+import type { Features } from '../feature.ts';
+import type { RunOptions } from '../options.ts';
+import type { PreparedRun, RunInput } from './check-input.ts';
+import { checkInput } from './check-input.ts';
 import { readEarlierRuns } from './earlier-runs.ts';
 import { withExternalPlays } from './external-playbooks.ts';
 import { makePlaybook } from './make.ts';
 import { allowedAnywhere, checkPlaybookOptions } from './mistakes/playbook-options.ts';
 import { openText } from './open-text.ts';
-import { type ListedPlay, listPlays } from './steps/listing.ts';
-import type { Purpose } from './steps/preview.ts';
 import { declaredVars } from './vars/file-vars.ts';
 import { loadUsedSecrets, staticTasks } from './vars/load-secrets.ts';
 import { refuseUnknownExtraVars } from './vars/play-vars.ts';
@@ -43,51 +41,16 @@ import { findTypesFile } from './vars/types/types-file.ts';
 import { Warnings } from './warnings.ts';
 import { workOf } from './work.ts';
 
-/** What a run would do, as far as it is known without a host. */
-export interface Prepared {
-  /** The plays that have hosts, in order. */
-  readonly plays: readonly ListedPlay[];
-  readonly warnings: readonly {
-    readonly code?: string | undefined;
-    readonly host?: string | undefined;
-    readonly text: string;
-  }[];
-}
-
-/**
- * Validates a playbook, and lists its hosts and tasks. It contacts no host and writes nothing.
- * @throws PlayError `input` with all mistakes; `aborted` if the signal aborts
- */
-export function prepare(
-  playbook: WithUndefined<Playbook | ParametricPlaybook>,
-  runOptions: Offered<RunOptions>,
-): Promise<Prepared> {
-  const options = runOptions as RunOptions;
-  return asRun(async () => {
-    checkOptions(options, 'a run', OPTION_SHAPES.RunOptions);
-    return interruptible(options.signal, async () => {
-      const prepared = await prepareRun(playbook as Playbook, { ...options, write: false }, false, 'prepare');
-      return { plays: await listPlays(prepared), warnings: prepared.warnings.events };
-    });
-  });
-}
-
-/** The checked input of a run. */
-export interface PreparedRun extends CheckedInput {
-  readonly extra: ExtraVars;
-  readonly warnings: Warnings;
-}
-
-/**
- * The checks of {@link prepare}, within the current run. Runs, plans, lint, syntax check and lists all begin here.
- * @param isChecked another process has checked the tasks and the connections of all hosts
- * @param purpose for a list of `hosts` or `tasks`, what a run needs beyond that gets a warning
- */
-export async function prepareRun(
+/** Performs the checks that need no host. Runs, plans, lint, syntax check and lists all begin here. */
+export async function prepareWith(
+  features: Features,
   requested: Playbook | ParametricPlaybook,
   asked: RunOptions,
-  isChecked = false,
-  purpose: Purpose = asked.syntaxCheck ? 'check' : 'run',
+  {
+    isChecked = false,
+    purpose = asked.syntaxCheck ? 'check' : 'run',
+    cleanup,
+  }: WithUndefined<Partial<Pick<RunInput, 'isChecked' | 'purpose' | 'cleanup'>>>,
 ): Promise<PreparedRun> {
   const isList = purpose === 'hosts' || purpose === 'tasks';
   checkOptions(asked, 'a run', OPTION_SHAPES.RunOptions);
@@ -128,8 +91,11 @@ export async function prepareRun(
     inventory: inventory === given.inventory ? withExtraVars(inventory, extra.vars) : inventory,
   };
   for (const text of sourceWarnings.get(requested) ?? []) unlessAllowed(warn, allowed)(text, 'source-text');
-  await loadUsedSecrets(playbook, options);
-  const checked = await checkInput(playbook, options, mistakes, warnings, isChecked, purpose);
+  const input = { requested, playbook, options, mistakes, warnings, isChecked, purpose, cleanup };
+  const checked = await features.prepare(input, async (final) => {
+    await loadUsedSecrets(final.playbook, final.options);
+    return checkInput(final, features);
+  });
   if (!isChecked && (sourceWarnings.has(requested) || playbook.plays.some(hasUserCode))) {
     const { checkVariables } = await import('./mistakes/variables.ts');
     checkVariables(requested, checked, warn);

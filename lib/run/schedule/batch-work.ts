@@ -1,6 +1,7 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { isInProcessPlay } from '../../model/in-process.ts';
 import { undoName } from '../../model/play.ts';
+import type { Features } from '../feature.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import { Omissions } from '../prepare/steps/omissions.ts';
 import { TagBook } from '../prepare/steps/tag-book.ts';
@@ -16,6 +17,7 @@ import type { Running } from './running.ts';
 export function batchWork(
   planned: PlannedPlay,
   shared: Running,
+  features: Features,
   reached: ReadonlySet<string>,
 ): BatchWork<InventoryHost> {
   const running = { ...shared, handoffs: shared.handoffs.forPlay() };
@@ -28,13 +30,13 @@ export function batchWork(
       // Only now, because `undo` and the gates need the previous batch.
       await disconnectBatch(previous, planned, running);
       previous = hosts;
-      return runBatch(new PlayBatch(planned, hosts, running, how));
+      return runBatch(new PlayBatch(planned, hosts, running, how), features);
     },
     async undo(hosts) {
       if (planned.play.undo === undefined || options.check) return;
       const play = undoName(planned.name);
       emit({ type: 'play', play, hosts: hosts.map((host) => host.name) });
-      await runBatch(undoBatch(planned, hosts, running));
+      await runBatch(undoBatch(planned, hosts, running), features);
       emit({ type: 'play-end', play });
     },
     wasReached: (host) => isInProcessPlay(planned.play) || pool.roundTrips(host) > 0 || reached.has(host),

@@ -1,5 +1,9 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
+import { strictly } from '../../model/results/strict.ts';
 import { converge } from '../converge/converge.ts';
+import type { TaskHooks } from '../converge/step.ts';
+import { combineHooks } from '../converge/step-hooks.ts';
+import type { Features } from '../feature.ts';
 import type { StepBuilds } from '../sources/step-builds.ts';
 import { haltOf } from './halt.ts';
 import type { Shells } from './hosts/shells.ts';
@@ -9,6 +13,7 @@ import { pruneContext } from './prune-context.ts';
 import { stepHook } from './step-hook.ts';
 import { approvalOptions, hostOptions, selectionOptions } from './step-options.ts';
 import { stepReport } from './step-report.ts';
+import type { StepOnHost } from './step-selection.ts';
 import { StepSelection } from './step-selection.ts';
 
 /** Runs the tasks of one step on one host. @returns false if the host failed */
@@ -18,13 +23,20 @@ export async function runHostStep(
   shells: Shells,
   batch: PlayBatch,
   builds: StepBuilds,
+  features: Features,
 ): Promise<boolean> {
   const { plannedStep } = laid;
   const { running, made } = batch;
   const of = { play: batch.planned.name, role: plannedStep.role, host: host.name };
-  const step = { host, laid, shells, batch, builds, of };
+  const place = { host, laid, shells, batch, builds, of };
   const hook = stepHook(() => pruneContext(host, plannedStep, batch, shells));
-  const selection = new StepSelection(step, hook);
+  const selection = new StepSelection(place, hook);
+  const hooks: TaskHooks[] = [];
+  const warn = strictly(
+    (text, code) => running.emit({ type: 'warning', code, host: host.name, text }),
+    plannedStep,
+  );
+  const step: StepOnHost = { ...place, selection, summary: {}, warn, use: (own) => void hooks.push(own) };
   const { tasks, selected } = selection;
   await selection.openShell();
   const halt = haltOf(host.name, plannedStep, batch);
@@ -41,7 +53,7 @@ export async function runHostStep(
     ...approvalOptions(step, selection, around, halt),
     ...report,
   };
-  const ok = await converge(tasks, options, hook);
+  const ok = await features.step(step, () => converge(tasks, options, combineHooks(hooks), hook));
 
   selection.end(ok);
   if (ok) await noteExcludedBlocks(host.name, running);

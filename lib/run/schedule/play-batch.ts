@@ -231,3 +231,14 @@ export class PlayBatch {
       this.#books.getOrInsertComputed(`${role === 'preTasks'} ${name}`, () => new ResourceBook()).add(own);
   }
 }
+
+/** Steps that the hosts of a batch run without waiting for each other. */
+export interface StepGroup {
+  readonly laidOut: readonly LaidOutStep[];
+  readonly shells: Shells;
+  readonly batch: PlayBatch;
+  /** The hosts that must start before the others. */
+  readonly leading?: readonly string[];
+  /** The hosts on which a feature has run the steps. */
+  readonly done?: ReadonlySet<string>;
+}

@@ -3,6 +3,7 @@ import { isRescue } from '../../model/flow/block.ts';
 import { isInProcessPlay } from '../../model/in-process.ts';
 import type { Task } from '../../model/task.ts';
 import { allEnded } from '../../util/all-ended.ts';
+import type { Features } from '../feature.ts';
 import { expectedFacts } from '../prepare/steps/check-steps.ts';
 import {
   hasSideEffects,
@@ -22,28 +23,30 @@ import { isHalted } from './halt.ts';
 import { runHostStep } from './host-step.ts';
 import { canDefer, logInOrDefer } from './hosts/deferred-login.ts';
 import type { Shells } from './hosts/shells.ts';
-import type { LaidOutStep, PlayBatch } from './play-batch.ts';
+import type { LaidOutStep, PlayBatch, StepGroup } from './play-batch.ts';
 import { type Ask, type PrefetchedStep, prefetchSteps } from './prefetch-steps.ts';
 
 /** The time limit of the prefetch in seconds. It must not delay a run, for example while a service is starting. */
 const AHEAD_SECONDS = 2;
 
-/** Runs a batch of a play, with what an executor adds. */
-export async function runBatch(batch: PlayBatch): Promise<BatchResult> {
+/** Runs a batch of a play. */
+export async function runBatch(batch: PlayBatch, features: Features): Promise<BatchResult> {
   const { planned, running, hosts, ignored } = batch;
   hosts.around = running.aroundBatch?.(planned.name, running.branch);
-  await runSteps(batch);
-  const result = {
-    failed: hosts.failed,
-    unfinished: [...batch.unfinished],
-    ...(ignored.length > 0 && { ignored }),
-    ...(batch.endsPlay && { endsPlay: true }),
-  };
+  const result = await features.batch(batch, async () => {
+    await runSteps(batch, features);
+    return {
+      failed: hosts.failed,
+      unfinished: [...batch.unfinished],
+      ...(ignored.length > 0 && { ignored }),
+      ...(batch.endsPlay && { endsPlay: true }),
+    };
+  });
   return hosts.around?.ended(result) ?? result;
 }
 
 /** Runs a batch step by step, on all hosts in parallel. */
-export async function runSteps(batch: PlayBatch): Promise<void> {
+export async function runSteps(batch: PlayBatch, features: Features): Promise<void> {
   const { planned, running, hosts, shells, options } = batch;
   const { play } = planned;
   const work = workOf(play);
@@ -62,7 +65,7 @@ export async function runSteps(batch: PlayBatch): Promise<void> {
   if (options.later || running.lookedAhead.get(play) !== running.pool.epoch)
     await readAhead(plannedSteps, batch);
   const sections = sectionsOf(plannedSteps, ({ use }) => use?.branches, running.options);
-  await runSections(sections, shells, batch);
+  await runSections(sections, shells, batch, features);
 }
 
 /** Logs in to all hosts, except to those that are unreachable and begin with a delegated task. */
@@ -144,14 +147,15 @@ async function runSections(
   all: readonly Section<PlannedStep>[],
   shells: Shells,
   batch: PlayBatch,
+  features: Features,
 ): Promise<void> {
   const runBranch = ({ key, sections }: BranchOf<PlannedStep>) =>
-    runSections(sections, shells.forBranch(key), batch);
+    runSections(sections, shells.forBranch(key), batch, features);
   for (const section of all) {
     if ('branches' in section) await allEnded(section.branches.map(runBranch));
     else
       for (const plannedSteps of joined(section.items, batch.planned.play.strategy))
-        await runTogether(plannedSteps, shells, batch);
+        await runTogether(plannedSteps, shells, batch, features);
   }
 }
 
@@ -160,11 +164,11 @@ async function runTogether(
   plannedSteps: readonly PlannedStep[],
   shells: Shells,
   batch: PlayBatch,
+  features: Features,
 ): Promise<void> {
   const { hosts, unfinished } = batch;
-  const isStopped = (plannedStep?: PlannedStep) => batch.mayFail < 0 || isHalted(batch, plannedStep);
-  if (isStopped(plannedSteps[0])) for (const { name } of hosts.left) unfinished.add(name);
-  if (isStopped(plannedSteps[0]) || hosts.left.length === 0) return;
+  if (isStopped(batch, plannedSteps[0])) for (const { name } of hosts.left) unfinished.add(name);
+  if (isStopped(batch, plannedSteps[0]) || hosts.left.length === 0) return;
   const laidOut: LaidOutStep[] = [];
   for (const plannedStep of plannedSteps) {
     const laid = await batch.layOut(plannedStep, shells, laidOut.length === 0);
@@ -176,6 +180,16 @@ async function runTogether(
     (await (await import('./external/run-external.ts')).runExternal(laidOut, shells, batch));
   for (const { use } of plannedSteps)
     if (use?.foreign) batch.running.controllerWrites.push({ title: use.name, isSpeculative: true });
+  const leading = await leadingHosts(laidOut, batch);
+  await features.steps({ laidOut, shells, batch, leading, ...(done && { done }) }, (group) =>
+    runGroup(group, features),
+  );
+  if (laidOut.length < plannedSteps.length)
+    await runTogether(plannedSteps.slice(laidOut.length), shells, batch, features);
+}
+
+function runGroup({ laidOut, shells, batch, leading, done }: StepGroup, features: Features): Promise<void> {
+  const { hosts, unfinished } = batch;
   const builds = new StepBuilds(batch.running.options.signal);
   const runOn = async (host: InventoryHost) => {
     for (const [at, given] of done?.has(host.name) ? [] : laidOut.entries()) {
@@ -183,14 +197,15 @@ async function runTogether(
         at > 0 && hosts.has(host.name) ? await withFirstHost(host, given, { batch, shells, builds }) : given;
       // It can also fail in another branch.
       if (!hosts.has(host.name)) return;
-      if (isStopped(laid.plannedStep)) unfinished.add(host.name);
-      else if (!(await runHostStep(host, laid, shells, batch, builds))) hosts.leave(host.name);
+      if (isStopped(batch, laid.plannedStep)) unfinished.add(host.name);
+      else if (!(await runHostStep(host, laid, shells, batch, builds, features))) hosts.leave(host.name);
     }
   };
-  const leading = await leadingHosts(laidOut, batch);
-  await hosts.onAll((host) => builds.onHost(host.name, () => runOn(host)), leading);
-  if (laidOut.length < plannedSteps.length)
-    await runTogether(plannedSteps.slice(laidOut.length), shells, batch);
+  return hosts.onAll((host) => builds.onHost(host.name, () => runOn(host)), leading);
+}
+
+function isStopped(batch: PlayBatch, plannedStep: PlannedStep | undefined): boolean {
+  return batch.mayFail < 0 || isHalted(batch, plannedStep);
 }
 
 /** Notes what a step has claimed that has run elsewhere. */

@@ -1,6 +1,7 @@
 import { factBook } from '../../inventory/facts/book.ts';
 import { externalPlayOf } from '../../model/external.ts';
 import { allEnded } from '../../util/all-ended.ts';
+import type { Features } from '../feature.ts';
 import { prioritized } from '../prepare/pace.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import { workOf } from '../prepare/work.ts';
@@ -37,6 +38,7 @@ interface OtherPlays {
 export async function runPlays(
   plays: readonly PlannedPlay[],
   running: Running,
+  features: Features,
   {
     removed = new Set(),
     isOver = false,
@@ -61,7 +63,9 @@ export async function runPlays(
     });
   const sections = sectionsOf(plays, ({ play }) => play.branches, running.options);
   const order: PlayOrder = { waiting: new Set([...plays, ...later]), isOver: isOver || !holds, reached };
-  await runSections(sections, { ...running, removed, order }).finally(() => factBook().use(undefined));
+  await runSections(sections, { ...running, removed, order, features }).finally(() =>
+    factBook().use(undefined),
+  );
   return order.isOver;
 }
 
@@ -77,6 +81,7 @@ interface Branch extends Running {
   /** The hosts that later plays of this branch must not use. */
   readonly removed: Set<string>;
   readonly order: PlayOrder;
+  readonly features: Features;
 }
 
 async function runSections(all: readonly Section<PlannedPlay>[], running: Branch): Promise<void> {
@@ -94,18 +99,19 @@ async function runSections(all: readonly Section<PlannedPlay>[], running: Branch
   }
 }
 
-async function runPlay(planned: PlannedPlay, { order, removed, ...running }: Branch): Promise<void> {
+async function runPlay(
+  planned: PlannedPlay,
+  { order, removed, features, ...running }: Branch,
+): Promise<void> {
   if (order.isOver && !planned.play.always) return;
   order.waiting.delete(planned);
   const external = externalPlayOf(planned.play);
   if (external) running.controllerWrites.push({ title: planned.name, isSpeculative: true });
-  const inPlay = planned.play.always ? running : { ...running, removed };
-  if (planned.batches.length > 1) await putFailedTurnsFirst(planned, inPlay);
   const { check, drift, basis } = running.options;
   const readsAll = check && (drift || basis);
-  const batchLoop = () =>
-    new BatchLoop({ ...prioritized(planned), readsAll }, batchWork(planned, inPlay, order.reached), removed);
   const later = () => (order.isOver ? [] : [...order.waiting]);
+  const inPlay = planned.play.always ? running : { ...running, removed };
+  if (planned.batches.length > 1) await putFailedTurnsFirst(planned, inPlay);
   const holds = external
     ? await (await import('./external/run-external-play.ts')).runExternalPlay(
         external,
@@ -113,7 +119,10 @@ async function runPlay(planned: PlannedPlay, { order, removed, ...running }: Bra
         running,
         removed,
       )
-    : await batchLoop().run(later);
+    : await features.play(planned, inPlay, removed, () => {
+        const work = batchWork(planned, inPlay, features, order.reached);
+        return new BatchLoop({ ...prioritized(planned), readsAll }, work, removed).run(later);
+      });
   running.options.signal?.throwIfAborted();
   if (holds || order.isOver) return;
   order.isOver = true;

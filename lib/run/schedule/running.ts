@@ -1,7 +1,9 @@
 import type { Author } from '../../host/lease/apply-record.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
+import type { Gate } from '../../model/flow/gate.ts';
 import type { Play } from '../../model/play.ts';
 import type { Listener } from '../../model/results/events.ts';
+import type { CodedWarn } from '../../model/results/warning.ts';
 import type { Task } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
 import type { Redactor } from '../../util/secrets/redact.ts';
@@ -9,9 +11,11 @@ import type { AroundStep, StepPlace } from '../converge/outcome.ts';
 import type { Turns } from '../converge/turns.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
 import type { TaskHistory } from '../predict/task-history.ts';
-import type { PreparedRun } from '../prepare/prepare.ts';
+import type { PreparedRun } from '../prepare/check-input.ts';
+import type { StepCall } from '../prepare/mistakes/task-mistakes.ts';
 import type { Handoffs } from '../prepare/steps/handoffs.ts';
-import type { Omissions } from '../prepare/steps/omissions.ts';
+import type { Omissions, WhyOmitted } from '../prepare/steps/omissions.ts';
+import type { PlannedStep } from '../prepare/steps/planned-step.ts';
 import type { TagBook } from '../prepare/steps/tag-book.ts';
 import type { ControllerWrite } from '../sources/writes.ts';
 import type { BatchResult } from './batch-loop.ts';
@@ -46,6 +50,20 @@ export type AroundGate = (
 
 /** The state that all plays of a run share. */
 export interface Running extends PreparedRun {
+  /** The hooks of the features that are called below the level of plays and batches. lib/run/feature.ts describes them. */
+  readonly hooks: {
+    gate(
+      gate: Gate,
+      place: readonly string[],
+      check: (gate: Gate) => Promise<readonly string[]>,
+    ): Promise<readonly string[]>;
+    inspect(call: StepCall, warn: CodedWarn): Promise<ReadonlyMap<string, PlayError>>;
+    omit(
+      plannedStep: PlannedStep,
+      tasks: ReadonlyMap<string, readonly Task[]>,
+      running: Running,
+    ): readonly WhyOmitted[];
+  };
   readonly emit: Listener;
   readonly pool: Pool;
   /** The hosts that earlier plays and batches have removed from the current play. */

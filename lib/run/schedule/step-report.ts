@@ -1,7 +1,6 @@
 import { isOnceBarrier } from '../../model/flow/once.ts';
 import { isHandlerTask } from '../../model/handler.ts';
 import { desiredStatesOf } from '../../model/resources/desired-state.ts';
-import { strictly } from '../../model/results/strict.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
 import type { Task } from '../../model/task.ts';
 import type { ConvergeOptions, Halt } from '../converge/options.ts';
@@ -29,10 +28,7 @@ export function stepReport(
   const { plannedStep } = step.laid;
   const { running } = batch;
   const shown = { ...of, ...placeOf(plannedStep) };
-  const warn = strictly(
-    (text, code) => running.emit({ type: 'warning', code, host: host.name, text }),
-    plannedStep,
-  );
+  const { warn } = step;
   const report: StepReport = {
     warn,
     hasFailed: false,

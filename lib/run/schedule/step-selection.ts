@@ -3,8 +3,10 @@ import { isRescue } from '../../model/flow/block.ts';
 import { behindBarrier } from '../../model/flow/once.ts';
 import { isInProcessPlay, isInProcessTask } from '../../model/in-process.ts';
 import { PERFORMED_ONCE, type TaskRef } from '../../model/results/events.ts';
+import type { CodedWarn } from '../../model/results/warning.ts';
 import type { ScriptResult, Task } from '../../model/task.ts';
 import type { ConvergeOptions } from '../converge/options.ts';
+import type { TaskHooks } from '../converge/step.ts';
 import { FINISHED } from '../prepare/steps/omissions.ts';
 import { HostSources } from '../sources/host-sources.ts';
 import type { StepBuilds } from '../sources/step-builds.ts';
@@ -23,7 +25,16 @@ export interface StepOnHost {
   readonly batch: PlayBatch;
   readonly builds: StepBuilds;
   readonly of: Pick<TaskRef, 'play' | 'role' | 'host'>;
+  readonly selection: StepSelection;
+  /** Further fields of the event `role-end`. */
+  readonly summary: { made?: readonly string[] };
+  /** Warns about this step, or throws if the code is that of a rule which the step does not allow. */
+  readonly warn: CodedWarn;
+  /** Adds hooks for the step's tasks. Call it before `next`. */
+  use(hooks: TaskHooks): void;
 }
+
+type Place = Pick<StepOnHost, 'host' | 'laid' | 'shells' | 'batch' | 'builds' | 'of'>;
 
 /** The tasks that a host runs in a step, and the shell that they need. `withResult` adds to them. */
 export class StepSelection {
@@ -33,12 +44,12 @@ export class StepSelection {
   readonly sources: HostSources;
   readonly once: ReturnType<typeof onceTasks>;
   shell: ConvergeOptions['shell'] = noShell;
-  readonly #step: StepOnHost;
+  readonly #step: Place;
   readonly #observer: TaskObserver;
   /** Tasks that follow from a change. They don't recur on a converged host, so they conflict with no other task. */
   readonly #transient = new Set<Task>();
 
-  constructor(step: StepOnHost, observer: TaskObserver) {
+  constructor(step: Place, observer: TaskObserver) {
     const { host, laid, batch } = step;
     this.#step = step;
     this.#observer = observer;
@@ -101,7 +112,7 @@ export class StepSelection {
   }
 }
 
-function sourcesOf({ host, laid, batch: { running }, builds }: StepOnHost): HostSources {
+function sourcesOf({ host, laid, batch: { running }, builds }: Place): HostSources {
   const { inventory, check = false } = running.options;
   const hostOf = ({ options }: Task) => (options.once && inventory.hosts.get(laid.first ?? '')) || host;
   const ownWrite = (task: Task) => writeOf(task, hostOf(task), inventory);

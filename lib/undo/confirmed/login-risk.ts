@@ -1,9 +1,10 @@
 // Tells whether a change may make the next login fail.
+
 import { isCustom } from '../../model/fact-failure.ts';
 import { handlerTasks } from '../../model/flow/task-handler.ts';
 import { isHandlerTask, notified } from '../../model/handler.ts';
+import type { TaskChange } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
-import type { TaskChange } from '../engine.ts';
 import type { Footprint } from '../record/footprint.ts';
 
 const PATHS =

@@ -1,10 +1,9 @@
 import { handlersOf, isHandlerTask, notified } from '../../model/handler.ts';
 import { storedOptions } from '../../model/stored-handler.ts';
-import type { Task } from '../../model/task.ts';
+import type { Task, TaskChange } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { randomHex } from '../../util/random-hex.ts';
 import { lines, type Script } from '../../util/sh.ts';
-import type { TaskChange } from '../engine.ts';
 import type { StoredHandler } from '../store/format.ts';
 import type { Footprint, RecordedPath, RecordedValue } from './footprint.ts';
 

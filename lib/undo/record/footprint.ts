@@ -4,10 +4,9 @@ import { argumentsOf } from '../../model/arguments/arguments-of.ts';
 import type { Resource, ResourceKinds } from '../../model/resources/resource.ts';
 import { isReversible } from '../../model/resources/reversible.ts';
 import type { Restorable, Undo } from '../../model/resources/undo.ts';
-import type { Task } from '../../model/task.ts';
+import type { Task, TaskChange } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { sha256Of } from '../../util/sha256.ts';
-import type { TaskChange } from '../engine.ts';
 import type { Scope } from '../store/format.ts';
 
 export interface RecordedPath {

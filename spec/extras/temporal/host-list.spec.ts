@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { packHostList, withHostList } from '../../../lib/extras/temporal/worker/host-list.ts';
+import { prepareRun } from '../../../lib/features/run.ts';
 import { definePlaybook, file, parseInventory } from '../../../lib/index.ts';
 import { selectHosts } from '../../../lib/inventory/patterns/patterns.ts';
-import { prepareRun } from '../../../lib/run/prepare/prepare.ts';
 
 describe("a host that a worker's inventory lacks @ci", () => {
   const playbook = definePlaybook({

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
 import { type Affinities, affinitiesOf, affinityOf } from '../../../lib/extras/temporal/worker/affinity.ts';
+import { prepareRun } from '../../../lib/features/run.ts';
 import {
   action,
   defineRole,
@@ -15,7 +16,6 @@ import {
   type TaskOptions,
 } from '../../../lib/index.ts';
 import { asRun } from '../../../lib/run/as-run.ts';
-import { prepareRun } from '../../../lib/run/prepare/prepare.ts';
 
 function affinitiesOfPlay(play: Partial<Play>, options: Partial<RunOptions> = {}): Promise<Affinities> {
   const inventory = parseInventory(

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { realpathSync } from 'node:fs';
 import { firstDifference, packValues, valuesOf } from '../../../lib/extras/temporal/values.ts';
 import { outlineOf } from '../../../lib/extras/temporal/worker/outline.ts';
+import { prepareRun } from '../../../lib/features/run.ts';
 import {
   action,
   debug,
@@ -14,7 +15,6 @@ import {
   template,
 } from '../../../lib/index.ts';
 import { asRun } from '../../../lib/run/as-run.ts';
-import { prepareRun } from '../../../lib/run/prepare/prepare.ts';
 import { Workplace } from '../../cli/command.ts';
 
 const inventory = parseInventory(

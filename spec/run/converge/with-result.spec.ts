@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { execute } from '../../../lib/features/run.ts';
 import {
   action,
   block,
@@ -27,7 +28,6 @@ import {
   withResult,
 } from '../../../lib/index.ts';
 import { resultOf } from '../../../lib/run/converge/continuation.ts';
-import type { execute } from '../../../lib/run/run.ts';
 import { runOfPlan } from '../../../lib/saved-plan/apply.ts';
 import { buildHash } from '../../../lib/saved-plan/origin.ts';
 

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { featuresWith } from '../../../lib/features/index.ts';
 import { parseInventory } from '../../../lib/inventory/load.ts';
 import type { ExtraVars } from '../../../lib/inventory/vars/extra-vars.ts';
 import { guardVars } from '../../../lib/inventory/vars/templates.ts';
@@ -369,7 +370,7 @@ describe('plan', () => {
         await checkSteps(
           plays,
           { options: { inventory: templated } },
-          { mistakes, warn: () => {}, purpose: 'run' },
+          { mistakes, warn: () => {}, purpose: 'run', inspect: featuresWith().inspect },
         );
         mistakes.refuse();
       };

@@ -1,9 +1,12 @@
 // The parts of a batch that an executor, such as a Temporal worker, controls.
+
 import assert from 'node:assert/strict';
+import { featuresWith } from '../../../lib/features/index.ts';
+import { prepareRun } from '../../../lib/features/run.ts';
 import { defineFact, parallel, type RunOptions, sh } from '../../../lib/index.ts';
 import type { Play } from '../../../lib/model/play.ts';
+import type { Features } from '../../../lib/run/feature.ts';
 import { closeRunning, openRunning } from '../../../lib/run/open-running.ts';
-import { prepareRun } from '../../../lib/run/prepare/prepare.ts';
 import { PlayBatch } from '../../../lib/run/schedule/play-batch.ts';
 import { checkPlayGates } from '../../../lib/run/schedule/play-gates.ts';
 import { runBatch, selectedTasks } from '../../../lib/run/schedule/play-run.ts';
@@ -17,7 +20,7 @@ describe('a slice of a batch', () => {
   let site: Site;
   function inSlice<T>(
     play: Partial<Play>,
-    work: (batch: PlayBatch) => Promise<T>,
+    work: (batch: PlayBatch, features: Features) => Promise<T>,
     {
       slice = {} as PlayBatch['options'],
       hooks = {} as Partial<Running>,
@@ -30,14 +33,20 @@ describe('a slice of a batch', () => {
         { plays: [{ name: 'p', hosts: 'h1', ...play }] },
         { inventory, connect: async ({ name }) => site.host(name), ...options },
       );
+      const features = featuresWith();
       const running = {
-        ...openRunning(prepared, (event) => void site.events.push(event), new AbortController().signal),
+        ...openRunning(
+          prepared,
+          features,
+          (event) => void site.events.push(event),
+          new AbortController().signal,
+        ),
         ...hooks,
       };
       const [planned] = running.plays;
       assert.ok(planned);
-      return work(new PlayBatch(planned, planned.hosts, running, slice)).finally(() =>
-        closeRunning(running, false),
+      return work(new PlayBatch(planned, planned.hosts, running, slice), features).finally(() =>
+        closeRunning(running, features, false),
       );
     });
   }

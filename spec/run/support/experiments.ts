@@ -1,7 +1,9 @@
 // For each column of the support table: runs a sample on this machine, and tells from what happens which value its cell must have.
+
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { outlineOf } from '../../../lib/extras/temporal/worker/outline.ts';
+import { prepareRun } from '../../../lib/features/run.ts';
 import {
   confirmed,
   fail,
@@ -15,7 +17,6 @@ import {
 } from '../../../lib/index.ts';
 import type { Support } from '../../../lib/model/kinds/support.ts';
 import { asRun } from '../../../lib/run/as-run.ts';
-import { prepareRun } from '../../../lib/run/prepare/prepare.ts';
 import { runOfPlan } from '../../../lib/saved-plan/apply.ts';
 import { buildHash } from '../../../lib/saved-plan/origin.ts';
 import { basisOfUnknown } from '../../../lib/saved-plan/want.ts';

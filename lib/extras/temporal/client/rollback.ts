@@ -1,14 +1,14 @@
 // A rollback compares the records of all hosts and asks the operator, so it runs in the client. Workers relay its connections.
 
 import { randomBytes } from 'node:crypto';
+import { execute, prepareRun } from '../../../features/run.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { hider, storedRequest } from '../../../job/hidden.ts';
 import type { Job } from '../../../job/job.ts';
 import { warnOnce } from '../../../load/loader.ts';
 import type { RunStart } from '../../../model/results/recorded-run.ts';
 import type { Connect } from '../../../run/options.ts';
-import { type PreparedRun, prepareRun } from '../../../run/prepare/prepare.ts';
-import { execute } from '../../../run/run.ts';
+import type { PreparedRun } from '../../../run/prepare/check-input.ts';
 import { attempts } from '../../../util/attempts.ts';
 import { asPlayError, PlayError } from '../../../util/errors.ts';
 import { programPrint } from '../fingerprint.ts';

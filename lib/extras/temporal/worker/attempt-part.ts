@@ -2,7 +2,7 @@ import type { Listener } from '../../../model/results/events.ts';
 import type { Task } from '../../../model/task.ts';
 import type { AroundStep, StepPlace } from '../../../run/converge/outcome.ts';
 import type { RunHooks } from '../../../run/open-running.ts';
-import type { PreparedRun } from '../../../run/prepare/prepare.ts';
+import type { PreparedRun } from '../../../run/prepare/check-input.ts';
 import { onceRecords } from '../../../run/schedule/once-records.ts';
 import { onAbort } from '../../../util/abort.ts';
 import { Cause } from '../../../util/cause.ts';

@@ -1,6 +1,7 @@
 // An inventory script may list other hosts each time it runs. All workers use the hosts and groups that the run started with.
+
 import type { Inventory } from '../../../inventory/inventory.ts';
-import type { PreparedRun } from '../../../run/prepare/prepare.ts';
+import type { PreparedRun } from '../../../run/prepare/check-input.ts';
 import { VERSION } from '../protocol.ts';
 import { inRanges, type Ranges, toRanges } from '../ranges.ts';
 import { pack, unpack } from '../sealed.ts';

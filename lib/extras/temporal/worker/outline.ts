@@ -1,7 +1,7 @@
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { undoName } from '../../../model/play.ts';
+import type { PreparedRun } from '../../../run/prepare/check-input.ts';
 import type { PlannedPlay } from '../../../run/prepare/plan.ts';
-import type { PreparedRun } from '../../../run/prepare/prepare.ts';
 import { rejectUnsupported } from '../../../run/prepare/unsupported.ts';
 import { FORKS } from '../../../run/schedule/play-hosts.ts';
 import {

@@ -1,11 +1,12 @@
+import { featuresWith } from '../../../features/index.ts';
 import type { Listener } from '../../../model/results/events.ts';
+import type { Features } from '../../../run/feature.ts';
 import { closeRunning, openRunning, type RunHooks, runEvent } from '../../../run/open-running.ts';
 import type { Connect } from '../../../run/options.ts';
 import { HostOutcomes } from '../../../run/outcomes.ts';
 import type { PlannedPlay } from '../../../run/prepare/plan.ts';
 import { type PlannedStep, plannedStepsOf } from '../../../run/prepare/steps/planned-step.ts';
 import { previewOf } from '../../../run/prepare/steps/preview.ts';
-import { withLock } from '../../../run/schedule/hosts/lock.ts';
 import { hostsByName } from '../../../run/schedule/hosts/shells.ts';
 import { targetsOf } from '../../../run/schedule/leases/targets.ts';
 import { PlayBatch } from '../../../run/schedule/play-batch.ts';
@@ -86,7 +87,8 @@ export async function runPart(
     await hooks.onSession?.(session, host);
     await early.read(session, host);
   };
-  const running = openRunning({ ...prepared, connections, options }, counted, signal, {
+  const features = featuresWith();
+  const running = openRunning({ ...prepared, connections, options }, features, counted, signal, {
     ...hooks,
     ...(early.isNeeded && !isWhole && { onSession }),
     // An earlier attempt has already waited for these hosts.
@@ -112,11 +114,12 @@ export async function runPart(
       if (!permits) running.pool.admission.expect({ targets: () => targetsOf(sliced, running) });
       found = await runSlice(work, running, { code: ticket.code ?? {}, owner });
     } else
-      await withLock(running, async () => {
+      await features.run(running, async () => {
         found = await runSpan(
           plays,
           { ...work, reached: [...work.reached, ...reached] },
           running,
+          features,
           permits !== undefined,
         );
       });
@@ -134,7 +137,7 @@ export async function runPart(
     if (permits?.hasPermitted === false)
       for (const ref of tally.inProgress) counted({ type: 'applied', ...ref });
     claimed = await permits?.handOver(running.pool.admission);
-    await closeRunning(running, ending.notes ? 'part' : isComplete && !isAborted);
+    await closeRunning(running, features, ending.notes ? 'part' : isComplete && !isAborted);
   }
   const stop = stopOf(running.options.signal);
   if (stop) throw stop;
@@ -164,6 +167,7 @@ async function runSpan(
   plays: readonly PlannedPlay[],
   work: SpanWork,
   running: Running,
+  features: Features,
   isClaimedElsewhere: boolean,
 ): Promise<Found> {
   const removed = new Set(work.removed);
@@ -174,7 +178,7 @@ async function runSpan(
     later: plays.slice(work.end),
     isClaimedElsewhere,
   };
-  const isOver = await runPlays(plays.slice(work.play, work.end), running, others);
+  const isOver = await runPlays(plays.slice(work.play, work.end), running, features, others);
   return { failed: [...removed], isOver };
 }
 
@@ -193,6 +197,7 @@ async function predictAgain(
     if (hosts.length > 0)
       await runSteps(
         new PlayBatch(planned, hosts, { ...running, emit() {}, around: undefined }, { hasFirst }),
+        featuresWith(),
       );
   }
 }

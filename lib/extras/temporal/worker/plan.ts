@@ -1,12 +1,13 @@
 import { randomBytes } from 'node:crypto';
+import { prepareRun } from '../../../features/run.ts';
 import type { Inventory } from '../../../inventory/inventory.ts';
 import type { RunEvent } from '../../../model/results/events.ts';
 import type { RunRequest } from '../../../model/results/run-request.ts';
 import { strictError } from '../../../model/results/strict.ts';
 import { redacting } from '../../../run/emit.ts';
 import { runEvent } from '../../../run/open-running.ts';
+import type { PreparedRun } from '../../../run/prepare/check-input.ts';
 import { withEarlierRuns } from '../../../run/prepare/earlier-runs.ts';
-import { type PreparedRun, prepareRun } from '../../../run/prepare/prepare.ts';
 import { Cause } from '../../../util/cause.ts';
 import { inputError } from '../../../util/errors.ts';
 import { runRedactor } from '../../../util/secrets/redact.ts';

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import PQueue from 'p-queue';
+import { prepareRun } from '../../../features/run.ts';
 import { missingHosts } from '../../../inventory/missing-hosts.ts';
 import { storedRequest } from '../../../job/check-request.ts';
 import type { Job } from '../../../job/job.ts';
@@ -10,7 +11,7 @@ import type { RunRequest } from '../../../model/results/run-request.ts';
 import { openJob } from '../../../request/job.ts';
 import { playbookConnections } from '../../../request/own-connections.ts';
 import type { OmitOptions } from '../../../run/options.ts';
-import { type PreparedRun, prepareRun } from '../../../run/prepare/prepare.ts';
+import type { PreparedRun } from '../../../run/prepare/check-input.ts';
 import { FORKS } from '../../../run/schedule/play-hosts.ts';
 import { Cause } from '../../../util/cause.ts';
 import { counted } from '../../../util/counted.ts';

@@ -1,3 +1,4 @@
+import { featuresWith } from '../../../features/index.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { behindBarrier } from '../../../model/flow/once.ts';
 import type { AroundTask } from '../../../run/converge/outcome.ts';
@@ -51,6 +52,7 @@ export async function runSlice(
         lacksOnceResults,
         hasFirst: () => leads.length > 0,
       }),
+      featuresWith(),
     );
   const led = plannedStepsOf(planned, running).filter((_, at) => kind === 'survey' || leads.includes(at));
   const hasFirst = (plannedStep: PlannedStep) =>
@@ -63,7 +65,7 @@ export async function runSlice(
   );
   if (kind === 'steps') {
     const once = Object.assign(running.once.results, work.once);
-    const result = await runBatch(batch);
+    const result = await runBatch(batch, featuresWith());
     for (const key of Object.keys(running.once.hosts)) once[`begun ${key}`] = true;
     return leads.length > 0 ? { ...result, once } : result;
   }

@@ -10,7 +10,7 @@ import {
 } from '../../../host/lease/apply-record.ts';
 import type { HostSession } from '../../../host/session.ts';
 import { runName } from '../../../run/open-running.ts';
-import type { PreparedRun } from '../../../run/prepare/prepare.ts';
+import type { PreparedRun } from '../../../run/prepare/check-input.ts';
 import { sh } from '../../../util/sh.ts';
 import { digest } from '../fingerprint.ts';
 import type { Identity } from './attempt.ts';

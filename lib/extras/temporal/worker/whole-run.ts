@@ -1,14 +1,15 @@
 // The activity `runPlaybook`, in the process of its run.
 
 import PQueue from 'p-queue';
+import { prepareRun } from '../../../features/run.ts';
 import { perform, type RequestResult } from '../../../job/perform.ts';
 import type { Listener, RunEvent } from '../../../model/results/events.ts';
 import type { RunRequest } from '../../../model/results/run-request.ts';
 import { conclude } from '../../../run/conclude.ts';
 import { redacting } from '../../../run/emit.ts';
 import { runEvent } from '../../../run/open-running.ts';
+import type { PreparedRun } from '../../../run/prepare/check-input.ts';
 import { withEarlierRuns } from '../../../run/prepare/earlier-runs.ts';
-import { type PreparedRun, prepareRun } from '../../../run/prepare/prepare.ts';
 import { TagBook } from '../../../run/prepare/steps/tag-book.ts';
 import { resultOf } from '../../../run/result.ts';
 import { interruptible } from '../../../util/interrupt.ts';

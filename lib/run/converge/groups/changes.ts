@@ -3,8 +3,7 @@
 import { ChangeSequence, type Member } from '../../../host/change-sequence.ts';
 import type { Applied, ApplyOptions } from '../../../host/session-options.ts';
 import { desiredStatesOf } from '../../../model/resources/desired-state.ts';
-import type { Apply } from '../../../model/task.ts';
-import type { TaskChange } from '../../../undo/engine.ts';
+import type { Apply, TaskChange } from '../../../model/task.ts';
 import { lines, sh } from '../../../util/sh.ts';
 import { checkChange, checkRules } from '../assess.ts';
 import type { HostStep } from '../step.ts';

@@ -2,8 +2,7 @@ import type { ApplyOptions } from '../../../host/session-options.ts';
 import type { Called } from '../../../model/call.ts';
 import { notified } from '../../../model/handler.ts';
 import { isReadOnly } from '../../../model/resources/reversible.ts';
-import type { Change, Task } from '../../../model/task.ts';
-import type { TaskChange } from '../../../undo/engine.ts';
+import type { Change, Task, TaskChange } from '../../../model/task.ts';
 import { reasonOf } from '../../../util/errors.ts';
 import { lines, sh } from '../../../util/sh.ts';
 import {

@@ -22,7 +22,7 @@ export const expectedFacts = perRun(() => new Map<Play, ReadonlySet<string>>());
 export async function checkSteps(
   plays: readonly PlannedPlay[],
   staging: Staging,
-  given: Pick<Pass, 'mistakes' | 'warn' | 'purpose'>,
+  given: Pick<Pass, 'mistakes' | 'warn' | 'purpose' | 'inspect'>,
 ): Promise<readonly CheckedStep[]> {
   const { mistakes, warn } = given;
   const earlier = new EarlierTasks(warn);

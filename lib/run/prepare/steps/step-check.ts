@@ -9,6 +9,7 @@ import type { Mistakes } from '../../../util/mistakes.ts';
 import { isSecretRefusal } from '../../../util/secrets/deferred-secret.ts';
 import { UnsetValue } from '../../../util/unset-value.ts';
 import type { EarlierTasks } from '../mistakes/earlier-tasks.ts';
+import type { StepCall } from '../mistakes/task-mistakes.ts';
 import { taskMistakes } from '../mistakes/task-mistakes.ts';
 import type { Conflicts } from './conflicts.ts';
 import type { PlannedStep } from './planned-step.ts';
@@ -19,6 +20,8 @@ export interface Pass {
   readonly purpose: Purpose;
   readonly mistakes: Mistakes;
   readonly warn: CodedWarn;
+  /** See the hook of the same name. */
+  inspect(call: StepCall, warn: CodedWarn): Promise<ReadonlyMap<string, PlayError>>;
   readonly earlier: EarlierTasks;
   readonly conflicts: Conflicts;
   /** The hosts whose variables are valid. */

@@ -24,6 +24,8 @@ import { firstLogin } from './first-login.ts';
 import { patienceOn, projectOn } from './local.ts';
 import { OrphanedHandlers } from './orphaned-handlers.ts';
 import { PrunedBlocks } from './pruned-blocks.ts';
+import type { SessionHooks } from './session-hooks.ts';
+import { joinNotices } from './session-hooks.ts';
 
 /**
  * The most shells of a host for branches of `parallel`; further branches share them. A login has 8 channels. The common
@@ -40,6 +42,8 @@ export interface PoolOptions extends Pick<AdmissionOptions, 'stop' | 'isPart'> {
   readonly beforeChange?: (() => Promise<void>) | undefined;
   /** Set if another process claims the hosts of the run. Awaited before a change takes or uses a lease. */
   readonly awaitClaims?: ((admission: Admission) => Promise<void>) | undefined;
+  /** What the features add to a session of a host. */
+  readonly sessionHooks?: (host: string) => readonly SessionHooks[];
   readonly connect: Connect;
   /** How long to retry the first login to a host. */
   readonly loginWait?: (host: InventoryHost) => Promise<LoginWait | undefined>;
@@ -281,6 +285,7 @@ export class Pool {
     if (first) emit({ type: 'connecting', host: host.name });
     const connection = await this.#connection(host);
     const warn = (code: string) => (text: string) => emit({ type: 'warning', code, host: host.name, text });
+    const hooks = this.#options.sessionHooks?.(host.name) ?? [];
     const session = new HostSession(host.name, connection, redactor, {
       become,
       sudoPassword: () => sudoPassword?.(host),
@@ -298,11 +303,14 @@ export class Pool {
       resetConnection: () => this.reset(host.name),
       reconnectSeconds: run.reconnectSeconds ?? RENEW_SECONDS,
       patience: patienceOn(host, run),
-      notices: this.orphans.withMarkers(
-        host.name,
-        this.failedTurns,
-        this.blocks.withBlocks(host.name, pendingTimers(customStore(run.undo), warn('rollback-timer'))),
-      ),
+      notices: joinNotices([
+        this.orphans.withMarkers(
+          host.name,
+          this.failedTurns,
+          this.blocks.withBlocks(host.name, pendingTimers(customStore(run.undo), warn('rollback-timer'))),
+        ),
+        ...hooks.flatMap(({ notices }) => notices ?? []),
+      ]),
       onWait: warn('host-lease'),
       onSlowQuery: emit,
       isPosixOnly: isPosixOnly(host, run),

@@ -4,6 +4,7 @@ import { userInfo } from 'node:os';
 import { connectLocal } from '../../../../lib/connection/local.ts';
 import { type AnsibleRoleOptions, ansibleRole } from '../../../../lib/extras/ansible/api.ts';
 import { outlineOf } from '../../../../lib/extras/temporal/worker/outline.ts';
+import { prepareRun } from '../../../../lib/features/run.ts';
 import {
   environmentSecret,
   file,
@@ -16,7 +17,6 @@ import {
 } from '../../../../lib/index.ts';
 import { inPlaybook } from '../../../../lib/inventory/vars/templates.ts';
 import type { RunEvent } from '../../../../lib/model/results/events.ts';
-import { prepareRun } from '../../../../lib/run/prepare/prepare.ts';
 import { PlayError } from '../../../../lib/util/errors.ts';
 import { encrypt } from '../../../../lib/vault/cipher.ts';
 import { formatEnvelope } from '../../../../lib/vault/envelope.ts';

@@ -4,9 +4,9 @@ import { Attempt } from '../../../../lib/extras/temporal/worker/attempt.ts';
 import { attemptPart } from '../../../../lib/extras/temporal/worker/attempt-part.ts';
 import { KeptFiles } from '../../../../lib/extras/temporal/worker/kept/files.ts';
 import type { Services } from '../../../../lib/extras/temporal/worker/process/messages.ts';
+import { prepareRun } from '../../../../lib/features/run.ts';
 import type { Playbook, RunEvent, RunOptions } from '../../../../lib/index.ts';
 import { asRun } from '../../../../lib/run/as-run.ts';
-import { prepareRun } from '../../../../lib/run/prepare/prepare.ts';
 
 interface Given {
   /** A folder that is the run's own. */

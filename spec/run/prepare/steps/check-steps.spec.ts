@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { syntaxLines } from '../../../../lib/cli/syntax-check.ts';
+import { prepareRun } from '../../../../lib/features/run.ts';
 import {
   defineHandoff,
   defineRole,
@@ -19,7 +20,6 @@ import {
   withResult,
 } from '../../../../lib/index.ts';
 import { asRun } from '../../../../lib/run/as-run.ts';
-import { prepareRun } from '../../../../lib/run/prepare/prepare.ts';
 import { inventory, role, Site } from '../../site.ts';
 import { thing, thingValue } from '../../things.ts';
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { taskLines } from '../../../../lib/cli/list.ts';
+import { prepare } from '../../../../lib/features/run.ts';
 import { defineFact } from '../../../../lib/model/fact.ts';
 import type { Gate } from '../../../../lib/model/flow/gate.ts';
 import { defineHandoff } from '../../../../lib/model/flow/handoff.ts';
 import type { Step } from '../../../../lib/model/step.ts';
-import { prepare } from '../../../../lib/run/prepare/prepare.ts';
 import { sh } from '../../../../lib/util/sh.ts';
 import { inventory, names, role, Site } from '../../site.ts';
 import { thing, things } from '../../things.ts';

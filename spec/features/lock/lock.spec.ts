@@ -5,13 +5,13 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { action, type Lock, sh } from '../../../../lib/index.ts';
-import { parseInventory } from '../../../../lib/inventory/load.ts';
-import { run } from '../../../../lib/job/run.ts';
-import type { RunEvent } from '../../../../lib/model/results/events.ts';
-import type { RunResult } from '../../../../lib/run/run.ts';
-import { APPLIES, cuttable, rebasedLocal } from '../../../host/hosts.ts';
-import { Latch, whileExists } from '../../../support/latch.ts';
+import { action, type Lock, sh } from '../../../lib/index.ts';
+import { parseInventory } from '../../../lib/inventory/load.ts';
+import { run } from '../../../lib/job/run.ts';
+import type { RunEvent } from '../../../lib/model/results/events.ts';
+import type { RunResult } from '../../../lib/run/run.ts';
+import { APPLIES, cuttable, rebasedLocal } from '../../host/hosts.ts';
+import { Latch, whileExists } from '../../support/latch.ts';
 
 const inventory = parseInventory('all: {children: {web: {hosts: {h1: , h2: , h3: }}}}', 'hosts.yml');
 

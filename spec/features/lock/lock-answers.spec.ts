@@ -1,12 +1,12 @@
 // lock.spec.ts has real locks. These hosts only give answers, so that waiting takes no time.
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
-import { PlayError, type RunEvent } from '../../../../lib/index.ts';
-import { withLock } from '../../../../lib/run/schedule/hosts/lock.ts';
-import type { Running } from '../../../../lib/run/schedule/running.ts';
-import { inNewScope } from '../../../../lib/util/run-scope.ts';
-import { elapsed, simulateSleep } from '../../../support/simulated-clock.ts';
-import { inventory } from '../../site.ts';
+import { withLock } from '../../../lib/features/lock/lock.ts';
+import { PlayError, type RunEvent } from '../../../lib/index.ts';
+import type { Running } from '../../../lib/run/schedule/running.ts';
+import { inNewScope } from '../../../lib/util/run-scope.ts';
+import { inventory } from '../../run/site.ts';
+import { elapsed, simulateSleep } from '../../support/simulated-clock.ts';
 
 describe('a run that needs a lock', () => {
   simulateSleep();

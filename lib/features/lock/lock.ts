@@ -1,21 +1,21 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import PQueue from 'p-queue';
-import type { Held } from '../../../host/commands.ts';
-import { holderIn, holdScript, RECORD_END } from '../../../host/lease/lock-script.ts';
-import type { HostSession } from '../../../host/session.ts';
-import type { InventoryHost } from '../../../inventory/inventory.ts';
-import { isInProcessPlay } from '../../../model/in-process.ts';
-import { allEnded } from '../../../util/all-ended.ts';
-import { attempts } from '../../../util/attempts.ts';
-import { asPlayError, type PlayError } from '../../../util/errors.ts';
-import { failed } from '../../converge/failures.ts';
-import { becomeUser } from '../../prepare/become.ts';
-import { taskCache } from '../../prepare/steps/task-cache.ts';
-import { FORKS } from '../play-hosts.ts';
-import type { LoginTarget, Running } from '../running.ts';
-import { connectingAhead } from './connect-ahead.ts';
+import type { Held } from '../../host/commands.ts';
+import { holderIn, holdScript, RECORD_END } from '../../host/lease/lock-script.ts';
+import type { HostSession } from '../../host/session.ts';
+import type { InventoryHost } from '../../inventory/inventory.ts';
+import { isInProcessPlay } from '../../model/in-process.ts';
+import { failed } from '../../run/converge/failures.ts';
+import { becomeUser } from '../../run/prepare/become.ts';
+import { taskCache } from '../../run/prepare/steps/task-cache.ts';
+import { connectingAhead } from '../../run/schedule/hosts/connect-ahead.ts';
+import type { OnOpening } from '../../run/schedule/hosts/pool.ts';
+import { FORKS } from '../../run/schedule/play-hosts.ts';
+import type { LoginTarget, Running } from '../../run/schedule/running.ts';
+import { allEnded } from '../../util/all-ended.ts';
+import { attempts } from '../../util/attempts.ts';
+import { asPlayError, type PlayError } from '../../util/errors.ts';
 import { awaitOthers, followOthers, othersIn, othersOn } from './other-runs.ts';
-import type { OnOpening } from './pool.ts';
 
 /** The time between two attempts to take a lock that another run holds. */
 const RETRY_SECONDS = 2;

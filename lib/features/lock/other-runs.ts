@@ -1,8 +1,8 @@
-import { askUnderway, readUnderway, type Underway } from '../../../host/lease/apply-record.ts';
-import { describeUnderway, howToEnd, worthNaming } from '../../../host/lease/busy.ts';
-import type { HostSession } from '../../../host/session.ts';
-import { failed } from '../../converge/failures.ts';
-import type { Running } from '../running.ts';
+import { askUnderway, readUnderway, type Underway } from '../../host/lease/apply-record.ts';
+import { describeUnderway, howToEnd, worthNaming } from '../../host/lease/busy.ts';
+import type { HostSession } from '../../host/session.ts';
+import { failed } from '../../run/converge/failures.ts';
+import type { Running } from '../../run/schedule/running.ts';
 
 /** What other runs with this run's lock have on a host. @param printed the output of {@link askUnderway} */
 export function othersIn(printed: string, { author }: Running): readonly Underway[] {
