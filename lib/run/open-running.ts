@@ -6,7 +6,7 @@ import { orInterrupted } from '../util/interrupt.ts';
 import { reportLateWarnings } from '../util/late-warnings.ts';
 import { orUndefined } from '../util/or-undefined.ts';
 import { runRedactor } from '../util/secrets/redact.ts';
-import { Turns } from './converge/turns.ts';
+import { SharedSteps } from './converge/shared-steps.ts';
 import { redacting } from './emit.ts';
 import type { Features } from './feature.ts';
 import type { Connect, Proposal } from './options.ts';
@@ -147,7 +147,7 @@ export function openRunning(
     lookedAhead: new Map(),
     handoffs: new Handoffs(),
     ids: { last: 0 },
-    turns: new Turns(),
+    shared: new SharedSteps(),
     controllerWrites: [],
     forks: new PQueue({ concurrency: options.forks ?? Number.POSITIVE_INFINITY }),
     ...hooks,

@@ -1,3 +1,4 @@
+import { Turns } from '../../lib/features/turns/turns.ts';
 import { HostSession } from '../../lib/host/session.ts';
 import { defineTask } from '../../lib/model/define-task.ts';
 import { defineFact, type Fact, type Joint } from '../../lib/model/fact.ts';
@@ -5,9 +6,9 @@ import { withHandlers } from '../../lib/model/handler.ts';
 import type { Task, TaskType } from '../../lib/model/task.ts';
 import { converge } from '../../lib/run/converge/converge.ts';
 import type { TaskOutcome } from '../../lib/run/converge/outcome.ts';
+import { SharedSteps } from '../../lib/run/converge/shared-steps.ts';
 import { combineHooks } from '../../lib/run/converge/step-hooks.ts';
 import { TaskList } from '../../lib/run/converge/task-list.ts';
-import { Turns } from '../../lib/run/converge/turns.ts';
 import { PendingChanges } from '../../lib/run/predict/pending-changes.ts';
 import type { ScriptAnswer } from '../../lib/testing/scripted-host.ts';
 import { ScriptedHost } from '../../lib/testing/scripted-host.ts';
@@ -131,6 +132,9 @@ export interface ConvergeSetup {
   readonly onResult?: (line: string) => void;
 }
 
+/** The hosts that take turns belong to one run. */
+const sharedOf = new WeakMap<Turns, SharedSteps>();
+
 /** Runs tasks and their handlers on a host, and records everything that was reported. */
 export async function convergeOn(
   host: ScriptedHost,
@@ -159,7 +163,7 @@ export async function convergeOn(
         shell: () => session,
         changes: () => session.changes,
         check,
-        turns,
+        shared: sharedOf.getOrInsertComputed(turns, () => new SharedSteps()),
         pendingChanges: () => pendingChanges,
         selected,
         isConfirmed: () => true,
@@ -175,7 +179,7 @@ export async function convergeOn(
           },
         }),
       },
-      combineHooks([]),
+      combineHooks([turns.hooks()]),
     );
     const summary = results.map(({ task, status }) => `${task} ${status}`);
     return { ok, results, applying, warnings, lines, session, summary };

@@ -16,6 +16,8 @@ const MAX_CONVERGED = 8;
  * are dropped, and the next round trip reads only a few tasks. The number doubles until the next change.
  */
 export class Answers {
+  /** How often {@link Answers.dropAfterChange} was called. */
+  drops = 0;
   readonly #list: TaskList;
   readonly #hosts: ConvergeOptions;
   /** Each answer with the host's change counter when it was read. It is valid until the counter increases. */
@@ -82,6 +84,7 @@ export class Answers {
 
   /** Drops all answers, and reads only a few tasks next time because more changes are likely. */
   dropAfterChange(): void {
+    this.drops += 1;
     this.#known.clear();
     this.#unprobed = this.#list.entries.length - PROBES_AFTER_CHANGE;
   }

@@ -49,18 +49,15 @@ export async function applyChange(entry: Entry, step: HostStep, finish?: Finish)
   if (found.changes.length === 0) return OK;
   checkReversible(entry.task);
   step.recorder ??= await step.records?.();
-  const { on, oneAtATime } = entry.task.options;
-  if (oneAtATime === undefined) {
+  const { on } = entry.task.options;
+  const { drops } = step.answers;
+  return step.hooks.turn(entry, step, () => {
+    if (step.answers.drops > drops) return change(entry, step, finish);
     const run = () => change(entry, step, finish, found);
-    // A current probe also needs the turn, because another host could send the same change before this one does.
+    // A current probe also needs the queue, because another host could send the same change before this one does.
     return on !== undefined && dependsOnProbe(entry, step)
-      ? step.turns.onDelegate(step.shell(on), run)
+      ? step.shared.onDelegate(step.shell(on), run)
       : run();
-  }
-  return step.turns.take(entry.task, step, () => {
-    // While this host waited for its turn, another one may have changed what it reads.
-    step.answers.dropAfterChange();
-    return change(entry, step, finish);
   });
 }
 

@@ -35,7 +35,7 @@ export async function converge(
     ...options,
     list,
     answers: new Answers(list, options),
-    markers: new StepMarkers(list, options.turns.steps, { ...options, hook }),
+    markers: new StepMarkers(list, options.shared.order, { ...options, hook }),
     prediction: new Prediction(options.pendingChanges, options.isSelfContained),
     hook,
     hooks,

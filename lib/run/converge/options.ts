@@ -12,7 +12,7 @@ import type { LateAttribute } from '../predict/task-history.ts';
 import type { HostSources } from '../sources/host-sources.ts';
 import type { AroundStep, Outcome } from './outcome.ts';
 import type { Progress } from './progress.ts';
-import type { EarlierTurns, Turns } from './turns.ts';
+import type { SharedSteps } from './shared-steps.ts';
 
 /** Stops a step because another host has failed. */
 export interface Halt {
@@ -35,7 +35,7 @@ export interface ConvergeOptions {
   /** The name of the playbook, if it has one. */
   readonly playbook?: MarkingPlaybook | undefined;
   readonly check: boolean;
-  readonly turns: Turns;
+  readonly shared: SharedSteps;
   readonly sources?: HostSources | undefined;
   /** The changes that check mode predicted for a host, with those of other hosts' tasks, other roles and other plays. */
   pendingChanges(on: string | undefined): PendingChanges;
@@ -79,9 +79,6 @@ export interface ConvergeOptions {
     readonly restored: ReadonlyMap<Task, ScriptResult>;
     around(task: Task, work: (outcome?: Outcome) => Promise<Outcome>): Promise<Outcome>;
   };
-  readonly earlierTurns?: EarlierTurns;
-  /** For the rule `failed-turn`, only failures in the same scope count, so that a play that cleans up can start. */
-  readonly turnScope?: string;
   readonly halt?: Halt | undefined;
   /** The tasks that `withResult` makes of a task's result, followed by their new handlers. */
   readonly after?: (task: Task, result: ScriptResult, all: readonly Task[]) => Promise<readonly Task[]>;

@@ -44,7 +44,7 @@ export async function applyProcedure(entry: Entry, step: HostStep): Promise<Outc
     await runTasks(await layOut(entry, step), step, () => send(apply().script));
     return (await send(apply().script)) ? { status: 'changed', changes } : run();
   };
-  return step.turns.take(task, step, run);
+  return step.hooks.turn(entry, step, run);
 }
 
 function layOut({ task }: Entry, step: HostStep): Promise<readonly Task[]> {

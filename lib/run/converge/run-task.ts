@@ -33,9 +33,7 @@ export async function runTask(entry: Entry, step: HostStep): Promise<TaskOutcome
     return { ...skipped(step.whyOmitted?.(task) ?? 'excluded by --tags or --skip-tags'), durationMs: 0 };
   const started = performance.now();
   const run = (known?: Outcome) => {
-    const work = async () =>
-      known ??
-      step.turns.around(task, step, () => step.hooks.task(entry, step, () => runWithRetries(entry, step)));
+    const work = async () => known ?? step.hooks.task(entry, step, () => runWithRetries(entry, step));
     return recordingWrites(entry, step, () => step.around?.task(task, work) ?? work());
   };
   const outcome = await (step.once?.around(task, run) ?? run());

@@ -74,7 +74,6 @@ export class PlayBatch {
   endsPlay = false;
   /** The first host on which a task has failed. It may still be running the `always` tasks of its blocks. */
   failing: string | undefined;
-  markersRead: Promise<unknown> | undefined;
   readonly #books = new Map<string, ResourceBook>();
   readonly warn: CodedWarn = (text, code) => this.running.emit({ type: 'warning', code, text });
 

@@ -17,7 +17,6 @@ import { StepBuilds } from '../sources/step-builds.ts';
 import type { BatchResult } from './batch-loop.ts';
 import { type BranchOf, type Section, sectionsOf } from './branches.ts';
 import { doWork } from './do-work.ts';
-import { leadingHosts } from './failed-turns.ts';
 import { withFirstHost } from './free-first-host.ts';
 import { isHalted } from './halt.ts';
 import { runHostStep } from './host-step.ts';
@@ -180,8 +179,7 @@ async function runTogether(
     (await (await import('./external/run-external.ts')).runExternal(laidOut, shells, batch));
   for (const { use } of plannedSteps)
     if (use?.foreign) batch.running.controllerWrites.push({ title: use.name, isSpeculative: true });
-  const leading = await leadingHosts(laidOut, batch);
-  await features.steps({ laidOut, shells, batch, leading, ...(done && { done }) }, (group) =>
+  await features.steps({ laidOut, shells, batch, ...(done && { done }) }, (group) =>
     runGroup(group, features),
   );
   if (laidOut.length < plannedSteps.length)

@@ -8,7 +8,6 @@ import { workOf } from '../prepare/work.ts';
 import { BatchLoop, warnOfStop } from './batch-loop.ts';
 import { batchWork } from './batch-work.ts';
 import { type BranchOf, type Section, sectionsOf } from './branches.ts';
-import { putFailedTurnsFirst } from './failed-turns.ts';
 import type { Scope } from './leases/admission.ts';
 import { targetsOf } from './leases/targets.ts';
 import { preflight } from './play-gates.ts';
@@ -111,7 +110,6 @@ async function runPlay(
   const readsAll = check && (drift || basis);
   const later = () => (order.isOver ? [] : [...order.waiting]);
   const inPlay = planned.play.always ? running : { ...running, removed };
-  if (planned.batches.length > 1) await putFailedTurnsFirst(planned, inPlay);
   const holds = external
     ? await (await import('./external/run-external-play.ts')).runExternalPlay(
         external,

@@ -8,7 +8,7 @@ import type { Task } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
 import type { Redactor } from '../../util/secrets/redact.ts';
 import type { AroundStep, StepPlace } from '../converge/outcome.ts';
-import type { Turns } from '../converge/turns.ts';
+import type { SharedSteps } from '../converge/shared-steps.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
 import type { TaskHistory } from '../predict/task-history.ts';
 import type { PreparedRun } from '../prepare/check-input.ts';
@@ -88,8 +88,7 @@ export interface Running extends PreparedRun {
   readonly handoffs: Handoffs;
   /** Limits how many hosts work at the same time in all plays together, with `--forks`. */
   readonly forks: { add<T>(work: () => Promise<T>): Promise<T> };
-  /** The turns of tasks with `oneAtATime`, in all plays. */
-  readonly turns: Turns;
+  readonly shared: SharedSteps;
   /** The tasks that may have written files on the controller, in order. */
   readonly controllerWrites: ControllerWrite[];
   /** For each play that has looked ahead before the run's first change: the pool's epoch at that time. */

@@ -13,14 +13,13 @@ import type { AroundStep } from '../converge/outcome.ts';
 import { type BasisOf, basisOfChange } from '../predict/basis.ts';
 import type { PlannedStep } from '../prepare/steps/planned-step.ts';
 import { continuationsOf, followedTitles } from './continuations.ts';
-import { earlierTurns } from './failed-turns.ts';
 import { markingPlaybook } from './hosts/orphaned-handlers.ts';
 import type { Running } from './running.ts';
 import type { StepOnHost, StepSelection } from './step-selection.ts';
 import { shownTitle } from './task-events.ts';
 
 /** The host, the mode of the run, and the state that the hosts share. */
-export function hostOptions({ host, laid: { plannedStep }, shells, batch, builds }: StepOnHost) {
+export function hostOptions({ host, laid: { plannedStep }, shells, batch }: StepOnHost) {
   const { planned, running } = batch;
   const { options } = running;
   const name = options.playbookName ?? running.playbook.name;
@@ -30,7 +29,7 @@ export function hostOptions({ host, laid: { plannedStep }, shells, batch, builds
     isLoginDeferred: () => running.pool.isDeferred(host.name),
     changes: (on) => running.pool.changes(on ?? host.name),
     check: options.check ?? false,
-    turns: running.turns,
+    shared: running.shared,
     pendingChanges: (on) => running.pendingChanges(on ?? host.name),
     isSelfContained: plannedStep.isSelfContained ?? false,
     hasDiffs: options.diff ?? false,
@@ -44,8 +43,6 @@ export function hostOptions({ host, laid: { plannedStep }, shells, batch, builds
       };
     },
     originOf: (task, all) => originOf(task, all, host.name, plannedStep, running),
-    earlierTurns: earlierTurns(batch, builds),
-    turnScope: planned.play.always || !running.plays.includes(planned) ? planned.name : '',
     isFatal: (code) => isFatal(code, plannedStep),
     signal: options.signal,
   } satisfies Partial<ConvergeOptions>;

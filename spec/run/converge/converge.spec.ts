@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
+import { Turns } from '../../../lib/features/turns/turns.ts';
 import { defineTask } from '../../../lib/model/define-task.ts';
 import type { Handler, Task } from '../../../lib/model/task.ts';
-import { Turns } from '../../../lib/run/converge/turns.ts';
 import { PlayError } from '../../../lib/util/errors.ts';
 import { sh } from '../../../lib/util/sh.ts';
 import { statesOf } from '../../resources.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
+import { leadingHosts } from '../../../lib/features/turns/earlier-turns.ts';
 import { PlayError, type RunEvent, sh } from '../../../lib/index.ts';
 import { handlerTask } from '../../../lib/model/handler.ts';
 import type { HostWork } from '../../../lib/run/prepare/work.ts';
 import { undoPlay } from '../../../lib/run/schedule/batch-work.ts';
-import { leadingHosts } from '../../../lib/run/schedule/failed-turns.ts';
 import { PlayHosts } from '../../../lib/run/schedule/play-hosts.ts';
 import { originOf } from '../../../lib/run/schedule/step-options.ts';
 import { inventory, names, role, Site } from '../site.ts';
@@ -76,14 +76,17 @@ describe('the hosts of a batch', () => {
         shells: { session },
         running: {
           options: { check },
-          pool: { isDeferred: () => false, failedTurns: { open: () => turns } },
+          pool: { isDeferred: () => false },
         },
       };
       const steps = [
         { tasks: new Map() },
         { first: 'h1', tasks: new Map([['h1', [action({ name: 'a' }, { once }), handler]]]) },
       ];
-      assert.equal((await leadingHosts(steps as never, batch as never)).join(), expected);
+      assert.equal(
+        (await leadingHosts(steps as never, batch as never, { open: () => turns } as never)).join(),
+        expected,
+      );
     }
   });
 

@@ -1,12 +1,12 @@
 // What the scheduler passes to the steps, tasks and gates of a run.
 import assert from 'node:assert/strict';
+import { earlierTurns } from '../../../lib/features/turns/earlier-turns.ts';
 import { defineFact, PlayError, sh } from '../../../lib/index.ts';
 import { onceBarrier } from '../../../lib/model/flow/once.ts';
 import { withResult } from '../../../lib/model/flow/with-result.ts';
 import { playbookNote } from '../../../lib/model/handler-notes.ts';
 import type { Play } from '../../../lib/model/play.ts';
 import { sectionsOf } from '../../../lib/run/schedule/branches.ts';
-import { earlierTurns } from '../../../lib/run/schedule/failed-turns.ts';
 import { withFirstHost } from '../../../lib/run/schedule/free-first-host.ts';
 import { simulateSleep } from '../../support/simulated-clock.ts';
 import { role, Site } from '../site.ts';
@@ -164,7 +164,7 @@ describe('a handler with oneAtATime after a failed turn on b', () => {
       const [open, log] = [[turn], [] as string[]];
       const batch = {
         hosts: { left: [], has: (name: string) => left.includes(name), failed: [...failed] },
-        running: { pool: { failedTurns: { open: () => open, repair: () => open.pop() } } },
+        running: {},
       };
       const waitFor = (_: string, isOver: () => boolean): void => {
         log.push(`wait ${isOver()}`);
@@ -174,6 +174,7 @@ describe('a handler with oneAtATime after a failed turn on b', () => {
       const turns = earlierTurns(
         batch as never,
         { ended: new Set(), isWaiting: () => false, wake: () => log.push('wake'), waitFor } as never,
+        { open: () => open, repair: () => open.pop() } as never,
       );
       if (await turns.wait({ ...turn, host, role })) log.push('held');
       assert.equal(log.join(), expected);

@@ -46,10 +46,12 @@ export const call: Runner<'call'> = {
       if (now && now.changes.length === 0 && now.skipped === undefined) return OK;
       if ((await step.confirm?.(task, RUN)) === false) return NOT_CONFIRMED;
     }
-    const result = await step.turns.take(task, step, () => execute(entry, step));
-    checkUntil(task, result.reply);
-    if (result.changes.length > 0) return { status: 'changed', changes: result.changes };
-    return result.skipped === undefined ? OK : skipped(result.skipped);
+    return step.hooks.turn(entry, step, async () => {
+      const result = await execute(entry, step);
+      checkUntil(task, result.reply);
+      if (result.changes.length > 0) return { status: 'changed', changes: result.changes };
+      return result.skipped === undefined ? OK : skipped(result.skipped);
+    });
   },
 };
 

@@ -17,10 +17,10 @@ export const download: Runner<'download'> = {
 };
 
 /** @throws PlayError `failed` if the task would overwrite the copy of another file */
-function reserve({ task, kind }: Entry<'download'>, { host, turns }: HostStep): void {
+function reserve({ task, kind }: Entry<'download'>, { host, shared }: HostStep): void {
   const { path, to } = kind.download;
   const source = `${task.options.on ?? host}:${path}`;
-  const first = turns.downloads.getOrInsert(to, source);
+  const first = shared.downloads.getOrInsert(to, source);
   if (first === source) return;
   throw failed(`${first} and ${source} would both be saved as ${to}`, {
     next: "put the host's name into the path, or give the task once: true",

@@ -5,11 +5,10 @@ import { isRescue } from '../../../model/flow/block.ts';
 import { isHandlerTask, notifierIds } from '../../../model/handler.ts';
 import { handlersCommand, type Marker, namesOf, readMarkers } from '../../../model/handler-marker.ts';
 import { type MarkingPlaybook, originNote, playbookNote } from '../../../model/handler-notes.ts';
-import type { FailedTurns } from '../../../model/handler-turns.ts';
 import { inMarkerFolders } from '../../../model/host-state.ts';
 import type { Listener, RunEvent } from '../../../model/results/events.ts';
 import type { Task } from '../../../model/task.ts';
-import { lines, sh } from '../../../util/sh.ts';
+import { sh } from '../../../util/sh.ts';
 import { sha256Of } from '../../../util/sha256.ts';
 import { type Named, originOf } from './block-origin.ts';
 import type { HasNote, Note } from './leftover-notes.ts';
@@ -17,6 +16,11 @@ import type { HasNote, Note } from './leftover-notes.ts';
 const reportMarkers = sh`(${inMarkerFolders(sh`for marker in "$folder"/*@2.*; do
     [ ! -f "$marker" ] || mark notice marker "$marker $(tr '\n' , <"$marker")"
   done`)}) 2>/dev/null`;
+
+/** The markers that a notice of a session reports. */
+export function markersIn(notice: string): readonly Marker[] {
+  return notice.startsWith('marker ') ? readMarkers(notice.slice('marker '.length)) : [];
+}
 
 interface Pending extends Marker {
   /** The title of the task of this run that notified the handler in an earlier run; empty if another part has it. */
@@ -58,17 +62,15 @@ export class OrphanedHandlers {
   /** By host, the marker prefixes of the handlers that this run may leave pending without a failure. */
   readonly #tolerated = new Map<string, Set<string>>();
 
-  /** Adds the search for markers to the notices of a session, so that it costs no round trip. */
-  withMarkers(host: string, turns: FailedTurns, others: Notices): Notices {
+  /** The search for the markers of a host. */
+  notices(host: string): Notices {
     return {
-      script: lines(reportMarkers, others.script),
+      script: reportMarkers,
       onNotice: (text) => {
-        if (!text.startsWith('marker ')) return others.onNotice(text);
-        const known = this.#pending.getOrInsertComputed(host, () => new Map<string, Pending>());
-        for (const marker of readMarkers(text.slice('marker '.length))) {
-          known.getOrInsertComputed(marker.path, () => marker);
-          turns.add(host, marker);
-        }
+        for (const marker of markersIn(text))
+          this.#pending
+            .getOrInsertComputed(host, () => new Map<string, Pending>())
+            .getOrInsert(marker.path, marker);
       },
     };
   }

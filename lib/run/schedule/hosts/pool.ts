@@ -7,7 +7,6 @@ import type { Author } from '../../../host/lease/apply-record.ts';
 import type { OnScript } from '../../../host/payloads.ts';
 import { HostSession } from '../../../host/session.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
-import { FailedTurns } from '../../../model/handler-turns.ts';
 import type { Listener } from '../../../model/results/events.ts';
 import { pendingTimers } from '../../../undo/confirmed/pending.ts';
 import { customStore } from '../../../undo/store/location.ts';
@@ -73,7 +72,6 @@ export interface PoolOptions extends Pick<AdmissionOptions, 'stop' | 'isPart'> {
 export class Pool {
   /** How many hosts are being connected, and how many were connected so far. */
   readonly attempts = { pending: 0, succeeded: 0 };
-  readonly failedTurns = new FailedTurns((host) => this.roundTrips(host) > 0);
   readonly orphans = new OrphanedHandlers();
   readonly blocks = new PrunedBlocks();
   readonly admission: Admission;
@@ -304,11 +302,8 @@ export class Pool {
       reconnectSeconds: run.reconnectSeconds ?? RENEW_SECONDS,
       patience: patienceOn(host, run),
       notices: joinNotices([
-        this.orphans.withMarkers(
-          host.name,
-          this.failedTurns,
-          this.blocks.withBlocks(host.name, pendingTimers(customStore(run.undo), warn('rollback-timer'))),
-        ),
+        this.orphans.notices(host.name),
+        this.blocks.withBlocks(host.name, pendingTimers(customStore(run.undo), warn('rollback-timer'))),
         ...hooks.flatMap(({ notices }) => notices ?? []),
       ]),
       onWait: warn('host-lease'),

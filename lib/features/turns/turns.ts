@@ -1,12 +1,12 @@
 import PQueue from 'p-queue';
-import type { Shell } from '../../host/session.ts';
 import { isHandlerTask } from '../../model/handler.ts';
 import type { Turn } from '../../model/handler-turns.ts';
 import { strictFailure } from '../../model/results/strict.ts';
 import type { Task } from '../../model/task.ts';
-import { failed } from './failures.ts';
-import type { Outcome } from './outcome.ts';
-import { StepOrder } from './step-markers.ts';
+import { failed } from '../../run/converge/failures.ts';
+import type { Outcome } from '../../run/converge/outcome.ts';
+import type { HostStep, TaskHooks } from '../../run/converge/step.ts';
+import type { Entry } from '../../run/converge/task-list.ts';
 
 /** The handlers with `oneAtATime` that failed in earlier runs. */
 export interface EarlierTurns {
@@ -17,31 +17,43 @@ export interface EarlierTurns {
 
 type Failure = Pick<Turn, 'host' | 'title'>;
 
-interface TurnStep {
-  readonly host: string;
+interface TurnScope {
   readonly earlierTurns?: EarlierTurns;
+  /** For the rule `failed-turn`, only failures in the same scope count, so that a play that cleans up can start. */
   readonly turnScope?: string;
-  isFatal(code: 'failed-turn'): boolean;
-  shell(on: string | undefined): Shell;
 }
 
-/** Coordinates the steps of all hosts of a run. */
+type TurnStep = TurnScope & Pick<HostStep, 'host' | 'isFatal' | 'shell'>;
+
+/** The turns of the tasks with `oneAtATime`, on all hosts of a run. */
 export class Turns {
-  /** Which steps run at the same time. */
-  readonly steps = new StepOrder();
-  /** The source of each file that a task saves on the controller. */
-  readonly downloads = new Map<string, string>();
   readonly #queues = new Map<string, PQueue>();
-  readonly #delegates = new WeakMap<Shell, PQueue>();
   /** The handler that failed in a turn, by key. */
   readonly #failed = new Map<string, Turn>();
   /** The task or handler that failed in a turn, by scope and key. */
   readonly #failures = new Map<string, Failure>();
 
+  /** The hooks for one step. */
+  hooks(scope: TurnScope = {}): TaskHooks {
+    const takesTurns = ({ task }: Entry) => task.options.oneAtATime !== undefined;
+    return {
+      task: (entry, step, next) =>
+        takesTurns(entry) ? this.#attempts(entry.task, { ...step, ...scope }, next) : next(),
+      turn: (entry, step, next) => {
+        if (!takesTurns(entry)) return next();
+        return this.#take(entry.task, { ...step, ...scope }, () => {
+          // While this host waited for its turn, another one may have changed what it reads.
+          if (!entry.task.call) step.answers.dropAfterChange();
+          return next();
+        });
+      },
+    };
+  }
+
   /** Runs all attempts of a task. Other hosts wait for the last attempt, because only that one can be a failure. */
-  around(task: Task, step: TurnStep, work: () => Promise<Outcome>): Promise<Outcome> {
+  #attempts(task: Task, step: TurnStep, work: () => Promise<Outcome>): Promise<Outcome> {
     const { oneAtATime, retry } = task.options;
-    if (oneAtATime === undefined || !retry || !step.isFatal('failed-turn')) return work();
+    if (!retry || !step.isFatal('failed-turn')) return work();
     return this.#queue(`retry\n${oneAtATime}`).add(async () => {
       const outcome = await work();
       // The last attempt may have needed no change, and so no turn.
@@ -54,9 +66,8 @@ export class Turns {
    * Calls `work` after all earlier tasks with the same `oneAtATime` have ended. After a failed handler, the service may be down on
    * that host. The same handler could take it down on all others, so they keep their handlers pending.
    */
-  async take<T>(task: Task, step: TurnStep, change: () => Promise<T>): Promise<T> {
-    const key = task.options.oneAtATime;
-    if (key === undefined) return change();
+  async #take<T>(task: Task, step: TurnStep, change: () => Promise<T>): Promise<T> {
+    const { oneAtATime: key = '' } = task.options;
     const queue = this.#queue(key);
     const turn = isHandlerTask(task) && task.turnOn(step.host);
     if (!turn) return queue.add(() => this.#unlessFailed(task, step, change));
@@ -106,11 +117,6 @@ export class Turns {
 
   #queue(key: string): PQueue {
     return this.#queues.getOrInsertComputed(key, () => new PQueue({ concurrency: 1 }));
-  }
-
-  /** Queues the delegated tasks of one shell. Otherwise, each change would make all waiting tasks probe the host again. */
-  onDelegate<T>(shell: Shell, work: () => Promise<T>): Promise<T> {
-    return this.#delegates.getOrInsertComputed(shell, () => new PQueue({ concurrency: 1 })).add(work);
   }
 }
 

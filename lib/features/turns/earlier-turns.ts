@@ -5,22 +5,29 @@ import type { InventoryHost } from '../../inventory/inventory.ts';
 import { isHandlerTask } from '../../model/handler.ts';
 import { type Turn, turnLine } from '../../model/handler-turns.ts';
 import type { Task } from '../../model/task.ts';
+import { failedFirst, keepsOrder, reportOrder } from '../../run/prepare/earlier-runs.ts';
+import { paceOf } from '../../run/prepare/pace.ts';
+import type { PlannedPlay } from '../../run/prepare/plan.ts';
+import { type LaidOutStep, PlayBatch } from '../../run/schedule/play-batch.ts';
+import type { Running } from '../../run/schedule/running.ts';
+import type { StepBuilds } from '../../run/sources/step-builds.ts';
 import { sh } from '../../util/sh.ts';
-import type { EarlierTurns } from '../converge/turns.ts';
-import { failedFirst, keepsOrder, reportOrder } from '../prepare/earlier-runs.ts';
-import { paceOf } from '../prepare/pace.ts';
-import type { PlannedPlay } from '../prepare/plan.ts';
-import type { StepBuilds } from '../sources/step-builds.ts';
-import { type LaidOutStep, PlayBatch } from './play-batch.ts';
-import type { Running } from './running.ts';
+import type { FailedTurns } from './failed-turns.ts';
+import type { EarlierTurns } from './turns.ts';
+
+const markersRead = new WeakMap<PlayBatch, Promise<unknown>>();
 
 /** The hosts that must start before the others, because the others may wait for them. */
-export async function leadingHosts(all: readonly LaidOutStep[], batch: PlayBatch): Promise<string[]> {
-  const { pool, options } = batch.running;
+export async function leadingHosts(
+  all: readonly LaidOutStep[],
+  batch: PlayBatch,
+  failedTurns: FailedTurns,
+): Promise<string[]> {
+  const { options } = batch.running;
   const takesTurn = (task: Task) => isHandlerTask(task) && task.options.oneAtATime !== undefined;
   if (!options.check && all.some(({ tasks }) => [...tasks.values()].flat().some(takesTurn)))
     await readMarkers(batch, true);
-  const failed = pool.failedTurns.open().map(({ host }) => host);
+  const failed = failedTurns.open().map(({ host }) => host);
   const firsts = all.flatMap(({ first = '', tasks }) =>
     tasks.get(first)?.some((task) => task.options.once || task.continuation) ? first : [],
   );
@@ -28,8 +35,12 @@ export async function leadingHosts(all: readonly LaidOutStep[], batch: PlayBatch
 }
 
 /** Moves the hosts on which one of the play's own such handlers has failed to its first batches. A saved plan keeps its order. */
-export async function putFailedTurnsFirst(planned: PlannedPlay, running: Running): Promise<void> {
-  const { options, pool, steps, removed } = running;
+export async function putFailedTurnsFirst(
+  planned: PlannedPlay,
+  running: Running,
+  failedTurns: FailedTurns,
+): Promise<void> {
+  const { options, steps, removed } = running;
   const own = steps.filter(
     ({ plannedStep, turns }) => turns.size > 0 && plannedStep.planned.hosts === planned.hosts,
   );
@@ -41,7 +52,7 @@ export async function putFailedTurnsFirst(planned: PlannedPlay, running: Running
     running,
   );
   await readMarkers(batch, true, (read) => batch.hosts.inTurn(read));
-  const failed = pool.failedTurns.open().filter((turn) => own.some(({ turns }) => turns.has(turnLine(turn))));
+  const failed = failedTurns.open().filter((turn) => own.some(({ turns }) => turns.has(turnLine(turn))));
   const moved = failedFirst(
     planned.hosts,
     failed.map(({ host }) => host),
@@ -67,19 +78,20 @@ function readMarkers(
     const shell = batch.running.pool.isDeferred(host.name) ? undefined : await batch.shells.session(host);
     if (!isIdle || shell?.roundTrips === 0) await shell?.ask([{ script: sh`:` }]);
   };
-  batch.markersRead ??= Promise.allSettled(batch.hosts.left.map((host) => limit(() => read(host))));
-  return batch.markersRead;
+  return markersRead.getOrInsertComputed(batch, () =>
+    Promise.allSettled(batch.hosts.left.map((host) => limit(() => read(host)))),
+  );
 }
 
 /** What the failures of earlier runs mean for the handlers of a step. */
-export function earlierTurns(batch: PlayBatch, builds: StepBuilds): EarlierTurns {
+export function earlierTurns(batch: PlayBatch, builds: StepBuilds, failedTurns: FailedTurns): EarlierTurns {
   const { hosts, running } = batch;
-  const { pool, removed } = running;
+  const { removed } = running;
   const isLost = ({ host }: Turn) => !hosts.has(host) && (hosts.failed.includes(host) || removed?.has(host));
   return {
     async wait(own) {
       await readMarkers(batch, false);
-      const open = () => pool.failedTurns.open(own.lock);
+      const open = () => failedTurns.open(own.lock);
       const isDue = ({ host, role }: Turn) => role === own.role && hosts.has(host) && !builds.ended.has(host);
       const isOver = (turn: Turn) => !open().includes(turn) || builds.isWaiting(turn.host, own.host);
       if (open().some(({ host }) => host === own.host)) return undefined;
@@ -87,7 +99,7 @@ export function earlierTurns(batch: PlayBatch, builds: StepBuilds): EarlierTurns
       return open().find((turn) => isLost(turn) || isDue(turn));
     },
     repair(turn) {
-      pool.failedTurns.repair(turn);
+      failedTurns.repair(turn);
       builds.wake();
     },
   };
