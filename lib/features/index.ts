@@ -1,11 +1,12 @@
 import type { Feature, Features } from '../run/feature.ts';
 import { combineFeatures } from '../run/feature.ts';
 import { lock } from './lock/index.ts';
+import { once } from './once/index.ts';
 import { turns } from './turns/index.ts';
 
 // The only file that knows all features.
 
 /** The order matters: an earlier feature wraps the later ones. @param executor the features of a run on workers */
 export function featuresWith(...executor: readonly Feature[]): Features {
-  return combineFeatures([lock, ...executor, turns]);
+  return combineFeatures([lock, once, ...executor, turns]);
 }

@@ -1,7 +1,7 @@
 import { AFTER_FAILURE } from '../../model/results/events.ts';
 import type { BlockPart } from '../../model/task.ts';
 import { PlayError } from '../../util/errors.ts';
-import type { Halt } from './options.ts';
+import { mayContinue } from './approval.ts';
 import { skipped } from './outcome.ts';
 import { report } from './results.ts';
 import type { HostStep } from './step.ts';
@@ -34,25 +34,25 @@ export function failInBlock(error: PlayError | undefined, step: HostStep): 'resc
 
 /** @param path the part of each enclosing block, outermost first */
 async function runPart(cursor: Cursor, path: readonly BlockPart[]): Promise<boolean> {
-  const { halt } = cursor.step;
+  const { step } = cursor;
   const isCleanup = path.some(({ part }) => part !== 'tasks');
   for (let entry = current(cursor, path); entry; entry = current(cursor, path)) {
     const inner = entry.task.blocks?.[path.length];
     const isOk =
-      (!halt || mayStart(entry, halt, isCleanup, inner !== undefined)) &&
+      mayStart(entry, step, isCleanup, inner !== undefined) &&
       (await (inner ? runBlock(cursor, path, inner.block) : runSingle(cursor, entry)));
-    if (isOk && (isCleanup || !halt?.reason)) continue;
-    skipPart(cursor, path, halt?.reason ?? AFTER_FAILURE);
+    if (isOk && (isCleanup || !step.stopReason)) continue;
+    skipPart(cursor, path, step.stopReason ?? AFTER_FAILURE);
     return false;
   }
   return true;
 }
 
-function mayStart(entry: Entry, halt: Halt, isCleanup: boolean, opensBlock: boolean): boolean {
-  halt.isExempt = isCleanup || entry.group !== undefined || Boolean(entry.assessments?.length);
+function mayStart(entry: Entry, step: HostStep, isCleanup: boolean, opensBlock: boolean): boolean {
+  step.mustFinish = isCleanup || entry.group !== undefined || Boolean(entry.assessments?.length);
   // A host that has only these tasks left may have finished.
   const mayBeIdle = !entry.isSelected || ['handler', 'flush', 'confirm'].includes(entry.kind.name);
-  return (mayBeIdle && !opensBlock) || halt.mayStart();
+  return (mayBeIdle && !opensBlock) || mayContinue(step);
 }
 
 async function runSingle(cursor: Cursor, entry: Entry): Promise<boolean> {

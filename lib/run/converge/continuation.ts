@@ -21,7 +21,7 @@ export async function insertContinuation(
 ): Promise<boolean> {
   const { task } = entry;
   const { check, list, prediction } = step;
-  const restored = step.once?.restored.get(task);
+  const restored = entry.result;
   if (step.around?.isOver || (!check && !restored && outcome.status === 'skipped')) return true;
   const insert = (tasks: readonly Task[]) => {
     step.onInsert?.(tasks);
@@ -41,8 +41,8 @@ export async function insertContinuation(
   }
   try {
     const result = restored ?? resultOf(task, outcome, entry.reply !== undefined);
-    const tasks = await step.after?.(task, result, list.tasks);
-    if (tasks?.length) insert(tasks);
+    const tasks = await tasksAfter(task, result, list.tasks, step);
+    if (tasks.length > 0) insert(tasks);
     return true;
   } catch (thrown) {
     const error = asPlayError(thrown, 'failed', { task: title });
@@ -59,10 +59,23 @@ export async function expand(
   step: HostStep,
 ): Promise<readonly Task[]> {
   const result = { code: 0, stdout: '', stderr: '', changed: true, failed: false };
-  const added =
-    (await step.after?.({ ...source, type: 'expansion', continuation: () => tasks }, result, known)) ?? [];
+  const added = await tasksAfter(
+    { ...source, type: 'expansion', continuation: () => tasks },
+    result,
+    known,
+    step,
+  );
   step.onInsert?.(added);
   return added;
+}
+
+function tasksAfter(
+  task: Task,
+  own: ScriptResult,
+  known: readonly Task[],
+  step: HostStep,
+): Promise<readonly Task[]> {
+  return step.hooks.followUp(task, own, async (_, result) => (await step.after?.(task, result, known)) ?? []);
 }
 
 /**

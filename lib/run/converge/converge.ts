@@ -8,6 +8,7 @@ import { insertContinuation } from './continuation.ts';
 import type { ConvergeOptions } from './options.ts';
 import { skipped } from './outcome.ts';
 import { awaitsHandlers, pendingBefore, runHandlersBefore } from './pending-handlers.ts';
+import type { Progress } from './progress.ts';
 import { repeatAfterHandlers } from './repeated-checks.ts';
 import { report, reportHeld } from './results.ts';
 import { runTask } from './run-task.ts';
@@ -30,9 +31,18 @@ export async function converge(
   outer?: HostStep,
 ): Promise<boolean> {
   if (tasks.length === 0) return true;
-  const list = new TaskList(tasks, options);
+  const progressOf = (task: Task): Progress => {
+    const progress = options.progressOf(task);
+    const done: Progress['done'] = (outcome) => {
+      progress.done(outcome);
+      hooks.done(task, outcome);
+    };
+    return { ...progress, done };
+  };
+  const list = new TaskList(tasks, { ...options, progressOf });
   const step: HostStep = {
     ...options,
+    progressOf,
     list,
     answers: new Answers(list, options),
     markers: new StepMarkers(list, options.shared.order, { ...options, hook }),
@@ -43,7 +53,7 @@ export async function converge(
     hasRescue: outer?.hasRescue ?? false,
     // After a lost worker, an executor repeats the whole list.
     nest: (inner, own) =>
-      converge(inner, { ...options, around: undefined, halt: undefined, ...own }, hooks, hook, step),
+      converge(inner, { ...options, around: undefined, whyStop: undefined, ...own }, hooks, hook, step),
     run: (entry) => runTask(entry, step),
   };
   try {
@@ -80,7 +90,7 @@ async function runEntry(entry: Entry, step: HostStep): Promise<boolean> {
     repeatAfterHandlers(entry, pendingBefore(entry, step.list), step);
   const hasSucceeded = outcome.status === 'ok' || outcome.status === 'changed';
   if (hasSucceeded) step.onSuccess?.(task, outcome.changes);
-  const isContinued = task.continuation && (entry.isSelected || step.once?.restored.has(task));
+  const isContinued = task.continuation && (entry.isSelected || entry.result);
   if (isContinued && !(await insertContinuation(entry, outcome, step))) return false;
   if (task.afterHandlers && hasSucceeded && !step.check && awaitsHandlers(entry, step))
     step.list.insertAfter(entry, [withInheritedOptions(task.afterHandlers(task), undefined)]);

@@ -10,19 +10,9 @@ import type { BasisOf } from '../predict/basis.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
 import type { LateAttribute } from '../predict/task-history.ts';
 import type { HostSources } from '../sources/host-sources.ts';
-import type { AroundStep, Outcome } from './outcome.ts';
+import type { AroundStep } from './outcome.ts';
 import type { Progress } from './progress.ts';
 import type { SharedSteps } from './shared-steps.ts';
-
-/** Stops a step because another host has failed. */
-export interface Halt {
-  /** Whether the current task runs in any case, because it cleans up or was already sent. */
-  isExempt?: boolean;
-  /** Set when the step has stopped. */
-  reason?: string;
-  /** Whether the current task, or its change, may start. If not, the step stops. */
-  mayStart(): boolean;
-}
 
 export interface ConvergeOptions {
   /** The shell of the host itself, or of the host that a task's `on` names. */
@@ -74,12 +64,8 @@ export interface ConvergeOptions {
   /** Loads what records the changes, and decides about those of `confirmed`. A step without changes does not need it. */
   readonly records?: (() => Promise<StepRecords>) | undefined;
   readonly around?: AroundStep | undefined;
-  /** Coordinates the tasks with `once` between hosts. */
-  readonly once?: {
-    readonly restored: ReadonlyMap<Task, ScriptResult>;
-    around(task: Task, work: (outcome?: Outcome) => Promise<Outcome>): Promise<Outcome>;
-  };
-  readonly halt?: Halt | undefined;
+  /** Why no further task may start, because of another host. If there is a reason, the step stops. */
+  readonly whyStop?: (() => string | undefined) | undefined;
   /** The tasks that `withResult` makes of a task's result, followed by their new handlers. */
   readonly after?: (task: Task, result: ScriptResult, all: readonly Task[]) => Promise<readonly Task[]>;
   readonly onInsert?: (tasks: readonly Task[]) => void;

@@ -22,7 +22,6 @@ export interface Outcome {
 export type TaskOutcome = Outcome & { readonly durationMs: number };
 
 export const OK: Outcome = { status: 'ok', changes: [] };
-export const NOT_CONFIRMED = skipped('not confirmed');
 
 export function skipped(reason: string): Outcome {
   return { status: 'skipped', changes: [], reason };

@@ -5,10 +5,11 @@ import { renewed } from '../../model/flow/renewal.ts';
 import { tasksOfHandler } from '../../model/handler.ts';
 import type { Task } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
+import { whyRefused } from './approval.ts';
 import { assess, reassess } from './assess.ts';
 import { expand } from './continuation.ts';
 import { cutShort, failed } from './failures.ts';
-import { NOT_CONFIRMED, OK, type Outcome } from './outcome.ts';
+import { OK, type Outcome } from './outcome.ts';
 import type { HostStep } from './step.ts';
 import type { Entry } from './task-list.ts';
 
@@ -36,11 +37,12 @@ export async function applyProcedure(entry: Entry, step: HostStep): Promise<Outc
     step.answers.dropAfterChange();
     const { changes, apply } = await reassess(entry, step);
     if (changes.length === 0) return OK;
-    if ((await step.confirm?.(task, changes)) === false) return NOT_CONFIRMED;
+    const refusal = await whyRefused(entry, { changes }, step);
+    if (refusal) return refusal;
     if (!(await send(step.markers.before(task)))) return run();
     progress.applying();
     // A host that is drained must be returned to service, even if another host has failed.
-    if (step.halt) step.halt.isExempt = true;
+    step.mustFinish = true;
     await runTasks(await layOut(entry, step), step, () => send(apply().script));
     return (await send(apply().script)) ? { status: 'changed', changes } : run();
   };

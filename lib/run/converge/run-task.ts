@@ -17,7 +17,7 @@ import { state } from './kinds/state.ts';
 import { wait } from './kinds/wait.ts';
 import { type Outcome, skipped, type TaskOutcome, UNLISTED, unknown } from './outcome.ts';
 import { pendingBefore } from './pending-handlers.ts';
-import { recordingWrites, withCurrentSources } from './sources.ts';
+import { recordWrite, withCurrentSources } from './sources.ts';
 import type { HostStep, Runner } from './step.ts';
 import type { Entry } from './task-list.ts';
 import { endTemporaryState } from './temporary-states.ts';
@@ -32,11 +32,16 @@ export async function runTask(entry: Entry, step: HostStep): Promise<TaskOutcome
   if (!entry.isSelected)
     return { ...skipped(step.whyOmitted?.(task) ?? 'excluded by --tags or --skip-tags'), durationMs: 0 };
   const started = performance.now();
-  const run = (known?: Outcome) => {
-    const work = async () => known ?? step.hooks.task(entry, step, () => runWithRetries(entry, step));
-    return recordingWrites(entry, step, () => step.around?.task(task, work) ?? work());
+  let hasRun = false;
+  const work = async () => {
+    const own = await runWithRetries(entry, step);
+    hasRun = true;
+    recordWrite(entry, step, own);
+    return own;
   };
-  const outcome = await (step.once?.around(task, run) ?? run());
+  const outcome = await step.hooks.task(entry, step, () => step.around?.task(task, work) ?? work());
+  // An executor may repeat the outcome of an earlier attempt.
+  if (!hasRun) recordWrite(entry, step, outcome);
   const durationMs = Math.round(performance.now() - started);
   endTemporaryState(task, outcome.status);
   if (outcome.status !== 'failed') return { ...outcome, durationMs };
@@ -81,6 +86,7 @@ async function runOnce(entry: Entry, step: HostStep): Promise<Outcome> {
   entry.reply = null;
   if (task.standsForUnlisted && step.basis) return unknown(UNLISTED);
   try {
+    if (entry.work) return await entry.work();
     if (step.check) return await withCurrentSources(entry, step, async () => runner.predict(entry, step));
     if (task.confirmed && kind.name !== 'confirm') {
       step.recorder ??= await step.records?.();

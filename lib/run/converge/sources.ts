@@ -9,15 +9,11 @@ import type { Entry } from './task-list.ts';
 
 type Work = () => Promise<Outcome>;
 
-/** Runs a task, and records what it may have written on the controller. */
-export async function recordingWrites({ task }: Entry, step: HostStep, work: Work): Promise<Outcome> {
-  if (!step.sources) return work();
-  const { writes, writeOf } = step.sources.context;
-  const outcome = await work();
-  const write = writeOf(task);
+/** Records what a task may have written on the controller. */
+export function recordWrite({ task }: Entry, { sources }: HostStep, outcome: Outcome): void {
+  const write = sources?.context.writeOf(task);
   if (write && (outcome.status !== 'ok' || outcome.reply))
-    writes.push(task.sources?.error ? { ...write, lacksSource: true } : write);
-  return outcome;
+    sources?.context.writes.push(task.sources?.error ? { ...write, lacksSource: true } : write);
 }
 
 /** Runs one attempt of a task with the current content of its sources. @throws PlayError `failed` if they can't be used */

@@ -25,6 +25,10 @@ export interface HostStep extends ConvergeOptions {
   recorder?: StepRecords | undefined;
   /** A lockout that was found before the end of the step. Neither `rescue` nor `ignoreFailure` hides it. */
   lockOut?: Outcome['error'];
+  /** Whether the current task runs despite `whyStop`, because it cleans up or was already sent. */
+  mustFinish?: boolean;
+  /** Set when the step has stopped. */
+  stopReason?: string | undefined;
   /** Whether a block rescues the host if the current task fails. */
   hasRescue: boolean;
   /** The last error that started a rescue. */

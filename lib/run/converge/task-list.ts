@@ -2,11 +2,11 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Reply } from '../../model/fact.ts';
 import { byHandlerOrder, notifies } from '../../model/handler.ts';
 import { type Kind, kindOf } from '../../model/kinds/kind.ts';
-import type { Assessment, Task } from '../../model/task.ts';
+import type { Assessment, ScriptResult, Task } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
 import type { Member } from './groups/task-group.ts';
 import type { ConvergeOptions } from './options.ts';
-import type { TaskOutcome } from './outcome.ts';
+import type { Outcome, TaskOutcome } from './outcome.ts';
 
 const MAX_GROUP_TASKS = 100;
 
@@ -18,6 +18,10 @@ export interface Entry<Name extends Kind['name'] = Kind['name']> extends Member 
   firstAnswer?: Reply;
   /** The last reply of its script; null if the task has run without one. */
   reply?: Reply | null;
+  /** Set by a feature: what each attempt does instead of the work of its kind. */
+  work?: () => Promise<Outcome>;
+  /** Set by a feature: the result for `withResult`, although the task has not run. */
+  result?: ScriptResult | undefined;
   /** For a call: its answer in check mode, if that arrived with an earlier call's. */
   checked?: string | undefined;
   /** For an edit that shares a write with other edits: its assessments before and after its change, which replace its probes. */

@@ -1,5 +1,4 @@
 // With `anyErrorsFatal`, the failure of one host stops the other hosts of its batch.
-import type { Halt } from '../converge/options.ts';
 import type { PlannedStep } from '../prepare/steps/planned-step.ts';
 import type { PlayBatch } from './play-batch.ts';
 
@@ -17,16 +16,9 @@ function failedHost({ failing, hosts, ignored, running }: PlayBatch): string | u
   return failing ?? hosts.failed.find((host) => !ignored.includes(host) && running.pool.roundTrips(host) > 0);
 }
 
-/** Stops one host's step. Undefined if its play lets the hosts finish. */
-export function haltOf(host: string, plannedStep: PlannedStep, batch: PlayBatch): Halt | undefined {
+/** Why a host must not continue its step. Undefined if no other host has failed, or if its play lets the hosts finish. */
+export function whyHalted(host: string, plannedStep: PlannedStep, batch: PlayBatch): string | undefined {
   if (!plannedStep.planned.play.anyErrorsFatal || plannedStep.allow?.includes(RULE)) return undefined;
-  const halt: Halt = {
-    mayStart() {
-      const other = failedHost(batch) ?? host;
-      if (other === host || halt.isExempt) return true;
-      halt.reason = `${other} has failed, and the play has anyErrorsFatal`;
-      return false;
-    },
-  };
-  return halt;
+  const other = failedHost(batch) ?? host;
+  return other === host ? undefined : `${other} has failed, and the play has anyErrorsFatal`;
 }

@@ -5,7 +5,8 @@ import type { TaskHooks } from '../converge/step.ts';
 import { combineHooks } from '../converge/step-hooks.ts';
 import type { Features } from '../feature.ts';
 import type { StepBuilds } from '../sources/step-builds.ts';
-import { haltOf } from './halt.ts';
+import { noteFirstHost } from './first-host.ts';
+import { whyHalted } from './halt.ts';
 import type { Shells } from './hosts/shells.ts';
 import { noteExcludedBlocks } from './other-tasks.ts';
 import type { LaidOutStep, PlayBatch } from './play-batch.ts';
@@ -29,6 +30,7 @@ export async function runHostStep(
   const { running, made } = batch;
   const of = { play: batch.planned.name, role: plannedStep.role, host: host.name };
   const place = { host, laid, shells, batch, builds, of };
+  noteFirstHost(host.name, laid, running, builds);
   const hook = stepHook(() => pruneContext(host, plannedStep, batch, shells));
   const selection = new StepSelection(place, hook);
   const hooks: TaskHooks[] = [];
@@ -39,8 +41,8 @@ export async function runHostStep(
   const step: StepOnHost = { ...place, selection, summary: {}, warn, use: (own) => void hooks.push(own) };
   const { tasks, selected } = selection;
   await selection.openShell();
-  const halt = haltOf(host.name, plannedStep, batch);
-  const report = stepReport(step, selection, hook, halt);
+  let isStopped = false;
+  const report = stepReport(step, selection, hook);
   report.onInsert(tasks);
   const finished = selection.finishedEarlier();
   if (finished.length > 0) await made.compare(of, finished, plannedStep);
@@ -49,8 +51,13 @@ export async function runHostStep(
 
   const options = {
     ...hostOptions(step),
+    whyStop() {
+      const reason = whyHalted(host.name, plannedStep, batch);
+      isStopped ||= reason !== undefined;
+      return reason;
+    },
     ...selectionOptions(step, selection, report.warn),
-    ...approvalOptions(step, selection, around, halt),
+    ...approvalOptions(step, selection, around),
     ...report,
   };
   const ok = await features.step(step, () => converge(tasks, options, combineHooks(hooks), hook));
@@ -58,7 +65,7 @@ export async function runHostStep(
   selection.end(ok);
   if (ok) await noteExcludedBlocks(host.name, running);
   around?.ended?.(ok);
-  if (halt?.reason && !report.hasFailed) {
+  if (isStopped && !report.hasFailed) {
     batch.unfinished.add(host.name);
     return true;
   }

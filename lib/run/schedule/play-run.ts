@@ -17,7 +17,7 @@ import { StepBuilds } from '../sources/step-builds.ts';
 import type { BatchResult } from './batch-loop.ts';
 import { type BranchOf, type Section, sectionsOf } from './branches.ts';
 import { doWork } from './do-work.ts';
-import { withFirstHost } from './free-first-host.ts';
+import { withFirstHost } from './first-host.ts';
 import { isHalted } from './halt.ts';
 import { runHostStep } from './host-step.ts';
 import { canDefer, logInOrDefer } from './hosts/deferred-login.ts';

@@ -8,7 +8,7 @@ import { isFatal } from '../../model/results/warning-codes.ts';
 import type { Change, Task } from '../../model/task.ts';
 import type { TaskOrigin } from '../../model/task-origin.ts';
 import { decryptedValue } from '../../util/secrets/decrypted-secret.ts';
-import type { ConvergeOptions, Halt } from '../converge/options.ts';
+import type { ConvergeOptions } from '../converge/options.ts';
 import type { AroundStep } from '../converge/outcome.ts';
 import { type BasisOf, basisOfChange } from '../predict/basis.ts';
 import type { PlannedStep } from '../prepare/steps/planned-step.ts';
@@ -51,7 +51,7 @@ export function hostOptions({ host, laid: { plannedStep }, shells, batch }: Step
 /** Which tasks run, and where. */
 export function selectionOptions(step: StepOnHost, selection: StepSelection, warn: CodedWarn) {
   const { host, laid, shells, batch } = step;
-  const { tasks, selected, sources, once } = selection;
+  const { tasks, selected, sources } = selection;
   const shell: ConvergeOptions['shell'] = (on) => selection.shell(on);
   const tasksAfter = continuationsOf(
     laid,
@@ -64,11 +64,9 @@ export function selectionOptions(step: StepOnHost, selection: StepSelection, war
     shell,
     records: () => shells.records(host.name, tasks, shell, selected, laid.plannedStep.use),
     sources,
-    once,
     selected: selection.has,
     whyOmitted: (task) => laid.whyOmitted(host.name, task),
-    async after(task, own, known) {
-      const result = once.resultOf(task, own);
+    async after(task, result, known) {
       const more = await tasksAfter(behindBarrier(task), result, known);
       await selection.follow(task, result, more, known);
       return more;
@@ -79,9 +77,8 @@ export function selectionOptions(step: StepOnHost, selection: StepSelection, war
 /** Who must agree to a change, and who learns of it: the operator, a plan, the other hosts and an executor. */
 export function approvalOptions(
   { host, shells, batch, of, laid }: StepOnHost,
-  { selected, once }: StepSelection,
+  { selected }: StepSelection,
   around: AroundStep | undefined,
-  halt: Halt | undefined,
 ) {
   const { options } = batch.running;
   const { confirm, basisOf } = options;
@@ -101,15 +98,10 @@ export function approvalOptions(
   });
   return {
     around,
-    halt,
     basis: options.basis ? basis : undefined,
     isPlanned: confirm?.isCertain !== undefined,
-    async confirm(task, changes) {
-      if (task.options.once) once.beforeChange(task);
-      return halt?.mayStart() !== false && (confirm?.(proposal(task, changes)) ?? true);
-    },
+    confirm: async (task, changes) => confirm?.(proposal(task, changes)) ?? true,
     isConfirmed(task, changes) {
-      if (task.options.once && (options.finished || batch.planned.play.serial)) return false;
       around?.joining?.(task);
       return confirm === undefined || confirm.isCertain?.(proposal(task, changes)) === true;
     },

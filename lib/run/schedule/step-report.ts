@@ -3,8 +3,7 @@ import { isHandlerTask } from '../../model/handler.ts';
 import { desiredStatesOf } from '../../model/resources/desired-state.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
 import type { Task } from '../../model/task.ts';
-import type { ConvergeOptions, Halt } from '../converge/options.ts';
-import { NOT_CONFIRMED } from '../converge/outcome.ts';
+import type { ConvergeOptions } from '../converge/options.ts';
 import { TaskHistory } from '../predict/task-history.ts';
 import { placeOf } from './play-batch.ts';
 import type { TaskObserver } from './step-hook.ts';
@@ -18,12 +17,7 @@ interface StepReport extends Pick<ConvergeOptions, 'warn' | 'progressOf' | 'onSu
 }
 
 /** Passes the progress of a step's tasks to the reporters, and to the parts of the run that depend on it. */
-export function stepReport(
-  step: StepOnHost,
-  selection: StepSelection,
-  observer: TaskObserver,
-  halt: Halt | undefined,
-): StepReport {
+export function stepReport(step: StepOnHost, selection: StepSelection, observer: TaskObserver): StepReport {
   const { host, shells, batch, builds, of } = step;
   const { plannedStep } = step.laid;
   const { running } = batch;
@@ -52,13 +46,11 @@ export function stepReport(
         if (outcome.status === 'failed') {
           report.hasFailed = true;
           batch.failing ??= host.name;
-          selection.once.fail();
         }
         if (task.blocks || isHandlerTask(task))
           observer.onDone(task, selection.has(task) ? outcome.status : 'excluded');
         if (task.options.on !== undefined) builds.wake();
-        const reason = outcome.reason === NOT_CONFIRMED.reason && halt?.reason;
-        events.done(reason ? { ...outcome, reason } : outcome);
+        events.done(outcome);
       };
       return { ...events, done };
     },

@@ -12,7 +12,6 @@ import { HostSources } from '../sources/host-sources.ts';
 import type { StepBuilds } from '../sources/step-builds.ts';
 import { writeOf } from '../sources/writes.ts';
 import type { Shells } from './hosts/shells.ts';
-import { onceTasks } from './once-tasks.ts';
 import type { LaidOutStep, PlayBatch } from './play-batch.ts';
 import type { TaskObserver } from './step-hook.ts';
 import { noteUnseenFollowUps } from './unseen-follow-ups.ts';
@@ -42,7 +41,6 @@ export class StepSelection {
   readonly tasks: readonly Task[];
   readonly selected: Task[] = [];
   readonly sources: HostSources;
-  readonly once: ReturnType<typeof onceTasks>;
   shell: ConvergeOptions['shell'] = noShell;
   readonly #step: Place;
   readonly #observer: TaskObserver;
@@ -50,12 +48,11 @@ export class StepSelection {
   readonly #transient = new Set<Task>();
 
   constructor(step: Place, observer: TaskObserver) {
-    const { host, laid, batch } = step;
+    const { host, laid } = step;
     this.#step = step;
     this.#observer = observer;
     this.tasks = laid.tasks.get(host.name) ?? [];
     this.sources = sourcesOf(step);
-    this.once = onceTasks(host.name, laid, batch, this.sources);
     this.sources.begin(this.tasks.filter(this.has));
     this.#select(this.tasks);
     noteUnseenFollowUps(this.tasks, laid.plannedStep);
@@ -96,7 +93,6 @@ export class StepSelection {
   end(isOk: boolean): void {
     const { batch, of } = this.#step;
     const all = [...this.tasks, ...this.selected];
-    this.once.end(isOk);
     batch.running.pool.orphans.addStep(of, all, this.selected, isOk);
     batch.running.pool.blocks.addStep(of.host, all);
   }
@@ -104,7 +100,6 @@ export class StepSelection {
   #select(more: readonly Task[]): void {
     const { host, laid, batch } = this.#step;
     this.#observer.onAdd(more);
-    this.once.add(more);
     const added = more.filter(this.has);
     this.selected.push(...added);
     const lasting = added.filter((task) => !isRescue(task) && !this.#transient.has(task));

@@ -7,7 +7,7 @@ import { withResult } from '../../../lib/model/flow/with-result.ts';
 import { playbookNote } from '../../../lib/model/handler-notes.ts';
 import type { Play } from '../../../lib/model/play.ts';
 import { sectionsOf } from '../../../lib/run/schedule/branches.ts';
-import { withFirstHost } from '../../../lib/run/schedule/free-first-host.ts';
+import { withFirstHost } from '../../../lib/run/schedule/first-host.ts';
 import { simulateSleep } from '../../support/simulated-clock.ts';
 import { role, Site } from '../site.ts';
 import { action, thing } from '../things.ts';

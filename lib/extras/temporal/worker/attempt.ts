@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BatchResult } from '../../../run/schedule/batch-loop.ts';
-import type { StoredOnce } from '../../../run/schedule/once-records.ts';
+import type { OnceRecords } from '../../../run/schedule/once-records.ts';
 import { inputError, PlayError } from '../../../util/errors.ts';
 import type { Stamps } from '../claims.ts';
 import {
@@ -43,7 +43,7 @@ export interface Checkpoint {
   /** How hosts have left the batches of plays, and how these have ended. */
   batches?: Record<string, StoredBatch>;
   /** The hosts and results of the tasks with `once`. */
-  once?: StoredOnce;
+  once?: OnceRecords;
   /** For each gate, a letter for each of its verdicts. */
   gates?: Record<string, string>;
   /** The replies for `withResult`, encrypted. */

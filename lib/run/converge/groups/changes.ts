@@ -144,7 +144,12 @@ function planMember(entry: Entry, step: HostStep): Planned | undefined {
     const { script, uploads = [], joint: _, ...more } = apply;
     const expected = assessment.expected?.();
     const isPlain = uploads.length + Object.keys(more).length === 0 && !assessment.consequences?.();
-    if (!expected || !isPlain || !isConfirmed(task, assessment.changes)) return undefined;
+    if (
+      !expected ||
+      !isPlain ||
+      !(step.hooks.mayJoin(task, assessment.changes) && isConfirmed(task, assessment.changes))
+    )
+      return undefined;
     const change = { before: markers.before(task, assessment), script, expected };
     return { ...member, sent: { task, assessment, apply }, change };
   } catch {

@@ -5,6 +5,7 @@ import { isReadOnly } from '../../../model/resources/reversible.ts';
 import type { Change, Task, TaskChange } from '../../../model/task.ts';
 import { reasonOf } from '../../../util/errors.ts';
 import { lines, sh } from '../../../util/sh.ts';
+import { whyRefused } from '../approval.ts';
 import {
   checkReversible,
   checkUntil,
@@ -16,7 +17,7 @@ import {
 import { checkCalls, sendCalls } from '../groups/calls.ts';
 import { type Calls, callsFrom } from '../groups/members.ts';
 import { type Member, TaskGroup } from '../groups/task-group.ts';
-import { NOT_CONFIRMED, OK, skipped } from '../outcome.ts';
+import { OK, skipped } from '../outcome.ts';
 import { notifyHandlers } from '../pending-handlers.ts';
 import type { HostStep, Runner } from '../step.ts';
 import type { Entry } from '../task-list.ts';
@@ -44,7 +45,8 @@ export const call: Runner<'call'> = {
       // The plan has no change for it, so it must not run. If it would make one now, `confirm` rejects it.
       const now = step.isPlanned && (await check(entry, step, (later) => !isAllowed(later, step)));
       if (now && now.changes.length === 0 && now.skipped === undefined) return OK;
-      if ((await step.confirm?.(task, RUN)) === false) return NOT_CONFIRMED;
+      const refusal = await whyRefused(entry, { changes: RUN }, step);
+      if (refusal) return refusal;
     }
     return step.hooks.turn(entry, step, async () => {
       const result = await execute(entry, step);
@@ -56,7 +58,7 @@ export const call: Runner<'call'> = {
 };
 
 function isAllowed(task: Task, step: HostStep): boolean {
-  return isReadOnly(task) || step.isConfirmed(task, RUN);
+  return isReadOnly(task) || (step.hooks.mayJoin(task, RUN) && step.isConfirmed(task, RUN));
 }
 
 async function check(entry: CallEntry, step: HostStep, canJoin: (task: Task) => boolean): Promise<Result> {

@@ -1,12 +1,29 @@
-// With `strategy: 'free'`, several steps get their tasks together. The first host may fail before it reaches a later step.
+// The first host of a step runs its tasks with `once`. The other hosts get barriers instead.
+
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { isOnceBarrier } from '../../model/flow/once.ts';
 import type { StepBuilds } from '../sources/step-builds.ts';
 import type { Shells } from './hosts/shells.ts';
 import { stepKey } from './once-records.ts';
 import type { LaidOutStep, PlayBatch } from './play-batch.ts';
+import type { Running } from './running.ts';
 
-/** The step, with the tasks with `once` given to the first host that has reached it. */
+/** Records that the first host has begun its step. */
+export function noteFirstHost(
+  host: string,
+  { first, plannedStep }: LaidOutStep,
+  { once, plays }: Running,
+  builds: StepBuilds,
+): void {
+  if (host !== first) return;
+  once.hosts[stepKey(plannedStep, plays)] = host;
+  builds.wake();
+}
+
+/**
+ * The step, with the tasks with `once` given to the first host that has reached it. With `strategy: 'free'`, several steps get their
+ * tasks together, and the first host may fail before it reaches a later step.
+ */
 export async function withFirstHost(
   host: InventoryHost,
   laid: LaidOutStep,

@@ -11,22 +11,34 @@ import { FINISHED_ONCE, PERFORMED_ONCE } from '../../model/results/events.ts';
 import { strictFailure } from '../../model/results/strict.ts';
 import { maskOutput } from '../../model/secret-output.ts';
 import type { ScriptResult, Task } from '../../model/task.ts';
+import { failed } from '../../run/converge/failures.ts';
+import { OK, type Outcome, unknown } from '../../run/converge/outcome.ts';
+import type { TaskHooks } from '../../run/converge/step.ts';
+import type { Entry } from '../../run/converge/task-list.ts';
+import { earlierRuns, keepsOrder } from '../../run/prepare/earlier-runs.ts';
+import { inOrder } from '../../run/prepare/pace.ts';
+import { FINISHED, isDoneOnce } from '../../run/prepare/steps/omissions.ts';
+import type { OnceRecords } from '../../run/schedule/once-records.ts';
+import { stepKey } from '../../run/schedule/once-records.ts';
+import type { StepOnHost } from '../../run/schedule/step-selection.ts';
 import { PlayError } from '../../util/errors.ts';
 import { someOf } from '../../util/text/some-of.ts';
-import { failed } from '../converge/failures.ts';
-import { OK, type Outcome, unknown } from '../converge/outcome.ts';
-import { earlierRuns, keepsOrder } from '../prepare/earlier-runs.ts';
-import { inOrder } from '../prepare/pace.ts';
-import { FINISHED, isDoneOnce } from '../prepare/steps/omissions.ts';
-import type { HostSources } from '../sources/host-sources.ts';
-import { stepKey } from './once-records.ts';
-import type { LaidOutStep, PlayBatch } from './play-batch.ts';
+
+/** By the key of a task that has ended: its shared result, if it has one. It may be secret, so an executor does not store it. */
+const sharedResults = new WeakMap<OnceRecords, Map<string, ScriptResult | undefined>>();
 
 /** The tasks with `once` in one host's step. The first host records their results, and the others wait for them at barriers. */
-export function onceTasks(host: string, laid: LaidOutStep, batch: PlayBatch, sources: HostSources) {
+export function onceTasks({
+  of: { host },
+  laid,
+  batch,
+  builds,
+  selection,
+}: StepOnHost): TaskHooks & { end(isOk: boolean): void } {
   const { plannedStep, tasks, first, whyOmitted } = laid;
   const { running, options, planned } = batch;
-  const { hosts, results, shared } = running.once;
+  const { results } = running.once;
+  const shared = sharedResults.getOrInsertComputed(running.once, () => new Map());
   /** The key of the step's own result, which applies to the tasks that the first host has not run. */
   const step = stepKey(plannedStep, running.plays);
   const taskKeys = new OnceKeys(step);
@@ -36,11 +48,28 @@ export function onceTasks(host: string, laid: LaidOutStep, batch: PlayBatch, sou
   let current: readonly string[] = [];
   /** The results of the tasks that an earlier run has finished. */
   const restored = new Map<Task, ScriptResult>();
-  if (host === first) {
-    hosts[step] = host;
-    sources.context.builds.wake();
-  }
-  return { add, around, restored, beforeChange, resultOf, fail, end };
+  add(selection.tasks);
+  return {
+    entry(entry, _, next) {
+      entry.result ??= restored.get(entry.task);
+      return next();
+    },
+    task: (entry, _, next) => runTask(entry, next),
+    approve({ task }) {
+      if (task.options.once) beforeChange(task);
+      return true;
+    },
+    mayJoin: (task) => !(task.options.once && (running.options.finished || planned.play.serial)),
+    done(_, { status }) {
+      if (status === 'failed') fail();
+    },
+    async followUp(task, result, next) {
+      const more = await next(task, resultOf(task, result));
+      add(more);
+      return more;
+    },
+    end,
+  };
 
   /** Adds the host's tasks, or follow-up tasks. */
   function add(more: readonly Task[]): void {
@@ -61,11 +90,16 @@ export function onceTasks(host: string, laid: LaidOutStep, batch: PlayBatch, sou
     return [planned.name, plannedStep.role, keys[1]].join();
   }
 
-  /** Runs any task of the step. @param work gets the outcome of a barrier */
-  async function around(task: Task, work: (outcome?: Outcome) => Promise<Outcome>): Promise<Outcome> {
+  /** Runs any task of the step. */
+  async function runTask(entry: Entry, work: () => Promise<Outcome>): Promise<Outcome> {
+    const { task } = entry;
     const own = taskKeys.next(task);
     current = own ?? current;
-    if (own && isOnceBarrier(task)) return work(await pass(task, own));
+    if (own && isOnceBarrier(task)) {
+      const passed = await pass(task, own);
+      entry.work = async () => passed;
+      return work();
+    }
     for (const [keys, source] of isHandlerTask(task) ? [] : open)
       if (!task.follows?.includes(continuationTitle(source))) settle(keys, true);
     if (own) open.set(own, task);
@@ -123,7 +157,7 @@ export function onceTasks(host: string, laid: LaidOutStep, batch: PlayBatch, sou
   /** The first host may have waited for something that the other hosts do only after their barrier. */
   function withWaitingHosts(task: Task, error: PlayError): PlayError {
     if (host !== first || (error.code !== 'task-timeout' && !task.options.retry)) return error;
-    const waiting = [...tasks.keys()].filter((other) => sources.context.builds.isWaiting(other, host));
+    const waiting = [...tasks.keys()].filter((other) => builds.isWaiting(other, host));
     if (waiting.length === 0) return error;
     const cause = `meanwhile, ${someOf(waiting, 3)} waited for a later task with once on ${host}`;
     const next = 'if this task needs later tasks of those hosts, move these tasks before the task with once';
@@ -149,12 +183,12 @@ export function onceTasks(host: string, laid: LaidOutStep, batch: PlayBatch, sou
     if (first === undefined && options.lacksOnceResults) return OK;
     const isShared = isSharedOnce(replaces);
     const isKnown = () => [keys[0] ?? '', step].some((key) => (isShared ? shared.has(key) : key in results));
-    await sources.context.builds.waitFor(first ?? '', isKnown, host);
+    await builds.waitFor(first ?? '', isKnown, host);
     const passed = isShared && running.options.check && !sharedResult() ? unknown('it has not run') : OK;
     const [own] = keys.flatMap((key) => results[key] ?? []);
     const isAbsent = own === undefined && `${step} complete` in results;
     if (!isAbsent && (own ?? results[step])) return passed;
-    if (!isAbsent) sources.failedTasks.push(replaces);
+    if (!isAbsent) selection.sources.failedTasks.push(replaces);
     // Check mode changes nothing that a host could depend on, and a play's `undo` must finish.
     if (running.options.check || !running.plays.includes(planned) || !isRequiredOnce(replaces)) return passed;
     const text = isAbsent
@@ -169,7 +203,7 @@ export function onceTasks(host: string, laid: LaidOutStep, batch: PlayBatch, sou
       results[key] = isOk;
       shared.set(key, result);
     }
-    sources.context.builds.wake();
+    builds.wake();
   }
 }
 
