@@ -1,5 +1,6 @@
 import type { Feature, Features } from '../run/feature.ts';
 import { combineFeatures } from '../run/feature.ts';
+import { guards } from './guards/index.ts';
 import { lock } from './lock/index.ts';
 import { once } from './once/index.ts';
 import { turns } from './turns/index.ts';
@@ -8,5 +9,5 @@ import { turns } from './turns/index.ts';
 
 /** The order matters: an earlier feature wraps the later ones. @param executor the features of a run on workers */
 export function featuresWith(...executor: readonly Feature[]): Features {
-  return combineFeatures([lock, once, ...executor, turns]);
+  return combineFeatures([lock, once, ...executor, turns, guards]);
 }

@@ -1,3 +1,4 @@
+import { guardHooks } from '../../lib/features/guards/index.ts';
 import { Turns } from '../../lib/features/turns/turns.ts';
 import { HostSession } from '../../lib/host/session.ts';
 import { defineTask } from '../../lib/model/define-task.ts';
@@ -179,7 +180,7 @@ export async function convergeOn(
           },
         }),
       },
-      combineHooks([turns.hooks()]),
+      combineHooks([turns.hooks(), guardHooks()]),
     );
     const summary = results.map(({ task, status }) => `${task} ${status}`);
     return { ok, results, applying, warnings, lines, session, summary };

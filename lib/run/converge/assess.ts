@@ -9,7 +9,6 @@ import { quotingWarningsOf } from '../../util/late-warnings.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { resourcesBeside } from '../predict/resource-book.ts';
 import { failed, refuseWithoutUser, unanswered } from './failures.ts';
-import { checkGuard } from './guards.ts';
 import { checkHbaText } from './hba-typos.ts';
 import type { HostStep } from './step.ts';
 import type { Entry } from './task-list.ts';
@@ -19,7 +18,7 @@ export async function assess(entry: Entry, step: HostStep): Promise<Assessment> 
   const assessment = await reassess(entry, step);
   checkRules(assessment, step);
   checkChange(entry, assessment, step);
-  checkGuard(entry, step);
+  step.hooks.check(entry, assessment, step);
   for (const text of assessment.warnings ?? []) step.warn(text, assessment.rules?.get(text) ?? 'task');
   for (const each of entry.task.resources ?? []) {
     if (each.id.startsWith('/etc/sudoers.d/')) checkSudoersName(each, step);

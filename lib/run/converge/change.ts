@@ -8,13 +8,13 @@ import { excerptOf, explainFailure } from '../../model/script-failure.ts';
 import { HIDDEN_OUTPUT, maskOutput } from '../../model/secret-output.ts';
 import type { Apply, Assessment, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
+import type { PlayError } from '../../util/errors.ts';
 import type { Script } from '../../util/sh.ts';
 import { foresee } from '../predict/foresee.ts';
 import { whyRefused } from './approval.ts';
 import { assess, checkRules, reassess } from './assess.ts';
 import { checkReversible, checkUntil, cutShort, exitFailure, failed, interruptedApply } from './failures.ts';
 import { sendChange } from './groups/changes.ts';
-import { checkGuard, failingGuardCode, guardErrors, guardNote } from './guards.ts';
 import { describeChange, OK, type Outcome, skipped } from './outcome.ts';
 import { notifyHandlers } from './pending-handlers.ts';
 import type { HostStep } from './step.ts';
@@ -38,10 +38,7 @@ export async function predictChange(entry: Entry, step: HostStep): Promise<Outco
   const reason = 'it would run, and its result says whether that is a change';
   if (hasChanged) return { ...prediction.unknown(task, reason), ...known?.(assessment.changes) };
   if (prediction.isCovered(task)) return OK;
-  return {
-    ...prediction.changed(task, assessment, step.basis?.(assessment, task)),
-    ...guardNote(entry, step),
-  };
+  return prediction.changed(task, assessment, step.basis?.(assessment, task));
 }
 
 /** Runs the task's script if its probe finds a difference. */
@@ -64,20 +61,15 @@ export async function applyChange(entry: Entry, step: HostStep, finish?: Finish)
 
 /** Probes the task again. @throws PlayError `failed` if the host still differs */
 export async function verify(entry: Entry, step: HostStep): Promise<void> {
-  const { changes } = await reassess(entry, step);
-  if (changes.length === 0) return checkGuard(entry, step);
-  const code = failingGuardCode(entry, step);
-  const open =
-    code === undefined
-      ? changes.map(describeChange)
-      : [`the command has run, and its guard still fails, with exit code ${code}`];
-  throw failed('the change ran without error, but the host still differs', {
-    why: [...open, ...guardErrors(entry, step), ...printedBy(entry)].join('\n'),
-    next:
-      code === undefined
-        ? undefined
-        : 'run the guard on the host without 2>/dev/null; correct it, or the command if its result is missing',
-  });
+  const assessment = await reassess(entry, step);
+  step.hooks.check(entry, assessment, step);
+  if (assessment.changes.length > 0) throw stillDiffers(entry, assessment.changes.map(describeChange));
+}
+
+/** The error of a change that could not be verified. @param open what is still wrong */
+export function stillDiffers(entry: Entry, open: readonly string[], next?: string): PlayError {
+  const why = [...open, ...printedBy(entry)].join('\n');
+  return failed('the change ran without error, but the host still differs', { why, next });
 }
 
 /** The output of a user's script, which may report an error and still end with 0. */
@@ -99,10 +91,9 @@ async function change(entry: Entry, step: HostStep, finish?: Finish, found?: Ass
   if (found === undefined || (dependsOnProbe(entry, step) && step.answers.isStale(entry))) {
     const current = await reassess(entry, step);
     checkRules(current, step);
-    checkGuard(entry, step);
+    step.hooks.check(entry, current, step);
     return change(entry, step, finish, current);
   }
-  const note = guardNote(entry, step);
   const assessment = await withConsequences(task, found, step.shell(task.options.on), false);
   const { changes } = assessment;
   if (changes.length === 0) return OK;
@@ -128,7 +119,7 @@ async function change(entry: Entry, step: HostStep, finish?: Finish, found?: Ass
   checkUntil(task, reply);
   const made = changes.filter((each) => !report || each.what !== report.replaces);
   if (hasChanged !== false && hasChanged(reply))
-    return { status: 'changed', changes: [...made, ...(report?.changes ?? [])], ...note };
+    return { status: 'changed', changes: [...made, ...(report?.changes ?? [])] };
   await send(step.markers.withdraw(task));
   return OK;
 }
@@ -147,7 +138,7 @@ async function runScript(
     step.lockOut ??= await step.recorder?.verifyLogins(false);
     if (step.lockOut) throw step.lockOut;
   }
-  for (const line of guardErrors(entry, step)) progress.line('stderr', line);
+  step.hooks.change(entry, apply, step);
   step.onApply?.(task, apply);
   startTemporaryState(task);
   const reply = await sendChange(entry, { task, assessment, apply }, step).catch((thrown: unknown) => {

@@ -4,10 +4,10 @@ import type { Reply } from '../../model/fact.ts';
 import { cannotRun, failureText } from '../../model/fact-failure.ts';
 import { declaredCodes } from '../../model/guard.ts';
 import { hasTrait } from '../../model/type-traits.ts';
+import { failed } from '../../run/converge/failures.ts';
+import type { HostStep } from '../../run/converge/step.ts';
+import type { Entry } from '../../run/converge/task-list.ts';
 import { canHideFailure, isSingleCommand } from '../../util/shell/pipelines.ts';
-import { failed } from './failures.ts';
-import type { HostStep } from './step.ts';
-import type { Entry } from './task-list.ts';
 
 /** @throws PlayError `failed` if the task's guard is broken */
 export function checkGuard(entry: Entry, { answers }: HostStep): void {
@@ -60,10 +60,4 @@ export function guardErrors(entry: Entry, { answers }: HostStep): readonly strin
   const isShown =
     typeof reply === 'object' && !entry.task.probe.isPrivate && reply.stderr && declaredCodes(reply);
   return isShown ? reply.stderr.split('\n').filter(Boolean).slice(-10) : [];
-}
-
-/** Shows the message of a guard beside the change that its answer has caused. */
-export function guardNote(entry: Entry, step: HostStep): { readonly reason?: string } {
-  const [first] = guardErrors(entry, step);
-  return first ? { reason: `its guard printed: ${first}` } : {};
 }
