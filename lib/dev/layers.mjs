@@ -30,7 +30,8 @@ const ALLOWED = {
   testing: 'features job inventory connection model host tasks run index',
   load: 'features vault inventory model tasks run ansible index',
   'saved-plan': 'features model report journal run load',
-  request: 'features job vault inventory connection model host report journal run load saved-plan adhoc undo temporal',
+  request:
+    'features job vault inventory connection model host report journal run load saved-plan adhoc undo temporal',
   cli: 'features job request load saved-plan vault inventory connection model host report journal run lint adhoc index undo ansible temporal lab html-report',
   // The extras. Their `commands/` may also import everything that `cli` may import.
   ansible: 'template vault inventory connection model host tasks run',

@@ -17,16 +17,17 @@ import { Handoffs } from './prepare/steps/handoffs.ts';
 import { Omissions } from './prepare/steps/omissions.ts';
 import { runTags } from './prepare/steps/unknown-tags.ts';
 import { markingPlaybook } from './schedule/hosts/orphaned-handlers.ts';
-import { Pool, type PoolOptions } from './schedule/hosts/pool.ts';
+import { Pool } from './schedule/hosts/pool.ts';
 import { onceRecords } from './schedule/once-records.ts';
 import { FORKS } from './schedule/play-hosts.ts';
 import type { Running } from './schedule/running.ts';
 import { unseenFollowUps } from './schedule/unseen-follow-ups.ts';
 
-/** What an executor adds that runs only a part of a run in this process. */
-export type RunHooks = Pick<PoolOptions, 'onSession' | 'beforeChange' | 'awaitClaims' | 'isPart'> & {
+/** For a run that continues an earlier start, or whose other parts run in other processes. */
+export interface RunSetup extends Partial<Pick<Running, 'author' | 'forks' | 'ids' | 'once' | 'isPart'>> {
+  /** False for a host whose first login must not be retried. */
   readonly mayWaitFor?: (host: string) => boolean;
-} & Partial<Pick<Running, 'author' | 'around' | 'aroundBatch' | 'aroundGate' | 'forks' | 'ids' | 'once'>>;
+}
 
 /** The name of a run in its output and on its hosts. */
 export function runName({ options, playbook }: PreparedRun): string {
@@ -82,7 +83,7 @@ export function openRunning(
   features: Features,
   listener: Listener,
   signal: AbortSignal,
-  { onSession, beforeChange, awaitClaims, mayWaitFor, isPart, ...hooks }: RunHooks = {},
+  { mayWaitFor, ...setup }: RunSetup = {},
 ): Running {
   const { playbook, connections } = prepared;
   const redactor = runRedactor();
@@ -103,7 +104,7 @@ export function openRunning(
   const open: Connect = options.connect ?? (async (host, signal) => connections.route(host).open(signal));
   // Our own connections end at once, and must be left the time to clean up.
   const connect = (options.connect ?? options.connections ?? playbook.connections) ? abandonable(open) : open;
-  const { author = makeAuthor(runName(prepared), playbook.lock?.name) } = hooks;
+  const { author = makeAuthor(runName(prepared), playbook.lock?.name), isPart } = setup;
   const pool: Pool = new Pool({
     connect,
     loginWait: async (host) => {
@@ -120,9 +121,6 @@ export function openRunning(
     sudoPassword: (host) => sudoPassword(host, prepared),
     run: options,
     sessionHooks: (host) => features.session(host, running),
-    onSession,
-    beforeChange,
-    awaitClaims,
     isPart,
     stop,
   });
@@ -150,7 +148,7 @@ export function openRunning(
     shared: new SharedSteps(),
     controllerWrites: [],
     forks: new PQueue({ concurrency: options.forks ?? Number.POSITIVE_INFINITY }),
-    ...hooks,
+    ...setup,
   };
   return running;
 }

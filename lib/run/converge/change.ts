@@ -82,7 +82,7 @@ function printedBy({ task, reply }: Entry): readonly string[] {
 
 function dependsOnProbe(entry: Entry, step: HostStep): boolean {
   // A plain script has no state. Where progress is stored before each change, taking turns would cost one write for each host.
-  if (step.around && isRepeatable(entry.task)) return false;
+  if (step.hasCheckpoints && isRepeatable(entry.task)) return false;
   return !entry.group?.hasReached(entry) && !entry.assessments?.length;
 }
 

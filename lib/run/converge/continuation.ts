@@ -22,7 +22,7 @@ export async function insertContinuation(
   const { task } = entry;
   const { check, list, prediction } = step;
   const restored = entry.result;
-  if (step.around?.isOver || (!check && !restored && outcome.status === 'skipped')) return true;
+  if (step.skipsFollowUps || (!check && !restored && outcome.status === 'skipped')) return true;
   const insert = (tasks: readonly Task[]) => {
     step.onInsert?.(tasks);
     return list.insertAfter(entry, tasks);

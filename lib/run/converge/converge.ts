@@ -51,9 +51,7 @@ export async function converge(
     hooks,
     isNested: outer !== undefined,
     hasRescue: outer?.hasRescue ?? false,
-    // After a lost worker, an executor repeats the whole list.
-    nest: (inner, own) =>
-      converge(inner, { ...options, around: undefined, whyStop: undefined, ...own }, hooks, hook, step),
+    nest: (inner, own) => converge(inner, { ...options, whyStop: undefined, ...own }, hooks, hook, step),
     run: (entry) => runTask(entry, step),
   };
   try {

@@ -10,7 +10,6 @@ import type { BasisOf } from '../predict/basis.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
 import type { LateAttribute } from '../predict/task-history.ts';
 import type { HostSources } from '../sources/host-sources.ts';
-import type { AroundStep } from './outcome.ts';
 import type { Progress } from './progress.ts';
 import type { SharedSteps } from './shared-steps.ts';
 
@@ -63,7 +62,6 @@ export interface ConvergeOptions {
   readonly onApply?: (task: Task, apply: Apply) => void;
   /** Loads what records the changes, and decides about those of `confirmed`. A step without changes does not need it. */
   readonly records?: (() => Promise<StepRecords>) | undefined;
-  readonly around?: AroundStep | undefined;
   /** Why no further task may start, because of another host. If there is a reason, the step stops. */
   readonly whyStop?: (() => string | undefined) | undefined;
   /** The tasks that `withResult` makes of a task's result, followed by their new handlers. */

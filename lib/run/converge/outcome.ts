@@ -1,7 +1,6 @@
-import type { Receipt } from '../../host/lease/receipt.ts';
 import type { Reply } from '../../model/fact.ts';
-import type { Basis, Status, TaskRef } from '../../model/results/events.ts';
-import type { Apply, Change, Task } from '../../model/task.ts';
+import type { Basis, Status } from '../../model/results/events.ts';
+import type { Change } from '../../model/task.ts';
 import type { Place, PlayError } from '../../util/errors.ts';
 
 /** The result of one task. */
@@ -32,32 +31,6 @@ export const UNLISTED = 'they depend on a service that is not set up yet';
 
 export function unknown(reason: string): Outcome {
   return { status: 'unknown', changes: [], reason };
-}
-
-/** Runs a selected task by calling `work`, or gives its outcome without that. */
-export type AroundTask = (task: Task, work: () => Promise<Outcome>) => Promise<Outcome>;
-
-/** A step on one host. */
-export interface StepPlace extends Pick<TaskRef, 'play' | 'role' | 'host'> {
-  /** Differs between steps that run side by side. */
-  readonly branch: string;
-}
-
-/** What an executor does around a step on one host. */
-export interface AroundStep {
-  readonly task: AroundTask;
-  /** Ends the tasks that wait, with its reason. Running changes continue. */
-  readonly endsWaits?: AbortSignal | undefined;
-  /** Whether an earlier attempt has finished the whole step, and the results for `withResult` are lost. */
-  readonly isOver?: boolean | undefined;
-  /** Called before the change of a task is sent. */
-  applying?(task: Task, apply?: Apply): void;
-  /** Returns the receipt for the next script of a task that must not run twice. */
-  receiptOf?(task: Task): Receipt | undefined;
-  /** Called for a task whose change may be sent before its turn, in a change sequence. */
-  joining?(task: Task): void;
-  /** Called when the step has ended. @param isOk false if a task has failed the host */
-  ended?(isOk: boolean): void;
 }
 
 /** Whether the next task must not run. A `rescued` task has failed, too: the `rescue` of its block comes next. */

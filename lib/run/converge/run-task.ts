@@ -39,7 +39,7 @@ export async function runTask(entry: Entry, step: HostStep): Promise<TaskOutcome
     recordWrite(entry, step, own);
     return own;
   };
-  const outcome = await step.hooks.task(entry, step, () => step.around?.task(task, work) ?? work());
+  const outcome = await step.hooks.task(entry, step, work);
   // An executor may repeat the outcome of an earlier attempt.
   if (!hasRun) recordWrite(entry, step, outcome);
   const durationMs = Math.round(performance.now() - started);

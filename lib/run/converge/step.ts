@@ -11,8 +11,18 @@ import type { Outcome, TaskOutcome } from './outcome.ts';
 import type { StepMarkers } from './step-markers.ts';
 import type { Entry, TaskList } from './task-list.ts';
 
+/** What a feature may set in its hook `list`. */
+interface ListSettings {
+  /** Progress is stored before each change, so each call needs its own round trip. */
+  hasCheckpoints?: boolean;
+  /** The tasks of `withResult` have run earlier. */
+  skipsFollowUps?: boolean | undefined;
+  /** Ends the tasks that wait, with its reason. Running changes continue. */
+  endsWaits?: AbortSignal | undefined;
+}
+
 /** One step on one host, while it runs. */
-export interface HostStep extends ConvergeOptions {
+export interface HostStep extends ConvergeOptions, ListSettings {
   readonly list: TaskList;
   readonly answers: Answers;
   readonly markers: StepMarkers;

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { Receipt } from '../../host/lease/receipt.ts';
 import type { Reply } from '../../model/fact.ts';
 import { byHandlerOrder, notifies } from '../../model/handler.ts';
 import { type Kind, kindOf } from '../../model/kinds/kind.ts';
@@ -22,6 +23,8 @@ export interface Entry<Name extends Kind['name'] = Kind['name']> extends Member 
   work?: () => Promise<Outcome>;
   /** Set by a feature: the result for `withResult`, although the task has not run. */
   result?: ScriptResult | undefined;
+  /** Set by a feature: returns the receipt for the next script of a task that must not run twice. */
+  receipt?: () => Receipt | undefined;
   /** For a call: its answer in check mode, if that arrived with an earlier call's. */
   checked?: string | undefined;
   /** For an edit that shares a write with other edits: its assessments before and after its change, which replace its probes. */

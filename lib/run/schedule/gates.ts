@@ -16,18 +16,17 @@ export async function checkGates(
   play: string,
   gates: readonly Gate[],
   context: GateContext,
-  running: Pick<Running, 'emit' | 'options' | 'aroundGate'> & Partial<Pick<Running, 'branch'>>,
+  running: Pick<Running, 'emit' | 'options' | 'hooks' | 'branch'>,
 ): Promise<boolean> {
-  const { emit, options, aroundGate, branch } = running;
+  const { emit, options, hooks, branch } = running;
   const { moment } = context;
   const current = gates.filter(({ at }) => at?.includes(moment) ?? moment !== 'preflight');
   const results = await Promise.all(
     current.map(async (gate) => {
       const started = performance.now();
-      const check = (waits: boolean) =>
-        reasonsOf(waits ? gate : { ...gate, within: 0 }, context, options.signal);
-      const reasons = await (aroundGate?.([branch, play, moment, gate.name].join('\n'), check) ??
-        check(true));
+      const reasons = await hooks.gate(gate, [branch, play, moment], (own) =>
+        reasonsOf(own, context, options.signal),
+      );
       const durationMs = Math.round(performance.now() - started);
       emit({ type: 'gate', play, gate: gate.name, moment: context.moment, reasons, durationMs });
       return reasons.length === 0;

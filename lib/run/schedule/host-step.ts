@@ -39,15 +39,13 @@ export async function runHostStep(
     plannedStep,
   );
   const step: StepOnHost = { ...place, selection, summary: {}, warn, use: (own) => void hooks.push(own) };
-  const { tasks, selected } = selection;
+  const { tasks } = selection;
   await selection.openShell();
   let isStopped = false;
   const report = stepReport(step, selection, hook);
   report.onInsert(tasks);
   const finished = selection.finishedEarlier();
   if (finished.length > 0) await made.compare(of, finished, plannedStep);
-  const branch = [running.branch, ...(plannedStep.use?.branches ?? []).map((part) => part.branch)].join();
-  const around = running.around?.({ ...of, branch }, selected);
 
   const options = {
     ...hostOptions(step),
@@ -57,14 +55,13 @@ export async function runHostStep(
       return reason;
     },
     ...selectionOptions(step, selection, report.warn),
-    ...approvalOptions(step, selection, around),
+    ...approvalOptions(step, selection),
     ...report,
   };
   const ok = await features.step(step, () => converge(tasks, options, combineHooks(hooks), hook));
 
   selection.end(ok);
   if (ok) await noteExcludedBlocks(host.name, running);
-  around?.ended?.(ok);
   if (isStopped && !report.hasFailed) {
     batch.unfinished.add(host.name);
     return true;

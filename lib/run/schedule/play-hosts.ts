@@ -5,10 +5,18 @@ import { allEnded } from '../../util/all-ended.ts';
 import { asPlayError, PlayError } from '../../util/errors.ts';
 import { eventError } from '../emit.ts';
 import { connectingAhead } from './hosts/connect-ahead.ts';
-import type { AroundBatch, Running } from './running.ts';
+import type { Running } from './running.ts';
 
 /** The default for the maximum number of hosts in parallel. */
 export const FORKS = 20;
+
+/** Lets hosts fail where they have failed in an earlier attempt. A phase is some work on all hosts, or the time between two of these. */
+export interface Failures {
+  /** The error with which a host must leave the batch in this phase. */
+  failure(host: string, phase: number): PlayError | undefined;
+  /** Called for a host that is unreachable, or whose facts or step have failed. */
+  dropped(host: string, phase: number, error: PlayError): void;
+}
 
 /** The hosts of a play. Runs functions on them in parallel and removes those that fail. */
 export class PlayHosts {
@@ -16,8 +24,8 @@ export class PlayHosts {
   readonly failed: string[] = [];
   /** The failed hosts that were reported as unreachable. */
   readonly unreachable: string[] = [];
-  /** Lets an executor see and decide which hosts are dropped. */
-  around: AroundBatch | undefined;
+  /** A feature may set it before the batch begins. */
+  failures: Failures | undefined;
   readonly #play: string;
   readonly #running: Running;
   readonly #left: Map<string, InventoryHost>;
@@ -56,7 +64,7 @@ export class PlayHosts {
         this.inTurn(async () => {
           signal?.throwIfAborted();
           try {
-            const failure = this.around?.failure(host.name, phase);
+            const failure = this.failures?.failure(host.name, phase);
             // The hosts that had begun beside it must begin again.
             if (failure) throw await turn(failure);
             await work(host);
@@ -69,8 +77,8 @@ export class PlayHosts {
       ),
     );
     this.#phase += 1;
-    for (const { name } of this.around ? this.left : []) {
-      const failure = this.around?.failure(name, this.#phase);
+    for (const { name } of this.failures ? this.left : []) {
+      const failure = this.failures?.failure(name, this.#phase);
       if (failure) this.drop(name, failure);
     }
   }
@@ -90,7 +98,7 @@ export class PlayHosts {
     if (!this.has(name)) return;
     const { emit } = this.#running;
     const report = eventError(error);
-    this.around?.dropped(name, this.#phase, error);
+    this.failures?.dropped(name, this.#phase, error);
     if (error.kind === 'unreachable') emit({ type: 'unreachable', host: name, error: report });
     else emit({ type: 'host-failed', play: this.#play, host: name, error: report });
     if (error.kind === 'unreachable') this.unreachable.push(name);

@@ -29,10 +29,9 @@ import { type Ask, type PrefetchedStep, prefetchSteps } from './prefetch-steps.t
 const AHEAD_SECONDS = 2;
 
 /** Runs a batch of a play. */
-export async function runBatch(batch: PlayBatch, features: Features): Promise<BatchResult> {
-  const { planned, running, hosts, ignored } = batch;
-  hosts.around = running.aroundBatch?.(planned.name, running.branch);
-  const result = await features.batch(batch, async () => {
+export function runBatch(batch: PlayBatch, features: Features): Promise<BatchResult> {
+  const { hosts, ignored } = batch;
+  return features.batch(batch, async () => {
     await runSteps(batch, features);
     return {
       failed: hosts.failed,
@@ -41,7 +40,6 @@ export async function runBatch(batch: PlayBatch, features: Features): Promise<Ba
       ...(batch.endsPlay && { endsPlay: true }),
     };
   });
-  return hosts.around?.ended(result) ?? result;
 }
 
 /** Runs a batch step by step, on all hosts in parallel. */

@@ -38,7 +38,7 @@ export function pruneContext(
     predicted: options.check
       ? predictions.getOrInsertComputed(running.pendingChanges(name), () => new Map())
       : undefined,
-    postponed: running.around || isPartial ? undefined : blocks.postponed,
+    postponed: running.isPart || isPartial ? undefined : blocks.postponed,
     isPast: (block) => blocks.names.has(block),
     isInInventory: (other) => options.inventory.hosts.has(other),
     isInPlay: (other) => other === name || batch.planned.allHosts.some((each) => each.name === other),

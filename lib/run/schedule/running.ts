@@ -7,7 +7,6 @@ import type { CodedWarn } from '../../model/results/warning.ts';
 import type { Task } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
 import type { Redactor } from '../../util/secrets/redact.ts';
-import type { AroundStep, StepPlace } from '../converge/outcome.ts';
 import type { SharedSteps } from '../converge/shared-steps.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
 import type { TaskHistory } from '../predict/task-history.ts';
@@ -18,7 +17,6 @@ import type { Omissions, WhyOmitted } from '../prepare/steps/omissions.ts';
 import type { PlannedStep } from '../prepare/steps/planned-step.ts';
 import type { TagBook } from '../prepare/steps/tag-book.ts';
 import type { ControllerWrite } from '../sources/writes.ts';
-import type { BatchResult } from './batch-loop.ts';
 import type { Pool } from './hosts/pool.ts';
 import type { OnceRecords } from './once-records.ts';
 
@@ -27,26 +25,6 @@ export interface LoginTarget {
   readonly host: InventoryHost;
   readonly become: boolean | string | undefined;
 }
-
-/** What an executor does around a batch. A phase is some work on all its hosts, or the time between two of these. */
-export interface AroundBatch {
-  /** The error with which a host must leave the batch in this phase. */
-  failure(host: string, phase: number): PlayError | undefined;
-  /** Called for a host that is unreachable, or whose facts or step have failed. */
-  dropped(host: string, phase: number, error: PlayError): void;
-  /** @returns the result that counts */
-  ended(result: BatchResult): BatchResult;
-}
-
-/**
- * What an executor does around a gate.
- * @param name tells the gate, its play and its moment from others
- * @returns the reasons that count
- */
-export type AroundGate = (
-  name: string,
-  check: (waits: boolean) => Promise<readonly string[]>,
-) => Promise<readonly string[]>;
 
 /** The state that all plays of a run share. */
 export interface Running extends PreparedRun {
@@ -97,10 +75,6 @@ export interface Running extends PreparedRun {
   readonly loginRisks: Map<string, LoginTarget & { readonly task: string }>;
   /** The branch of `parallel` that runs. It has its own shells, unless this is empty. */
   readonly branch: string;
-  /** For executors: what surrounds a batch of a play. */
-  readonly aroundBatch?: ((play: string, branch: string) => AroundBatch) | undefined;
-  /** For executors: what surrounds a gate. */
-  readonly aroundGate?: AroundGate | undefined;
-  /** For executors: what surrounds a step on a host. */
-  readonly around?: ((of: StepPlace, tasks: readonly Task[]) => AroundStep) | undefined;
+  /** Whether other processes run other parts of the run. */
+  readonly isPart?: boolean;
 }

@@ -9,7 +9,6 @@ import type { Change, Task } from '../../model/task.ts';
 import type { TaskOrigin } from '../../model/task-origin.ts';
 import { decryptedValue } from '../../util/secrets/decrypted-secret.ts';
 import type { ConvergeOptions } from '../converge/options.ts';
-import type { AroundStep } from '../converge/outcome.ts';
 import { type BasisOf, basisOfChange } from '../predict/basis.ts';
 import type { PlannedStep } from '../prepare/steps/planned-step.ts';
 import { continuationsOf, followedTitles } from './continuations.ts';
@@ -75,11 +74,7 @@ export function selectionOptions(step: StepOnHost, selection: StepSelection, war
 }
 
 /** Who must agree to a change, and who learns of it: the operator, a plan, the other hosts and an executor. */
-export function approvalOptions(
-  { host, shells, batch, of, laid }: StepOnHost,
-  { selected }: StepSelection,
-  around: AroundStep | undefined,
-) {
+export function approvalOptions({ host, shells, batch, of, laid }: StepOnHost, { selected }: StepSelection) {
   const { options } = batch.running;
   const { confirm, basisOf } = options;
   const basis: BasisOf = (assessment, task) => {
@@ -97,17 +92,14 @@ export function approvalOptions(
     follows: followedTitles(task, selected),
   });
   return {
-    around,
     basis: options.basis ? basis : undefined,
     isPlanned: confirm?.isCertain !== undefined,
     confirm: async (task, changes) => confirm?.(proposal(task, changes)) ?? true,
     isConfirmed(task, changes) {
-      around?.joining?.(task);
       return confirm === undefined || confirm.isCertain?.(proposal(task, changes)) === true;
     },
     onApply(task, apply) {
       batch.made.add(of, task, apply);
-      around?.applying?.(task, apply);
     },
   } satisfies Partial<ConvergeOptions>;
 }

@@ -27,10 +27,9 @@ describe('the hosts of a batch', () => {
     const failures = new Map<string, PlayError>();
     for (const isReplay of [false, true]) {
       const [hosts, log] = [hostsOf(), [] as string[]];
-      hosts.around = {
+      hosts.failures = {
         failure: (...key) => failures.get(key.join()),
         dropped: (host, phase, error) => void failures.set(`${host},${phase}`, error),
-        ended: (result) => result,
       };
       await hosts.onAll(async ({ name }) => void log.push(name), ['h3', 'unknown']);
       if (!isReplay) hosts.drop('h1', LOST);

@@ -1,17 +1,18 @@
 // The parts of a batch that an executor, such as a Temporal worker, controls.
 
 import assert from 'node:assert/strict';
+import { checkpointSteps } from '../../../lib/extras/temporal/worker/step-checkpoint.ts';
 import { featuresWith } from '../../../lib/features/index.ts';
 import { prepareRun } from '../../../lib/features/run.ts';
 import { defineFact, parallel, type RunOptions, sh } from '../../../lib/index.ts';
 import type { Play } from '../../../lib/model/play.ts';
-import type { Features } from '../../../lib/run/feature.ts';
+import type { RunEvent } from '../../../lib/model/results/events.ts';
+import type { Feature, Features } from '../../../lib/run/feature.ts';
 import { closeRunning, openRunning } from '../../../lib/run/open-running.ts';
 import { PlayBatch } from '../../../lib/run/schedule/play-batch.ts';
 import { checkPlayGates } from '../../../lib/run/schedule/play-gates.ts';
 import { runBatch, selectedTasks } from '../../../lib/run/schedule/play-run.ts';
 import { differingTasks } from '../../../lib/run/schedule/read-facts.ts';
-import type { Running } from '../../../lib/run/schedule/running.ts';
 import { inNewScope } from '../../../lib/util/run-scope.ts';
 import { inventory, role, Site } from '../site.ts';
 import { action, thing } from '../things.ts';
@@ -21,11 +22,7 @@ describe('a slice of a batch', () => {
   function inSlice<T>(
     play: Partial<Play>,
     work: (batch: PlayBatch, features: Features) => Promise<T>,
-    {
-      slice = {} as PlayBatch['options'],
-      hooks = {} as Partial<Running>,
-      options = {} as Partial<RunOptions>,
-    } = {},
+    { slice = {} as PlayBatch['options'], hooks = {} as Feature, options = {} as Partial<RunOptions> } = {},
   ) {
     site = new Site((_, { code }) => (/(?:do|get) bad/.test(code) ? { code: 1 } : undefined));
     return inNewScope(async () => {
@@ -33,16 +30,9 @@ describe('a slice of a batch', () => {
         { plays: [{ name: 'p', hosts: 'h1', ...play }] },
         { inventory, connect: async ({ name }) => site.host(name), ...options },
       );
-      const features = featuresWith();
-      const running = {
-        ...openRunning(
-          prepared,
-          features,
-          (event) => void site.events.push(event),
-          new AbortController().signal,
-        ),
-        ...hooks,
-      };
+      const features = featuresWith(hooks);
+      const listener = (event: RunEvent) => void site.events.push(event);
+      const running = openRunning(prepared, features, listener, new AbortController().signal);
       const [planned] = running.plays;
       assert.ok(planned);
       return work(new PlayBatch(planned, planned.hosts, running, slice), features).finally(() =>
@@ -103,14 +93,10 @@ describe('a slice of a batch', () => {
 
   it('lets the executor replace its result and the verdict of a gate', async () => {
     const [names, seen]: [string[], unknown[]] = [[], []];
-    const hooks: Partial<Running> = {
-      aroundBatch: () => ({
-        failure: () => undefined,
-        dropped() {},
-        ended: ({ failed }) => ({ failed: [], unfinished: failed }),
-      }),
-      async aroundGate(name, check) {
-        names.push(name, ...(await check(false)));
+    const hooks: Feature = {
+      batch: async (_, next) => ({ failed: [], unfinished: (await next()).failed }),
+      async gate(gate, place, next) {
+        names.push([...place, gate.name].join('\n'), ...(await next({ ...gate, within: 0 }, place)));
         return [];
       },
     };
@@ -140,16 +126,16 @@ describe('a slice of a batch', () => {
 
   it('tells the executor about each step, its changes and its end', async () => {
     const log: string[] = [];
-    const around: Running['around'] = ({ play, role, host, branch }, tasks) => {
+    const hooks = checkpointSteps(({ play, role, host, branch }, tasks) => {
       log.push(`${play} ${role} ${host} [${branch}] ${tasks.map(({ title }) => title)}`);
       return {
         task: (_, work) => work(),
         applying: ({ title }, apply) => void log.push(`${title}: ${apply?.script}`),
         ended: (isOk) => void log.push(`end ${isOk}`),
       };
-    };
+    });
     const play = { roles: roles.slice(0, 2), tasks: [action({ name: 'bad' })] };
-    await inSlice(play, runBatch, { hooks: { around }, options: { skipTags: ['b'] } });
+    await inSlice(play, runBatch, { hooks, options: { skipTags: ['b'] } });
     assert.deepEqual(log, [
       ...['p a h1 [] a', 'a: do a', 'end true'],
       ...['p b h1 [] ', 'end true'],

@@ -1,7 +1,6 @@
 import type { Listener } from '../../../model/results/events.ts';
 import type { Task } from '../../../model/task.ts';
-import type { AroundStep, StepPlace } from '../../../run/converge/outcome.ts';
-import type { RunHooks } from '../../../run/open-running.ts';
+import type { Feature } from '../../../run/feature.ts';
 import type { PreparedRun } from '../../../run/prepare/check-input.ts';
 import { onceRecords } from '../../../run/schedule/once-records.ts';
 import { onAbort } from '../../../util/abort.ts';
@@ -20,6 +19,8 @@ import type { OwnClaims } from './own-claims.ts';
 import { runPart } from './part.ts';
 import type { Permits } from './permits.ts';
 import type { Zone } from './routes.ts';
+import type { StepCheckpoint, StepPlace } from './step-checkpoint.ts';
+import { checkpointSteps } from './step-checkpoint.ts';
 import { authorOf, takeOver } from './take-over.ts';
 
 /** A part that ends its worker would otherwise end all of them, again and again. */
@@ -63,14 +64,17 @@ export async function attemptPart(
     const contacts = contactsOf(attempt.checkpoint);
     // Undo records are stored under this id. Temporal's run id changes whenever the workflow continues as new.
     const identity = { run: loaded.ticket.id ?? attempt.info.run, part: place.name, attempt: attempt.number };
-    const hooks = hooksOf(loaded, place, identity, tasks);
+    const feature = featureOf(loaded, place, identity, tasks);
+    if (!loaded.prepared.options.check) attempt.checkpoint.once ??= { hosts: {}, results: {} };
+    const setup = { once: onceRecords(attempt.checkpoint.once), author: authorOf(loaded.prepared, identity) };
     const result = await runPart(loaded, part, {
       zone,
       permits,
       owner: attempt.share > 1 ? identity : undefined,
       signal,
       listener,
-      hooks,
+      feature,
+      setup,
       contacts,
     });
     if (signal.aborted) throw handedOver();
@@ -82,12 +86,12 @@ export async function attemptPart(
 }
 
 /** What keeps the attempts of an activity apart. */
-function hooksOf(
+function featureOf(
   { prepared, ticket }: Parameters<typeof runPart>[0],
   { attempt, files, late, claims, permits }: Place,
   identity: Identity,
   tasks: { running: number },
-): RunHooks {
+): Feature {
   const isCheck = prepared.options.check ?? false;
   const once = atMostOnce(attempt, isCheck, late, `${identity.run} ${identity.part}`);
   const { hasCallbacks, sharedWrite } = ticket.code ?? {};
@@ -95,9 +99,9 @@ function hooksOf(
   // Check mode changes nothing, and needs what it predicts of each task.
   const finished = isCheck ? undefined : new Finished(attempt, sharesResults);
   const output = new BuildOutput(attempt.checkpoint);
-  const around = (of: StepPlace, all: readonly Task[]): AroundStep => {
+  const open = (of: StepPlace, all: readonly Task[]): StepCheckpoint => {
     const inner = once(of);
-    const step: AroundStep = finished?.around(of, inner, all) ?? inner;
+    const step: StepCheckpoint = finished?.around(of, inner, all) ?? inner;
     const writes = new Map<Task, () => void>();
     const isHere = (task: Task) => writesHere(task, of.host, prepared);
     return {
@@ -122,20 +126,26 @@ function hooksOf(
       },
     };
   };
-  if (!isCheck) attempt.checkpoint.once ??= { hosts: {}, results: {} };
   return {
-    once: onceRecords(attempt.checkpoint.once),
-    author: authorOf(prepared, identity),
-    around,
-    aroundBatch: finished && ((play, branch) => finished.batches.around(play, branch)),
-    aroundGate: finished?.verdicts.around,
-    awaitClaims: permits?.awaitClaims ?? claims?.beforeLease,
-    async beforeChange() {
-      await claims?.beforeChange();
-      await (finished?.beforeChange() ?? attempt.fence());
+    ...checkpointSteps(open),
+    async batch({ planned, running, hosts }, next) {
+      const failures = finished?.batches.open(planned.name, running.branch);
+      hosts.failures = failures;
+      const result = await next();
+      return failures?.ended(result) ?? result;
     },
-    onSession:
-      identity.attempt > 1 && !isCheck ? (session, host) => takeOver(session, host, identity) : undefined,
+    gate(gate, place, next) {
+      const check = (waits: boolean) => next(waits ? gate : { ...gate, within: 0 }, place);
+      return finished?.verdicts.of([...place, gate.name].join('\n'), check) ?? next();
+    },
+    session: (host) => ({
+      opened: identity.attempt > 1 && !isCheck ? (session) => takeOver(session, host, identity) : undefined,
+      beforeLease: permits?.awaitClaims ?? claims?.beforeLease,
+      async beforeChange() {
+        await claims?.beforeChange();
+        await (finished?.beforeChange() ?? attempt.fence());
+      },
+    }),
   };
 }
 

@@ -1,6 +1,8 @@
 // An attempt goes through the plays of its part again. Its hosts must fail where they have failed before, and nowhere earlier:
 // a host that is back would be changed after the others, and one that is gone would start the `undo` of a play that had succeeded.
-import type { AroundBatch } from '../../../run/schedule/running.ts';
+
+import type { BatchResult } from '../../../run/schedule/batch-loop.ts';
+import type { Failures } from '../../../run/schedule/play-hosts.ts';
 import { counted } from '../../../util/counted.ts';
 import { PlayError } from '../../../util/errors.ts';
 import { digest } from '../fingerprint.ts';
@@ -44,7 +46,8 @@ export class Batches {
     if (drop) throw failedBefore(host, drop[2]);
   }
 
-  around(play: string, branch: string): AroundBatch {
+  /** The failures of a batch that begins. `ended` returns the result that counts. */
+  open(play: string, branch: string): Failures & { ended(result: BatchResult): BatchResult } {
     const name = `${branch}\n${play}`;
     const key = digest(`${name}\n${counted(this.#counts, name)}`).slice(0, 10);
     const { drops: stored = [], result: earlier } = this.#stored[key] ?? {};

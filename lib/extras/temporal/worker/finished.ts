@@ -5,7 +5,6 @@ import { hostname } from 'node:os';
 import { isHandlerTask } from '../../../model/handler.ts';
 import type { Task } from '../../../model/task.ts';
 import { replyOf } from '../../../run/converge/continuation.ts';
-import type { AroundStep, AroundTask, StepPlace } from '../../../run/converge/outcome.ts';
 import { CONTROLLER } from '../../../run/prepare/hosts-of.ts';
 import { counted } from '../../../util/counted.ts';
 import { failedError, PlayError } from '../../../util/errors.ts';
@@ -15,6 +14,7 @@ import type { Attempt } from './attempt.ts';
 import { Batches, failedBefore } from './batches.ts';
 import type { Once } from './once.ts';
 import { Replies } from './replies.ts';
+import type { RunTask, StepCheckpoint, StepPlace } from './step-checkpoint.ts';
 import { Verdicts } from './verdicts.ts';
 
 /** A step or a task has finished without a change; a task has changed something, or is about to. */
@@ -22,7 +22,7 @@ const [OK, CHANGED, BEGUN] = ['o', 'c', 'b'];
 /** Changes of finished steps are kept, to show them if their events were lost: one for this many bytes of the checkpoint's limit. */
 const BYTES_PER_CHANGE = 95;
 
-type Outcome = Awaited<ReturnType<AroundTask>>;
+type Outcome = Awaited<ReturnType<RunTask>>;
 const NEW_TASK: Outcome = {
   status: 'skipped',
   changes: [],
@@ -80,7 +80,7 @@ export class Finished {
    * @param tasks grows by those of `withResult`
    * @throws PlayError if the step can't continue as it would have with the earlier attempt
    */
-  around({ play, role, host, branch }: StepPlace, inner: Once, tasks: readonly Task[] = []): AroundStep {
+  around({ play, role, host, branch }: StepPlace, inner: Once, tasks: readonly Task[] = []): StepCheckpoint {
     if (this.#unknown.has(host)) return withoutRecord(inner);
     const own = this.#hosts[host] ?? {};
     this.#hosts[host] = own;
@@ -228,7 +228,7 @@ function withoutVerdict(): PlayError {
 }
 
 /** Without a record of what has finished, a task that needs a change before an action that has run may undo its work. */
-function withoutRecord({ task, isBehind }: Once): AroundStep {
+function withoutRecord({ task, isBehind }: Once): StepCheckpoint {
   return {
     task,
     applying() {

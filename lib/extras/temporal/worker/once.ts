@@ -1,7 +1,6 @@
 import { type Receipt, unknownOutcome } from '../../../host/lease/receipt.ts';
 import { kindOf } from '../../../model/kinds/kind.ts';
 import type { Task } from '../../../model/task.ts';
-import type { AroundTask, StepPlace } from '../../../run/converge/outcome.ts';
 import { CONTROLLER } from '../../../run/prepare/hosts-of.ts';
 import { attempts } from '../../../util/attempts.ts';
 import { counted } from '../../../util/counted.ts';
@@ -9,6 +8,7 @@ import { failedError, PlayError } from '../../../util/errors.ts';
 import { digest } from '../fingerprint.ts';
 import type { Outcomes } from '../protocol.ts';
 import { type Attempt, handedOver } from './attempt.ts';
+import type { RunTask, StepPlace } from './step-checkpoint.ts';
 
 /** An action has begun; the number of the attempt follows. */
 const BEGUN = 'begun';
@@ -22,7 +22,7 @@ const LATE_TRIES = 4;
 /** What surrounds the tasks of a step. */
 export interface Once {
   /** @param isFinished `work` only repeats the result of an earlier attempt */
-  task(...given: [...Parameters<AroundTask>, isFinished?: boolean]): ReturnType<AroundTask>;
+  task(...given: [...Parameters<RunTask>, isFinished?: boolean]): ReturnType<RunTask>;
   /** Whether an earlier attempt has stored the outcome of a task of the host that is still to come. */
   isBehind(): boolean;
   /** With the receipt of an action that has begun in an earlier attempt, the engine reads its result instead of running it. */
@@ -118,7 +118,7 @@ export function atMostOnce(
   };
 }
 
-function repeated(outcome: string, task: string, what: string): Awaited<ReturnType<AroundTask>> {
+function repeated(outcome: string, task: string, what: string): Awaited<ReturnType<RunTask>> {
   if (outcome === 'changed') return { status: outcome, changes: [{ what }] };
   if (outcome === 'ok' || outcome === 'skipped') return { status: outcome, changes: [] };
   const failure = 'it has failed on a worker that was lost afterwards';

@@ -1,7 +1,8 @@
 import { featuresWith } from '../../../features/index.ts';
 import type { Listener } from '../../../model/results/events.ts';
-import type { Features } from '../../../run/feature.ts';
-import { closeRunning, openRunning, type RunHooks, runEvent } from '../../../run/open-running.ts';
+import type { Feature, Features } from '../../../run/feature.ts';
+import type { RunSetup } from '../../../run/open-running.ts';
+import { closeRunning, openRunning, runEvent } from '../../../run/open-running.ts';
 import type { Connect } from '../../../run/options.ts';
 import { HostOutcomes } from '../../../run/outcomes.ts';
 import type { PlannedPlay } from '../../../run/prepare/plan.ts';
@@ -39,7 +40,9 @@ export interface Site {
   readonly owner: Identity | undefined;
   readonly signal: AbortSignal;
   readonly listener: Listener;
-  readonly hooks: RunHooks;
+  /** Keeps the attempts of its activity apart. */
+  readonly feature: Feature;
+  readonly setup: RunSetup;
   readonly contacts: Contacts;
 }
 
@@ -51,7 +54,7 @@ export async function runPart(
     forks,
   }: Pick<Loaded, 'prepared' | 'forks'> & { ticket: Pick<Loaded['ticket'], 'queue' | 'id' | 'code'> },
   { work, drifted }: Pick<Part, 'work' | 'drifted'>,
-  { zone, permits, owner, signal, listener, hooks, contacts: { reached, absent } }: Site,
+  { zone, permits, owner, signal, listener, feature, setup, contacts: { reached, absent } }: Site,
 ): Promise<PartResult> {
   const tally = new Tally();
   const outcomes = new HostOutcomes();
@@ -83,14 +86,10 @@ export async function runPart(
   const sliced = work.kind === 'span' ? {} : { forks };
   const isWhole = work.kind === 'span' && plays.slice(work.play, work.end).length === plays.length;
   const early = new EarlyNotices(options);
-  const onSession: RunHooks['onSession'] = async (session, host) => {
-    await hooks.onSession?.(session, host);
-    await early.read(session, host);
-  };
-  const features = featuresWith();
+  const reading: Feature = { session: (host) => ({ opened: (session) => early.read(session, host) }) };
+  const features = featuresWith(feature, early.isNeeded && !isWhole ? reading : {});
   const running = openRunning({ ...prepared, connections, options }, features, counted, signal, {
-    ...hooks,
-    ...(early.isNeeded && !isWhole && { onSession }),
+    ...setup,
     // An earlier attempt has already waited for these hosts.
     mayWaitFor: (host) => !absent.has(host),
     isPart: true,
@@ -112,7 +111,7 @@ export async function runPart(
         .slice(work.play, work.play + 1)
         .map((each) => ({ ...each, hosts: among(each, names) }));
       if (!permits) running.pool.admission.expect({ targets: () => targetsOf(sliced, running) });
-      found = await runSlice(work, running, { code: ticket.code ?? {}, owner });
+      found = await runSlice(work, running, { code: ticket.code ?? {}, owner, feature });
     } else
       await features.run(running, async () => {
         found = await runSpan(
@@ -195,10 +194,7 @@ async function predictAgain(
     const hosts = among(planned, wanted);
     const hasFirst = ({ includes }: PlannedStep) => hosts.find(includes) === planned.hosts.find(includes);
     if (hosts.length > 0)
-      await runSteps(
-        new PlayBatch(planned, hosts, { ...running, emit() {}, around: undefined }, { hasFirst }),
-        featuresWith(),
-      );
+      await runSteps(new PlayBatch(planned, hosts, { ...running, emit() {} }, { hasFirst }), featuresWith());
   }
 }
 

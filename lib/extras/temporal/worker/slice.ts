@@ -1,7 +1,8 @@
 import { featuresWith } from '../../../features/index.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { behindBarrier } from '../../../model/flow/once.ts';
-import type { AroundTask } from '../../../run/converge/outcome.ts';
+import type { TaskHooks } from '../../../run/converge/step.ts';
+import type { Feature } from '../../../run/feature.ts';
 import type { PlannedPlay } from '../../../run/prepare/plan.ts';
 import { type PlannedStep, plannedStepsOf } from '../../../run/prepare/steps/planned-step.ts';
 import { hasReadActiveHosts } from '../../../run/prepare/steps/run-vars.ts';
@@ -26,23 +27,24 @@ interface SliceContext {
   readonly code: CodeTraits;
   /** Missing if no other part runs at the same time. */
   readonly owner: Identity | undefined;
+  readonly feature: Feature;
 }
 
 /** Runs or surveys a play on the hosts of a slice. */
 export async function runSlice(
   work: SliceWork,
-  shared: Running,
-  { code, owner }: SliceContext,
+  running: Running,
+  { code, owner, feature }: SliceContext,
 ): Promise<Found> {
   const { kind, steps, mayFail, leads = [] } = work;
-  const planned = shared.plays[work.play];
+  const planned = running.plays[work.play];
   const hosts = planned ? among(planned, work.hosts) : [];
   if (planned === undefined || hosts.length < work.hosts.length)
     throw inputError('the playbook has other plays or hosts on this worker than at the start of the run', {
       next: 'make the list of plays independent of the machine and its environment variables',
       cause: new Cause('worker'),
     });
-  const running = { ...shared, around: aroundSlice(planned, work, shared, owner) };
+  const features = featuresWith(sliceRules(planned, work, running, owner), feature);
   const undo = undoBatch(planned, hosts, running);
   const lacksOnceResults = work.once === undefined;
   if (kind === 'undo')
@@ -52,7 +54,7 @@ export async function runSlice(
         lacksOnceResults,
         hasFirst: () => leads.length > 0,
       }),
-      featuresWith(),
+      features,
     );
   const led = plannedStepsOf(planned, running).filter((_, at) => kind === 'survey' || leads.includes(at));
   const hasFirst = (plannedStep: PlannedStep) =>
@@ -65,7 +67,7 @@ export async function runSlice(
   );
   if (kind === 'steps') {
     const once = Object.assign(running.once.results, work.once);
-    const result = await runBatch(batch, featuresWith());
+    const result = await runBatch(batch, features);
     for (const key of Object.keys(running.once.hosts)) once[`begun ${key}`] = true;
     return leads.length > 0 ? { ...result, once } : result;
   }
@@ -96,27 +98,26 @@ export function among(planned: PlannedPlay, names: readonly string[]): readonly 
 }
 
 /** Rejects tasks that turn out to need one worker, and lets the slices take turns on the hosts that they share. */
-function aroundSlice(
+function sliceRules(
   planned: PlannedPlay,
   { delegates: targets = [] }: SliceWork,
   running: Running,
   owner: Identity | undefined,
-): NonNullable<Running['around']> {
+): Feature {
   const shells = new Shells(planned, running);
   const delegates =
     owner && !running.options.check && new Delegates(owner, (host) => running.pool.outdate(host));
-  return (place, tasks) => {
-    const inner = running.around?.(place, tasks);
-    const around: AroundTask = async (task, work) => {
+  const hooksOn = (host: string): TaskHooks => ({
+    async task({ task }, { isNested }, run) {
+      if (isNested) return run();
       const affinity = affinityOf(task);
       if (affinity !== undefined) {
         const next = 'run the playbook again, or move the task to a play of its own';
         const error = failedError(`the play runs in slices, but now ${affinity}`, { next });
         return { status: 'failed', changes: [], error };
       }
-      const run = () => inner?.task(task, work) ?? work();
-      const { on = place.host, become } = task.options;
-      const isOwn = on === place.host;
+      const { on = host, become } = task.options;
+      const isOwn = on === host;
       if (!delegates || task.wait || task.say || (isOwn && !targets.includes(on))) return run();
       const session = await shells.commonSession(on, become === false);
       return delegates.inTurn(on, session, async () => {
@@ -125,7 +126,12 @@ function aroundSlice(
         if (task.call || (isOwn && outcome.status === 'changed')) await synchronize(session);
         return outcome;
       });
-    };
-    return { ...inner, task: around };
+    },
+  });
+  return {
+    step({ of, use }, next) {
+      use(hooksOn(of.host));
+      return next();
+    },
   };
 }

@@ -1,6 +1,5 @@
 // A gate evaluates the hosts before a batch. The next attempt finds them as the run has changed them, so it must not evaluate again:
 // it would stop the run in the middle of a batch, or begin a play that was refused, after the plays with `always`.
-import type { AroundGate } from '../../../run/schedule/running.ts';
 import { counted } from '../../../util/counted.ts';
 import { digest } from '../fingerprint.ts';
 import type { Checkpoint } from './attempt.ts';
@@ -22,7 +21,8 @@ export class Verdicts {
     this.#onNote = onNote;
   }
 
-  readonly around: AroundGate = async (name, check) => {
+  /** @param name tells the gate, its play and its moment from others @returns the reasons that count */
+  async of(name: string, check: (waits: boolean) => Promise<readonly string[]>): Promise<readonly string[]> {
     const key = digest(name).slice(0, 10);
     const count = counted(this.#counts, key);
     const earlier = this.#checkpoint.gates?.[key]?.[count - 1];
@@ -32,7 +32,7 @@ export class Verdicts {
     this.#pending.push([key, reasons.length === 0 ? HELD : REFUSED]);
     if (reasons.length > 0) this.settle();
     return reasons;
-  };
+  }
 
   /** Makes the verdicts so far final. A gate that has held is checked again, unless a change has followed. */
   settle(): void {

@@ -30,7 +30,7 @@ export async function sendCalls(
     as: first.task.options.as,
     timeLimit: first.task.options.timeLimit,
     before: marks.length > 0 ? lines(...marks) : undefined,
-    receipt: step.around?.receiptOf?.(first.task),
+    receipt: first.receipt?.(),
     isPrivate: true,
     onLine: first.progress.line,
     sequence: {

@@ -89,7 +89,7 @@ function startGroup(entry: Entry, sent: TaskChange, step: HostStep): TaskGroup {
     as: task.options.as,
     timeLimit: task.options.timeLimit,
     before: step.markers.before(task, sent.assessment),
-    receipt: step.around?.receiptOf?.(task),
+    receipt: entry.receipt?.(),
     atExit: unitReload([entry, ...later.flatMap((each) => (each.sent ? each.entry : []))], step),
     onTransfer: (transfer) => progress.transfer?.(transfer),
     onLine(stream, line) {

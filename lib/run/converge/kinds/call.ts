@@ -70,6 +70,7 @@ async function check(entry: CallEntry, step: HostStep, canJoin: (task: Task) => 
 async function execute(entry: CallEntry, step: HostStep): Promise<Result> {
   entry.progress.applying();
   step.onApply?.(entry.task, sentOf(entry).apply);
+  step.hooks.change(entry, sentOf(entry).apply, step);
   let result: Result | undefined;
   while (result === undefined) result = await receive(entry, entry.group ?? (await start(entry, step)), step);
   return accept(entry, result, step);
@@ -79,7 +80,9 @@ async function start(first: CallEntry, step: HostStep): Promise<TaskGroup> {
   // After a lost connection, a change can be followed only if an earlier task group has seen the host's boot.
   if (step.changes(first.task.options.on) === 0) await step.answers.of(first);
   // An executor must know of each call that it begins, so there each has its own round trip.
-  const calls: Calls = step.around ? [first] : callsFrom(first, step.list, (task) => isAllowed(task, step));
+  const calls: Calls = step.hasCheckpoints
+    ? [first]
+    : callsFrom(first, step.list, (task) => isAllowed(task, step));
   return new TaskGroup(calls, (group) => sendCalls(calls, group, step));
 }
 

@@ -32,7 +32,7 @@ export const wait: Runner<'wait'> = {
     entry.progress.applying();
     const { within, every } = entry.kind.wait;
     const { probe, options } = entry.task;
-    const signal = step.around?.endsWaits;
+    const signal = step.endsWaits;
     const signals = [step.signal, signal];
     const deadline = performance.now() + within * 1000;
     // The host polls. This loop starts it again if it has ended early.

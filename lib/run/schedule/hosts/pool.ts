@@ -24,7 +24,7 @@ import { patienceOn, projectOn } from './local.ts';
 import { OrphanedHandlers } from './orphaned-handlers.ts';
 import { PrunedBlocks } from './pruned-blocks.ts';
 import type { SessionHooks } from './session-hooks.ts';
-import { joinNotices } from './session-hooks.ts';
+import { joinNotices, oneByOne } from './session-hooks.ts';
 
 /**
  * The most shells of a host for branches of `parallel`; further branches share them. A login has 8 channels. The common
@@ -35,12 +35,6 @@ const BRANCH_SHELLS = 4;
 export type OnOpening = (session: HostSession) => void;
 
 export interface PoolOptions extends Pick<AdmissionOptions, 'stop' | 'isPart'> {
-  /** Awaited when a session is open, before anything uses it. */
-  readonly onSession?: ((session: HostSession, host: string) => Promise<void>) | undefined;
-  /** Awaited before each change on a host. */
-  readonly beforeChange?: (() => Promise<void>) | undefined;
-  /** Set if another process claims the hosts of the run. Awaited before a change takes or uses a lease. */
-  readonly awaitClaims?: ((admission: Admission) => Promise<void>) | undefined;
   /** What the features add to a session of a host. */
   readonly sessionHooks?: (host: string) => readonly SessionHooks[];
   readonly connect: Connect;
@@ -128,7 +122,7 @@ export class Pool {
 
   /**
    * @param branch a branch of `parallel` that needs its own shell
-   * @param onOpening may start a command in the round trips that open the shell; not called if `onSession` must come first
+   * @param onOpening may start a command in the round trips that open the shell; not called if a feature must come first
    * @throws PlayError `unreachable`
    */
   session(
@@ -276,7 +270,7 @@ export class Pool {
     become: BecomeUser | undefined,
     onOpening?: OnOpening,
   ): Promise<HostSession> {
-    const { emit, redactor, sudoPassword, run, onSession, beforeChange, awaitClaims } = this.#options;
+    const { emit, redactor, sudoPassword, run } = this.#options;
     const first = !this.#used.has(host.name);
     const shared = this.#used.getOrInsertComputed(host.name, newShared);
     const started = performance.now();
@@ -284,6 +278,10 @@ export class Pool {
     const connection = await this.#connection(host);
     const warn = (code: string) => (text: string) => emit({ type: 'warning', code, host: host.name, text });
     const hooks = this.#options.sessionHooks?.(host.name) ?? [];
+    const [opened, beforeLease] = [
+      oneByOne(hooks.map((each) => each.opened)),
+      oneByOne(hooks.map((each) => each.beforeLease)),
+    ];
     const session = new HostSession(host.name, connection, redactor, {
       become,
       sudoPassword: () => sudoPassword?.(host),
@@ -293,7 +291,7 @@ export class Pool {
       signal: run.signal,
       author: this.#authorOn(host),
       admit: async (applicant) => {
-        if (awaitClaims) await awaitClaims(this.admission);
+        if (beforeLease) await beforeLease(this.admission);
         return this.admission.admit({ host, become }, applicant);
       },
       onScript: run.scripts ? this.#scriptListener(host.name) : undefined,
@@ -309,15 +307,15 @@ export class Pool {
       onWait: warn('host-lease'),
       onSlowQuery: emit,
       isPosixOnly: isPosixOnly(host, run),
-      beforeChange,
+      beforeChange: oneByOne(hooks.map((each) => each.beforeChange)),
     });
     const isFirstSession = !this.#opened.has(host.name);
     this.#opened.set(host.name, [...(this.#opened.get(host.name) ?? []), session]);
-    if (!onSession) onOpening?.(session);
+    if (!opened) onOpening?.(session);
     await session.open();
     const durationMs = Math.round(performance.now() - started);
     if (isFirstSession) emit({ type: 'connected', host: host.name, durationMs });
-    await onSession?.(session, host.name);
+    await opened?.(session);
     return session;
   }
 

@@ -24,3 +24,13 @@ export function joinNotices(all: readonly Partial<Notices>[]): Notices {
     },
   };
 }
+
+/** Awaits the hooks in order. Undefined if there is none. */
+export function oneByOne<Args extends readonly unknown[]>(
+  hooks: readonly (((...given: Args) => Promise<void>) | undefined)[],
+): ((...given: Args) => Promise<void>) | undefined {
+  if (!hooks.some(Boolean)) return undefined;
+  return async (...given) => {
+    for (const hook of hooks) await hook?.(...given);
+  };
+}
