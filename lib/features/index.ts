@@ -3,11 +3,12 @@ import { combineFeatures } from '../run/feature.ts';
 import { guards } from './guards/index.ts';
 import { lock } from './lock/index.ts';
 import { once } from './once/index.ts';
+import { resume } from './resume/index.ts';
 import { turns } from './turns/index.ts';
 
 // The only file that knows all features.
 
 /** The order matters: an earlier feature wraps the later ones. @param executor the features of a run on workers */
 export function featuresWith(...executor: readonly Feature[]): Features {
-  return combineFeatures([lock, once, ...executor, turns, guards]);
+  return combineFeatures([resume, lock, once, ...executor, turns, guards]);
 }

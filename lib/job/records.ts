@@ -1,4 +1,5 @@
 import { writeFileSync } from 'node:fs';
+import { earlierRuns } from '../features/resume/earlier-runs.ts';
 import { noExtraVars } from '../inventory/vars/extra-vars.ts';
 import { defaultRunsFolder, retryFile, runFile } from '../journal/folder.ts';
 import { OutputCap } from '../journal/output-cap.ts';
@@ -9,7 +10,6 @@ import type { Listener } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { RecordedEvent, RunStart } from '../model/results/recorded-run.ts';
 import { junitAt, pageAt, refuseUnwritable, writeDocument } from '../report/documents.ts';
-import { earlierRuns } from '../run/prepare/earlier-runs.ts';
 import { asPlayError, messageOf, type PlayError } from '../util/errors.ts';
 import { eventClock } from '../util/event-clock.ts';
 import { version } from '../util/package.ts';

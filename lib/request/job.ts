@@ -1,3 +1,4 @@
+import { earlierRuns, withEarlierRuns } from '../features/resume/earlier-runs.ts';
 import { inPlaybook } from '../inventory/vars/templates.ts';
 import { checkRequest, type RequestContext } from '../job/check-request.ts';
 import type { Job } from '../job/job.ts';
@@ -6,7 +7,6 @@ import { findPlaybook, isAnsiblePlaybook, playbookFolder } from '../load/find-pl
 import { openPlaybook } from '../load/load-playbook.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
-import { earlierRuns, withEarlierRuns } from '../run/prepare/earlier-runs.ts';
 import { inputError } from '../util/errors.ts';
 import { readAll } from '../util/mistakes.ts';
 import { quote } from '../util/sh.ts';

@@ -1,9 +1,9 @@
+import { withEarlierRuns } from '../features/resume/earlier-runs.ts';
 import { checkRequest } from '../job/check-request.ts';
 import type { Job } from '../job/job.ts';
 import { openPlaybook } from '../load/load-playbook.ts';
 import { useTypeCheck } from '../load/type-check-switch.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
-import { withEarlierRuns } from '../run/prepare/earlier-runs.ts';
 import { runOfPlan } from '../saved-plan/apply.ts';
 import { earlierStages } from '../saved-plan/earlier-stages.ts';
 import { planAt, readPlan, refuseOtherSources } from '../saved-plan/file.ts';

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { withEarlierRuns } from '../features/resume/earlier-runs.ts';
 import { defaultRunsFolder } from '../journal/folder.ts';
 import { Progress } from '../journal/progress.ts';
 import { readRun } from '../journal/read.ts';
@@ -7,7 +8,6 @@ import { EXIT } from '../model/results/exit-code.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
 import { strictError } from '../model/results/strict.ts';
 import type { OmitOptions } from '../run/options.ts';
-import { withEarlierRuns } from '../run/prepare/earlier-runs.ts';
 import { inputError } from '../util/errors.ts';
 import { absolutePath } from '../util/working-directory.ts';
 

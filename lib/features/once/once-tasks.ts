@@ -15,14 +15,14 @@ import { failed } from '../../run/converge/failures.ts';
 import { OK, type Outcome, unknown } from '../../run/converge/outcome.ts';
 import type { TaskHooks } from '../../run/converge/step.ts';
 import type { Entry } from '../../run/converge/task-list.ts';
-import { earlierRuns, keepsOrder } from '../../run/prepare/earlier-runs.ts';
 import { inOrder } from '../../run/prepare/pace.ts';
-import { FINISHED, isDoneOnce } from '../../run/prepare/steps/omissions.ts';
 import type { OnceRecords } from '../../run/schedule/once-records.ts';
 import { stepKey } from '../../run/schedule/once-records.ts';
 import type { StepOnHost } from '../../run/schedule/step-selection.ts';
 import { PlayError } from '../../util/errors.ts';
 import { someOf } from '../../util/text/some-of.ts';
+import { earlierRuns, keepsOrder } from '../resume/earlier-runs.ts';
+import { FINISHED, isDoneOnce } from '../resume/finished.ts';
 
 /** By the key of a task that has ended: its shared result, if it has one. It may be secret, so an executor does not store it. */
 const sharedResults = new WeakMap<OnceRecords, Map<string, ScriptResult | undefined>>();

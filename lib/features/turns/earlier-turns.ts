@@ -5,13 +5,13 @@ import type { InventoryHost } from '../../inventory/inventory.ts';
 import { isHandlerTask } from '../../model/handler.ts';
 import { type Turn, turnLine } from '../../model/handler-turns.ts';
 import type { Task } from '../../model/task.ts';
-import { failedFirst, keepsOrder, reportOrder } from '../../run/prepare/earlier-runs.ts';
 import { paceOf } from '../../run/prepare/pace.ts';
 import type { PlannedPlay } from '../../run/prepare/plan.ts';
 import { type LaidOutStep, PlayBatch } from '../../run/schedule/play-batch.ts';
 import type { Running } from '../../run/schedule/running.ts';
 import type { StepBuilds } from '../../run/sources/step-builds.ts';
 import { sh } from '../../util/sh.ts';
+import { failedFirst, keepsOrder, reportOrder } from '../resume/earlier-runs.ts';
 import type { FailedTurns } from './failed-turns.ts';
 import type { EarlierTurns } from './turns.ts';
 

@@ -139,7 +139,6 @@ async function runScript(
     if (step.lockOut) throw step.lockOut;
   }
   step.hooks.change(entry, apply, step);
-  step.onApply?.(task, apply);
   startTemporaryState(task);
   const reply = await sendChange(entry, { task, assessment, apply }, step).catch((thrown: unknown) => {
     throw interruptedApply(thrown, task);

@@ -3,7 +3,7 @@ import type { CallHost } from '../../model/call.ts';
 import type { MarkingPlaybook } from '../../model/handler-notes.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
 import type { StrictCode } from '../../model/results/warning-codes.ts';
-import type { Apply, Change, ScriptResult, Task } from '../../model/task.ts';
+import type { Change, ScriptResult, Task } from '../../model/task.ts';
 import type { TaskOrigin } from '../../model/task-origin.ts';
 import type { StepRecords } from '../../undo/record/step-records.ts';
 import type { BasisOf } from '../predict/basis.ts';
@@ -58,8 +58,6 @@ export interface ConvergeOptions {
   readonly originOf?: (task: Task, all: readonly Task[]) => TaskOrigin;
   /** For the tasks of a handler: called when an action has failed with `reverted`. */
   readonly onReverted?: () => void;
-  /** Called when a change is sent to its host. */
-  readonly onApply?: (task: Task, apply: Apply) => void;
   /** Loads what records the changes, and decides about those of `confirmed`. A step without changes does not need it. */
   readonly records?: (() => Promise<StepRecords>) | undefined;
   /** Why no further task may start, because of another host. If there is a reason, the step stops. */

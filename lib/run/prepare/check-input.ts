@@ -11,6 +11,7 @@ import { Mistakes } from '../../util/mistakes.ts';
 import type { RunOptions } from '../options.ts';
 import { SecretFiles } from '../schedule/hosts/secret-files.ts';
 import { becomeUser } from './become.ts';
+import type { Reorder } from './plan.ts';
 import { draftPlan, type PlanDraft, type PlannedPlay, type PlannedRun } from './plan.ts';
 import { checkSteps } from './steps/check-steps.ts';
 import type { Purpose } from './steps/preview.ts';
@@ -32,6 +33,7 @@ export interface RunInput {
   readonly isChecked: boolean;
   /** For a list, mistakes in tasks and connections are warnings: the real run may get more variables. */
   readonly purpose: Purpose;
+  readonly reorder?: Reorder;
   /** It is disposed when the run has ended. Undefined if no run follows. */
   readonly cleanup: AsyncDisposableStack | undefined;
 }
@@ -53,13 +55,20 @@ export interface CheckedInput extends PlanDraft, PlannedRun {
  * @throws PlayError `input` with all mistakes, also those that were found earlier
  */
 export async function checkInput(
-  { playbook, options, mistakes, warnings, isChecked, purpose }: RunInput,
+  { playbook, options, mistakes, warnings, isChecked, purpose, reorder }: RunInput,
   { inspect }: Pick<Pass, 'inspect'>,
 ): Promise<CheckedInput> {
   const isList = purpose === 'hosts' || purpose === 'tasks';
   const { inventory, extraVars: extra = noExtraVars } = options;
   const warn = warnings.add;
-  const { plays, locked } = draftPlan(playbook, { inventory, extra, selection: options, warn, mistakes });
+  const { plays, locked } = draftPlan(playbook, {
+    inventory,
+    extra,
+    selection: options,
+    warn,
+    mistakes,
+    reorder,
+  });
   const run = { playbook, plays, options };
   if (options.basis) mistakes.attempt(() => rejectUnsupported(plays, 'plan'));
   const ofRun = isList ? new Mistakes() : mistakes;

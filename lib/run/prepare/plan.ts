@@ -19,7 +19,6 @@ import { Mistakes } from '../../util/mistakes.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import type { RunOptions, Selection } from '../options.ts';
-import { inEarlierOrder } from './earlier-runs.ts';
 import { checkExternalRoles } from './external-roles.ts';
 import {
   CONTROLLER,
@@ -72,6 +71,14 @@ export interface PlannedPlay extends Pace {
   /** All hosts of the inventory, as roles see them. */
   readonly views: HostViews;
 }
+
+/** Changes the order of the hosts of a play with `serial` or `order`. @param index its position in the playbook */
+export type Reorder = (
+  hosts: readonly InventoryHost[],
+  play: Play,
+  index: number,
+  warn: CodedWarn,
+) => readonly InventoryHost[];
 
 /** A playbook with its planned plays. */
 export interface PlannedRun {
@@ -216,6 +223,7 @@ interface Planning {
   readonly inventory: Inventory;
   readonly extra: ExtraVars;
   readonly selection: Selection;
+  readonly reorder?: Reorder | undefined;
   readonly mistakes: Mistakes;
   readonly warn: CodedWarn;
 }
@@ -226,7 +234,7 @@ function planPlay(
   index: number,
   { hosts: matched, names, none, isIntended }: MatchedHosts,
   views: HostViews,
-  { inventory, extra, selection, warn, mistakes }: Planning,
+  { inventory, extra, selection, warn, mistakes, reorder }: Planning,
   fixed?: readonly InventoryHost[],
 ): PlannedPlay {
   const all = inOrder(matched, play);
@@ -249,7 +257,7 @@ function planPlay(
   const isSelected = (host: InventoryHost) =>
     isInLimit(host) && (wanted.length === 0 || selected.get(host.name)?.length);
   const ordered = (own: readonly InventoryHost[]) =>
-    play.serial || play.order ? inEarlierOrder(own, { ...play, name }, index, selection, warn) : own;
+    play.serial || play.order ? (reorder?.(own, { ...play, name }, index, warn) ?? own) : own;
   const hosts = (fixed ?? ordered(all.filter(isSelected))).map((host) =>
     withPlayLogin(host, play, withCode(warn, 'connection-setting')),
   );

@@ -28,7 +28,6 @@ import type { Features } from '../feature.ts';
 import type { RunOptions } from '../options.ts';
 import type { PreparedRun, RunInput } from './check-input.ts';
 import { checkInput } from './check-input.ts';
-import { readEarlierRuns } from './earlier-runs.ts';
 import { withExternalPlays } from './external-playbooks.ts';
 import { makePlaybook } from './make.ts';
 import { allowedAnywhere, checkPlaybookOptions } from './mistakes/playbook-options.ts';
@@ -85,9 +84,7 @@ export async function prepareWith(
   const mistakes = new Mistakes();
   mistakes.attempt(() => refuseUnknownExtraVars(requested, playbook, given.inventory, extra));
   const options = {
-    ...(playbook.plays.some((play) => play.serial || play.always || play.reverts)
-      ? await readEarlierRuns(given, playbook.plays, warn)
-      : given),
+    ...given,
     inventory: inventory === given.inventory ? withExtraVars(inventory, extra.vars) : inventory,
   };
   for (const text of sourceWarnings.get(requested) ?? []) unlessAllowed(warn, allowed)(text, 'source-text');

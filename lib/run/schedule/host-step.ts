@@ -27,7 +27,7 @@ export async function runHostStep(
   features: Features,
 ): Promise<boolean> {
   const { plannedStep } = laid;
-  const { running, made } = batch;
+  const { running } = batch;
   const of = { play: batch.planned.name, role: plannedStep.role, host: host.name };
   const place = { host, laid, shells, batch, builds, of };
   noteFirstHost(host.name, laid, running, builds);
@@ -44,8 +44,6 @@ export async function runHostStep(
   let isStopped = false;
   const report = stepReport(step, selection, hook);
   report.onInsert(tasks);
-  const finished = selection.finishedEarlier();
-  if (finished.length > 0) await made.compare(of, finished, plannedStep);
 
   const options = {
     ...hostOptions(step),
@@ -66,6 +64,6 @@ export async function runHostStep(
     batch.unfinished.add(host.name);
     return true;
   }
-  if (plannedStep.last || !ok) running.emit({ type: 'role-end', ...of, ok, ...made.summary(of) });
+  if (plannedStep.last || !ok) running.emit({ type: 'role-end', ...of, ok, ...step.summary });
   return ok;
 }

@@ -1,5 +1,7 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { Fact } from '../../model/fact.ts';
+import { isInHandler } from '../../model/flow/handler-block.ts';
+import { isHandlerTask } from '../../model/handler.ts';
 import { type AllowOption, strictly } from '../../model/results/strict.ts';
 import { type CodedWarn, withCode } from '../../model/results/warning.ts';
 import type { Task } from '../../model/task.ts';
@@ -17,7 +19,6 @@ import { workOf } from '../prepare/work.ts';
 import { PlayFacts } from './hosts/play-facts.ts';
 import { Shells } from './hosts/shells.ts';
 import { stepAdmission } from './leases/step-admission.ts';
-import { MadeChanges } from './made-changes.ts';
 import { stepKey } from './once-records.ts';
 import { FORKS, PlayHosts } from './play-hosts.ts';
 import { differingTasks, readFact } from './read-facts.ts';
@@ -65,8 +66,6 @@ export class PlayBatch {
   readonly hosts: PlayHosts;
   readonly shells: Shells;
   readonly facts: PlayFacts;
-  readonly made: MadeChanges;
-  readonly omits: ReturnType<Omissions['forBatch']>;
   readonly unfinished = new Set<string>();
   /** The unreachable hosts that `ignoreUnreachable` keeps from counting as failures. */
   readonly ignored: string[] = [];
@@ -74,6 +73,7 @@ export class PlayBatch {
   endsPlay = false;
   /** The first host on which a task has failed. It may still be running the `always` tasks of its blocks. */
   failing: string | undefined;
+  readonly #omits: ReturnType<Omissions['forBatch']>;
   readonly #books = new Map<string, ResourceBook>();
   readonly warn: CodedWarn = (text, code) => this.running.emit({ type: 'warning', code, text });
 
@@ -85,8 +85,7 @@ export class PlayBatch {
     this.hosts = new PlayHosts(play.name, hosts, running, Math.min(forks, play.play.throttle ?? forks));
     this.shells = new Shells(play, running);
     this.facts = new PlayFacts(this.mode({ role: 'facts' }, this.shells));
-    this.made = new MadeChanges(this.shells, running);
-    this.omits = running.omissions.forBatch(play);
+    this.#omits = running.omissions.forBatch(play);
   }
 
   /** How many more hosts may fail. If it is negative, no further step starts. */
@@ -145,6 +144,16 @@ export class PlayBatch {
       this.hosts.dropAll(error);
       return { plannedStep, tasks, layout: () => [], first: undefined, awaits: false };
     }
+  }
+
+  /** Call it for each step, in order, with the tasks of all hosts. Handlers are never omitted: they may be pending from an earlier run. */
+  omits(plannedStep: PlannedStep, tasks: LaidOut['tasks']): WhyOmitted {
+    const own = this.#omits(plannedStep, tasks);
+    const others = this.running.hooks.omit(plannedStep, tasks, this.running);
+    return (host, task) => {
+      if (isHandlerTask(task) || (task.blocks && isInHandler(task))) return undefined;
+      return others.reduce<string | undefined>((reason, why) => reason ?? why(host, task), own(host, task));
+    };
   }
 
   #lostHosts(plannedStep: PlannedStep): readonly string[] {

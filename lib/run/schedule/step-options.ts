@@ -98,9 +98,6 @@ export function approvalOptions({ host, shells, batch, of, laid }: StepOnHost, {
     isConfirmed(task, changes) {
       return confirm === undefined || confirm.isCertain?.(proposal(task, changes)) === true;
     },
-    onApply(task, apply) {
-      batch.made.add(of, task, apply);
-    },
   } satisfies Partial<ConvergeOptions>;
 }
 

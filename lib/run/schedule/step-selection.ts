@@ -2,12 +2,11 @@ import type { InventoryHost } from '../../inventory/inventory.ts';
 import { isRescue } from '../../model/flow/block.ts';
 import { behindBarrier } from '../../model/flow/once.ts';
 import { isInProcessPlay, isInProcessTask } from '../../model/in-process.ts';
-import { PERFORMED_ONCE, type TaskRef } from '../../model/results/events.ts';
+import type { TaskRef } from '../../model/results/events.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
 import type { ScriptResult, Task } from '../../model/task.ts';
 import type { ConvergeOptions } from '../converge/options.ts';
 import type { TaskHooks } from '../converge/step.ts';
-import { FINISHED } from '../prepare/steps/omissions.ts';
 import { HostSources } from '../sources/host-sources.ts';
 import type { StepBuilds } from '../sources/step-builds.ts';
 import { writeOf } from '../sources/writes.ts';
@@ -67,16 +66,6 @@ export class StepSelection {
     const { host, shells, batch } = this.#step;
     if (isInProcessPlay(batch.planned.play) && this.tasks.every(isInProcessTask)) return;
     this.shell = await shells.forTasks(host.name, this.selected);
-  }
-
-  /** The tasks that a resumed run skips. */
-  finishedEarlier(): readonly Task[] {
-    const { host, laid } = this.#step;
-    return this.tasks.filter(
-      (task) =>
-        [FINISHED, PERFORMED_ONCE].includes(laid.whyOmitted(host.name, task) ?? '') &&
-        laid.plannedStep.selected(task),
-    );
   }
 
   /** Adds the tasks that follow from the result of a task. @param known the step's tasks so far */

@@ -1,5 +1,6 @@
 // Tasks with `once` in a run that resumes or follows a failed run.
 import assert from 'node:assert/strict';
+import { withEarlierRuns } from '../../../lib/features/resume/earlier-runs.ts';
 import {
   block,
   type Play,
@@ -9,7 +10,6 @@ import {
   withResult,
 } from '../../../lib/index.ts';
 import { Progress } from '../../../lib/journal/progress.ts';
-import { withEarlierRuns } from '../../../lib/run/prepare/earlier-runs.ts';
 import { names, Site } from '../site.ts';
 import { action, thing } from '../things.ts';
 

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { withEarlierRuns } from '../../../lib/features/resume/earlier-runs.ts';
 import {
   block,
   type GateContext,
@@ -12,7 +13,6 @@ import {
 import { Progress } from '../../../lib/journal/progress.ts';
 import type { Play } from '../../../lib/model/play.ts';
 import type { Task } from '../../../lib/model/task.ts';
-import { withEarlierRuns } from '../../../lib/run/prepare/earlier-runs.ts';
 import { type Override, role, Site } from '../site.ts';
 import { action, thing } from '../things.ts';
 

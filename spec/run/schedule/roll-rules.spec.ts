@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { featuresWith } from '../../../lib/features/index.ts';
 import type { Gate, GateContext } from '../../../lib/model/flow/gate.ts';
 import type { RunEvent } from '../../../lib/model/results/events.ts';
 import { type BatchedPlay, BatchLoop, warnOfStop } from '../../../lib/run/schedule/batch-loop.ts';
@@ -147,6 +148,8 @@ describe('the check of gates', () => {
       gates.map(askedOnce),
       { moment: 'before', check: false, ...given } as GateContext,
       {
+        branch: '',
+        hooks: featuresWith(),
         emit: (event) => void (event.type === 'gate' && reasons.push(event.reasons)),
         options: { inventory, signal },
       },

@@ -143,7 +143,7 @@ describe('a slice of a batch', () => {
     ]);
     const steps = parallel(...roles.slice(0, 2));
     log.length = 0;
-    await inSlice({ roles: steps }, runBatch, { hooks: { around } });
+    await inSlice({ roles: steps }, runBatch, { hooks });
     assert.equal(new Set(log.flatMap((line) => /\[.*\]/.exec(line)?.[0] ?? [])).size, 2);
   });
 

@@ -1,13 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { basename, extname } from 'node:path';
+import { earlierRuns } from '../../../features/resume/earlier-runs.ts';
 import { prepareRun } from '../../../features/run.ts';
 import { limitParts } from '../../../inventory/patterns/patterns.ts';
 import type { ParametricPlaybook, Playbook } from '../../../model/play.ts';
 import { ONCE_HOST } from '../../../model/results/events.ts';
 import type { RunRequest } from '../../../model/results/run-request.ts';
 import type { RunOptions } from '../../../run/options.ts';
-import { earlierRuns } from '../../../run/prepare/earlier-runs.ts';
 import type { PlannedPlay } from '../../../run/prepare/plan.ts';
 import { inputError } from '../../../util/errors.ts';
 import { buildsOf } from '../builds.ts';

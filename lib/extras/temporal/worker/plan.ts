@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { withEarlierRuns } from '../../../features/resume/earlier-runs.ts';
 import { prepareRun } from '../../../features/run.ts';
 import type { Inventory } from '../../../inventory/inventory.ts';
 import type { RunEvent } from '../../../model/results/events.ts';
@@ -7,7 +8,6 @@ import { strictError } from '../../../model/results/strict.ts';
 import { redacting } from '../../../run/emit.ts';
 import { runEvent } from '../../../run/open-running.ts';
 import type { PreparedRun } from '../../../run/prepare/check-input.ts';
-import { withEarlierRuns } from '../../../run/prepare/earlier-runs.ts';
 import { Cause } from '../../../util/cause.ts';
 import { inputError } from '../../../util/errors.ts';
 import { runRedactor } from '../../../util/secrets/redact.ts';

@@ -1,6 +1,7 @@
 // The activity `runPlaybook`, in the process of its run.
 
 import PQueue from 'p-queue';
+import { withEarlierRuns } from '../../../features/resume/earlier-runs.ts';
 import { prepareRun } from '../../../features/run.ts';
 import { perform, type RequestResult } from '../../../job/perform.ts';
 import type { Listener, RunEvent } from '../../../model/results/events.ts';
@@ -9,7 +10,6 @@ import { conclude } from '../../../run/conclude.ts';
 import { redacting } from '../../../run/emit.ts';
 import { runEvent } from '../../../run/open-running.ts';
 import type { PreparedRun } from '../../../run/prepare/check-input.ts';
-import { withEarlierRuns } from '../../../run/prepare/earlier-runs.ts';
 import { TagBook } from '../../../run/prepare/steps/tag-book.ts';
 import { resultOf } from '../../../run/result.ts';
 import { interruptible } from '../../../util/interrupt.ts';

@@ -69,7 +69,6 @@ async function check(entry: CallEntry, step: HostStep, canJoin: (task: Task) => 
 
 async function execute(entry: CallEntry, step: HostStep): Promise<Result> {
   entry.progress.applying();
-  step.onApply?.(entry.task, sentOf(entry).apply);
   step.hooks.change(entry, sentOf(entry).apply, step);
   let result: Result | undefined;
   while (result === undefined) result = await receive(entry, entry.group ?? (await start(entry, step)), step);

@@ -1,18 +1,12 @@
 import { nameTest } from '../../../inventory/patterns/names.ts';
-import { isInHandler } from '../../../model/flow/handler-block.ts';
-import { behindBarrier, onceRole } from '../../../model/flow/once.ts';
-import { isSharedOnce } from '../../../model/flow/with-result.ts';
 import { isHandlerTask } from '../../../model/handler.ts';
 import { driftSupportOf } from '../../../model/kinds/support.ts';
-import { FINISHED_ONCE, NOT_CHECKED, ONCE_HOST, PERFORMED_ONCE } from '../../../model/results/events.ts';
+import { NOT_CHECKED } from '../../../model/results/events.ts';
 import type { Task } from '../../../model/task.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import type { OmitOptions, RunOptions } from '../../options.ts';
 import type { PlannedPlay } from '../plan.ts';
 import type { PlannedStep } from './planned-step.ts';
-
-/** The reason for tasks that the option `finished` omits. */
-export const FINISHED = 'an earlier run finished the role';
 
 /** Why a task does not run on a host; undefined if it does. */
 export type WhyOmitted = (host: string, task: Task) => string | undefined;
@@ -20,16 +14,14 @@ export type WhyOmitted = (host: string, task: Task) => string | undefined;
 type Options = OmitOptions & Pick<RunOptions, 'drift'>;
 
 /**
- * Omits tasks that the user does not want or that an earlier run finished. Their steps still run: others may need the values
- * that they hand on. Handlers are never omitted, because they may be pending from an earlier run.
+ * Omits tasks that the user does not want. Their steps still run: others may need the values
+ * that they hand on.
  */
 export class Omissions {
   readonly #options: Options;
   /** The play with the first task that runs. Each of its batches begins there. */
   #first: PlannedPlay | undefined;
   readonly #titles = new Set<string>();
-  /** How many uses of a role ended in this run, by play, host and role. */
-  readonly #uses = new Map<string, number>();
 
   constructor(options: Options = {}) {
     this.#options = options;
@@ -51,20 +43,10 @@ export class Omissions {
         hasBegun ||= first >= 0;
         early.set(host, new Set(first < 0 ? own : own.slice(0, first)));
       }
-      const done = new Set(
-        [ONCE_HOST, ...tasks.keys()].filter((host) => this.#isFinished(play.name, host, plannedStep)),
-      );
       return (host, task) => {
-        if (isHandlerTask(task) || (task.blocks && isInHandler(task))) return undefined;
         if (early.get(host)?.has(task)) return 'before --start-at-task';
         if (this.#options.drift && driftSupportOf(task) === 'counted' && plannedStep.selected(task))
           return `${NOT_CHECKED}${task.continuation ? 'other tasks depend on its result' : 'it sets a state'}, but drift runs no actions`;
-        if (done.has(host)) return FINISHED;
-        if (this.#options.finished && behindBarrier(task).options.once) {
-          if (done.has(ONCE_HOST)) return FINISHED_ONCE;
-          if (isDoneOnce(task, plannedStep) && canSkipOnce(task, tasks.get(host) ?? [], plannedStep))
-            return PERFORMED_ONCE;
-        }
         return undefined;
       };
     };
@@ -93,31 +75,4 @@ export class Omissions {
     if (index >= 0) this.#first = play;
     return index;
   }
-
-  #isFinished(play: string, host: string, { role, last }: PlannedStep): boolean {
-    const { finished } = this.#options;
-    if (finished === undefined) return false;
-    const key = `${play}\n${host}\n${role}`;
-    const uses = this.#uses.get(key) ?? 0;
-    if (last) this.#uses.set(key, uses + 1);
-    return uses < finished(play, host, role);
-  }
-}
-
-/** Whether a resumed run would repeat a task with `once` of a role that then failed. Other tasks decide from the state of their host. */
-export function isDoneOnce(given: Task, { options, planned, role, name, allow }: PlannedStep): boolean {
-  if (allow?.includes('repeated-once')) return false;
-  const { always, title, options: own } = behindBarrier(given);
-  const key = onceRole(role, name, own.on === undefined ? title : `${title} (on ${own.on})`);
-  return always && Boolean(options.finished?.(planned.name, ONCE_HOST, key));
-}
-
-/** Whether the task's result is stored or not needed, no cleanup may have reverted it, and its title identifies it. */
-function canSkipOnce(task: Task, step: readonly Task[], { planned, role }: PlannedStep): boolean {
-  return (
-    (!behindBarrier(task).continuation || isSharedOnce(behindBarrier(task))) &&
-    step.every(({ blocks = [] }) => blocks.every(({ part }) => part === 'tasks')) &&
-    step.filter(({ title }) => title === task.title).length === 1 &&
-    planned.roles.filter(({ use }) => use.name === role).length <= 1
-  );
 }

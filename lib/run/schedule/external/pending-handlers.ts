@@ -1,8 +1,9 @@
 // Ansible's handlers have no markers on the hosts, so the journal keeps them for `resume`.
+
+import { earlierRuns } from '../../../features/resume/earlier-runs.ts';
 import type { RunEvent } from '../../../model/results/events.ts';
 import { failedError } from '../../../util/errors.ts';
 import { perRun } from '../../../util/run-scope.ts';
-import { earlierRuns } from '../../prepare/earlier-runs.ts';
 import type { Running } from '../running.ts';
 
 const byPlay = perRun(() => new Map<string, Map<string, readonly string[]>>());

@@ -1,3 +1,4 @@
+import { FINISHED } from '../../../features/resume/finished.ts';
 import { factBook } from '../../../inventory/facts/book.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { asWritten, type Written, type WrittenVars } from '../../../inventory/vars/as-written.ts';
@@ -7,7 +8,6 @@ import { asPlayError } from '../../../util/errors.ts';
 import { externalContext } from '../../prepare/external-context.ts';
 import { externalHost } from '../../prepare/hosts-of.ts';
 import type { PlannedPlay } from '../../prepare/plan.ts';
-import { FINISHED } from '../../prepare/steps/omissions.ts';
 import { playEnvironment } from '../../prepare/vars/play-environment.ts';
 import { playFiles } from '../../prepare/vars/play-files.ts';
 import type { Shells } from '../hosts/shells.ts';

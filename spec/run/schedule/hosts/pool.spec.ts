@@ -171,7 +171,7 @@ describe('the pool of connections', () => {
 
   it("starts no early command before an executor's hook", async () => {
     const calls: string[] = [];
-    open([], { onSession: async (_, host) => void calls.push(host) });
+    open([], { sessionHooks: (host) => [{ opened: async () => void calls.push(host) }] });
     await pool.session(h1, undefined, '', () => void calls.push('early'));
     assert.deepEqual(calls, ['h1']);
   });

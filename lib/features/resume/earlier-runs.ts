@@ -5,9 +5,9 @@ import type { Play } from '../../model/play.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
 import { withDeclaration } from '../../model/results/warning-codes.ts';
 import type { ScriptResult } from '../../model/task.ts';
+import type { RunOptions } from '../../run/options.ts';
 import { inputError } from '../../util/errors.ts';
 import { someOf } from '../../util/text/some-of.ts';
-import type { RunOptions } from '../options.ts';
 
 const EARLIER = Symbol('earlier runs');
 const RULE = 'failed-host-later';

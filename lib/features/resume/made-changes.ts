@@ -5,11 +5,11 @@ import { type AllowOption, strictFailure } from '../../model/results/strict.ts';
 import { isFatal } from '../../model/results/warning-codes.ts';
 import type { Apply, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
+import type { Shells } from '../../run/schedule/hosts/shells.ts';
+import type { Running } from '../../run/schedule/running.ts';
 import { asPlayError } from '../../util/errors.ts';
 import { someOf } from '../../util/text/some-of.ts';
-import { earlierRuns } from '../prepare/earlier-runs.ts';
-import type { Shells } from './hosts/shells.ts';
-import type { Running } from './running.ts';
+import { earlierRuns } from './earlier-runs.ts';
 
 type RoleOnHost = Pick<TaskRef, 'play' | 'role' | 'host'>;
 
