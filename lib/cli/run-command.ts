@@ -1,3 +1,4 @@
+import { loadExternalPlays } from '../extras/ansible/index.ts';
 import { loadTemporalRun } from '../extras/temporal/index.ts';
 import { prepareRun } from '../features/run.ts';
 import type { Job } from '../job/job.ts';
@@ -5,7 +6,6 @@ import { isAnsiblePlaybook } from '../load/find-playbook.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import { warningText } from '../report/text/text.ts';
 import { type Opening, openJob } from '../request/job.ts';
-import { withExternalPlays } from '../run/prepare/external-playbooks.ts';
 import { makePlaybook } from '../run/prepare/make.ts';
 import { listPlays } from '../run/prepare/steps/listing.ts';
 import { ansibleTerminal, ansibleVerbosity } from '../util/ansible-program.ts';
@@ -95,6 +95,7 @@ async function listWithAnsible(path: string, flags: RunFlags, opening: Opening):
   ansibleTerminal().current = terminalForAnsible(true);
   ansibleVerbosity().level = flags.verbose ?? 0;
   const { playbook, options } = await makePlaybook(job.playbook, job.options);
+  const withExternalPlays = await loadExternalPlays();
   await withExternalPlays(playbook, options, (text) => writeErr(`warning: ${text}\n`));
   return EXIT.ok;
 }

@@ -22,7 +22,7 @@ const ALLOWED = {
   journal: 'model',
   undo: 'model host tasks',
   run: 'template facts vault inventory connection model host journal undo',
-  features: 'template vault inventory connection model host journal tasks run undo',
+  features: 'template vault inventory connection model host journal tasks run undo ansible',
   lint: 'features inventory model report run',
   adhoc: 'features facts inventory model host tasks run undo',
   job: 'features vault inventory connection model host report journal run undo',
@@ -34,7 +34,7 @@ const ALLOWED = {
     'features job vault inventory connection model host report journal run load saved-plan adhoc undo temporal',
   cli: 'features job request load saved-plan vault inventory connection model host report journal run lint adhoc index undo ansible temporal lab html-report',
   // The extras. Their `commands/` may also import everything that `cli` may import.
-  ansible: 'template vault inventory connection model host tasks run',
+  ansible: 'features template vault inventory connection model host tasks run',
   temporal: 'features job vault inventory connection model host journal run load request',
   lab: 'inventory connection',
   'html-report': 'model report',
@@ -95,7 +95,8 @@ function objection(file, target) {
   if (!/^(lib|roles|playbooks|spec)\//.test(target)) return undefined;
   const layer = layerOf(file);
   if (layer !== undefined) {
-    if (extraOf(target) && extraOf(target) !== extraOf(file) && !isExtraIndex(target))
+    const isEntry = isExtraIndex(target) || (file === 'lib/features/index.ts' && target.endsWith('/feature.ts'));
+ if (extraOf(target) && extraOf(target) !== extraOf(file) && !isEntry)
       return 'an extra is reached only through its index.ts';
     if (layer === 'postgres' && layerOf(target) === 'util') return 'it uses only the public API';
     const ofCommand = extraOf(file) && file.includes('/commands/') ? `cli ${ALLOWED.cli}` : '';

@@ -1,3 +1,4 @@
+import { ansible } from '../extras/ansible/feature.ts';
 import type { Feature, Features } from '../run/feature.ts';
 import { combineFeatures } from '../run/feature.ts';
 import { guards } from './guards/index.ts';
@@ -10,5 +11,5 @@ import { turns } from './turns/index.ts';
 
 /** The order matters: an earlier feature wraps the later ones. @param executor the features of a run on workers */
 export function featuresWith(...executor: readonly Feature[]): Features {
-  return combineFeatures([resume, lock, once, ...executor, turns, guards]);
+  return combineFeatures([ansible, resume, lock, once, ...executor, turns, guards]);
 }

@@ -15,12 +15,10 @@ import type { Features } from './feature.ts';
 import { closeRunning, openRunning, runEvent } from './open-running.ts';
 import type { RunOptions } from './options.ts';
 import type { PreparedRun } from './prepare/check-input.ts';
-import { withExternalPrograms } from './prepare/external-playbooks.ts';
 import { prepareWith } from './prepare/prepare.ts';
 import { hasSideEffects } from './prepare/steps/planned-step.ts';
 import { taskCache } from './prepare/steps/task-cache.ts';
 import { type RunResult, resultOf } from './result.ts';
-import { resumeHandlers } from './schedule/external/pending-handlers.ts';
 import { runPlays } from './schedule/run-plays.ts';
 import type { Running } from './schedule/running.ts';
 import { stopOf, unbegunEvents } from './stop.ts';
@@ -38,17 +36,16 @@ export async function executeWith(
   checkOptions(given, 'a run', OPTION_SHAPES.RunOptions);
   taskCache().enable();
   repeatLateWarnings();
-  return resultOf([given.onEvent], given.signal, (listener, signal) =>
-    withExternalPrograms(async () => {
-      const prepared = await unlessAborted(signal, async () =>
-        unlocked(await prepareWith(features, requested, given, {})),
-      );
-      if (prepared) return runPrepared(prepared, features, listener, signal, started);
-      const name = given.playbookName ?? requested.name ?? 'playbook';
-      const emit = redacting(listener, runRedactor());
-      for (const event of unbegunEvents(name, Boolean(given.check || given.drift), signal)) emit(event);
-    }),
-  );
+  return resultOf([given.onEvent], given.signal, async (listener, signal) => {
+    await using cleanup = new AsyncDisposableStack();
+    const prepared = await unlessAborted(signal, async () =>
+      unlocked(await prepareWith(features, requested, given, { cleanup })),
+    );
+    if (prepared) return await runPrepared(prepared, features, listener, signal, started);
+    const name = given.playbookName ?? requested.name ?? 'playbook';
+    const emit = redacting(listener, runRedactor());
+    for (const event of unbegunEvents(name, Boolean(given.check || given.drift), signal)) emit(event);
+  });
 }
 
 /** Asks for the passphrases of keys. */
@@ -79,7 +76,6 @@ async function runPrepared(
   for (const warning of warnings.events) emit(warning);
   if (prepared.options.syntaxCheck)
     return emit({ type: 'recap', exitCode: EXIT.ok, durationMs: 0, hosts: {} });
-  let refuseLostHandlers = resumeHandlers(running);
   let changedHost: string | undefined;
   const restart = (host: string) => {
     if (!canRestart(running, tally)) return;
@@ -95,12 +91,10 @@ async function runPrepared(
     tally.listen(runEvent(prepared));
     temporaryStates().clear();
     running = openRunning(prepared, features, counted, signal, { author: running.author, ids: running.ids });
-    refuseLostHandlers = resumeHandlers(running);
     aborted = await runAndClose(running, features, tally, { isRestarted: true });
   }
   const { options, pool, tags, omissions } = running;
   for (const text of temporaryStates().values()) emit({ type: 'warning', code: 'temporary-state', text });
-  if (!aborted && tally.exitCode === EXIT.ok) refuseLostHandlers();
   const stop = stopOf(options.signal);
   if (stop) emit({ type: 'error', error: eventError(stop) });
   const external = wholeRunOf(prepared.playbook)?.result;

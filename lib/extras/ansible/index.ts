@@ -5,3 +5,4 @@ export const loadInstalledModules = async () => (await import('./commands/comple
 export const loadAddedModules = async () => (await import('./commands/completion.ts')).addedModules;
 export const loadYamlPlaceholder = async () => (await import('./play/ansible-playbook.ts')).placeholderOf;
 export const loadStaleModules = async () => (await import('./types/types-text.ts')).staleModules;
+export const loadExternalPlays = async () => (await import('./run/external-playbooks.ts')).withExternalPlays;

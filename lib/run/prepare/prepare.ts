@@ -1,18 +1,16 @@
 import type { Vars } from '../../inventory/inventory.ts';
 import { maskLoadedValues } from '../../inventory/vars/decrypted-strings.ts';
-import { noExtraVars, withExtraVars } from '../../inventory/vars/extra-vars.ts';
+import { noExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { withoutTemplates } from '../../inventory/vars/templates.ts';
 import { wholeRunOf } from '../../model/external.ts';
 import { renewed } from '../../model/flow/renewal.ts';
 import { sourceWarnings } from '../../model/mistakes/odd-texts.ts';
 import type { ParametricPlaybook, Play, Playbook } from '../../model/play.ts';
 import { strictError, unlessAllowed } from '../../model/results/strict.ts';
-import { withCode } from '../../model/results/warning.ts';
 import { isFatal } from '../../model/results/warning-codes.ts';
 import { ruleMode } from '../../model/vars/read-rules.ts';
 import { UnsetSecret } from '../../model/vars/unset-secret.ts';
 import { inputError } from '../../util/errors.ts';
-import { reportLateWarnings } from '../../util/late-warnings.ts';
 import { Mistakes, validateAll } from '../../util/mistakes.ts';
 import { plainValues } from '../../util/secrets/plain-values.ts';
 import { runRedactor } from '../../util/secrets/redact.ts';
@@ -28,7 +26,6 @@ import type { Features } from '../feature.ts';
 import type { RunOptions } from '../options.ts';
 import type { PreparedRun, RunInput } from './check-input.ts';
 import { checkInput } from './check-input.ts';
-import { withExternalPlays } from './external-playbooks.ts';
 import { makePlaybook } from './make.ts';
 import { allowedAnywhere, checkPlaybookOptions } from './mistakes/playbook-options.ts';
 import { openText } from './open-text.ts';
@@ -77,22 +74,24 @@ export async function prepareWith(
     secretArguments.ofRun().refuse = (text) => {
       throw strictError(text, 'secret-argument');
     };
-  const { playbook, inventory } = await withExternalPlays(own, given, withCode(warn, 'ansible'));
-  // What Ansible has found in its playbooks may stop the run.
-  if (playbook !== own) reportLateWarnings(warn);
   const extra = given.extraVars ?? noExtraVars;
-  const mistakes = new Mistakes();
-  mistakes.attempt(() => refuseUnknownExtraVars(requested, playbook, given.inventory, extra));
-  const options = {
-    ...given,
-    inventory: inventory === given.inventory ? withExtraVars(inventory, extra.vars) : inventory,
+  const input = {
+    requested,
+    playbook: own,
+    options: given,
+    mistakes: new Mistakes(),
+    warnings,
+    isChecked,
+    purpose,
+    cleanup,
   };
-  for (const text of sourceWarnings.get(requested) ?? []) unlessAllowed(warn, allowed)(text, 'source-text');
-  const input = { requested, playbook, options, mistakes, warnings, isChecked, purpose, cleanup };
   const checked = await features.prepare(input, async (final) => {
+    final.mistakes.attempt(() => refuseUnknownExtraVars(requested, final.playbook, given.inventory, extra));
+    for (const text of sourceWarnings.get(requested) ?? []) unlessAllowed(warn, allowed)(text, 'source-text');
     await loadUsedSecrets(final.playbook, final.options);
     return checkInput(final, features);
   });
+  const { playbook, options } = checked;
   if (!isChecked && (sourceWarnings.has(requested) || playbook.plays.some(hasUserCode))) {
     const { checkVariables } = await import('./mistakes/variables.ts');
     checkVariables(requested, checked, warn);

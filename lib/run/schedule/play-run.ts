@@ -172,14 +172,7 @@ async function runTogether(
     if (laid.awaits) break;
     laidOut.push({ ...laid, whyOmitted: batch.omits(plannedStep, laid.tasks) });
   }
-  const done =
-    plannedSteps[0]?.use?.foreign &&
-    (await (await import('./external/run-external.ts')).runExternal(laidOut, shells, batch));
-  for (const { use } of plannedSteps)
-    if (use?.foreign) batch.running.controllerWrites.push({ title: use.name, isSpeculative: true });
-  await features.steps({ laidOut, shells, batch, ...(done && { done }) }, (group) =>
-    runGroup(group, features),
-  );
+  await features.steps({ laidOut, shells, batch }, (group) => runGroup(group, features));
   if (laidOut.length < plannedSteps.length)
     await runTogether(plannedSteps.slice(laidOut.length), shells, batch, features);
 }

@@ -1,5 +1,4 @@
 import { factBook } from '../../inventory/facts/book.ts';
-import { externalPlayOf } from '../../model/external.ts';
 import { allEnded } from '../../util/all-ended.ts';
 import type { Features } from '../feature.ts';
 import { prioritized } from '../prepare/pace.ts';
@@ -104,23 +103,14 @@ async function runPlay(
 ): Promise<void> {
   if (order.isOver && !planned.play.always) return;
   order.waiting.delete(planned);
-  const external = externalPlayOf(planned.play);
-  if (external) running.controllerWrites.push({ title: planned.name, isSpeculative: true });
   const { check, drift, basis } = running.options;
   const readsAll = check && (drift || basis);
   const later = () => (order.isOver ? [] : [...order.waiting]);
   const inPlay = planned.play.always ? running : { ...running, removed };
-  const holds = external
-    ? await (await import('./external/run-external-play.ts')).runExternalPlay(
-        external,
-        planned,
-        running,
-        removed,
-      )
-    : await features.play(planned, inPlay, removed, () => {
-        const work = batchWork(planned, inPlay, features, order.reached);
-        return new BatchLoop({ ...prioritized(planned), readsAll }, work, removed).run(later);
-      });
+  const holds = await features.play(planned, inPlay, removed, () => {
+    const work = batchWork(planned, inPlay, features, order.reached);
+    return new BatchLoop({ ...prioritized(planned), readsAll }, work, removed).run(later);
+  });
   running.options.signal?.throwIfAborted();
   if (holds || order.isOver) return;
   order.isOver = true;

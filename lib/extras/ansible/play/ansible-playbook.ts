@@ -1,10 +1,10 @@
 import { statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
-import type { ExternalPlaybook } from '../../../model/external.ts';
 import type { Play } from '../../../model/play.ts';
 import type { AnsibleCommand } from '../../../util/ansible-program.ts';
 import { callerPlace } from '../../../util/caller.ts';
 import { inputError } from '../../../util/errors.ts';
+import type { ExternalPlaybook } from '../run/jobs.ts';
 
 /**
  * Includes an Ansible playbook in the `plays` of a TypeScript playbook. The `ansible-playbook` of this machine runs

@@ -62,7 +62,7 @@ export interface CopyMessage extends Target {
 }
 
 /** What Ansible knows of a play before it runs. */
-export interface PlayOutline extends Omit<ExternalPlay, 'run' | 'file' | 'standIn' | 'wholeRun' | 'mayRead'> {
+export interface PlayOutline extends Omit<ExternalPlay, 'file' | 'standIn' | 'wholeRun' | 'mayRead'> {
   /** The files and directories of its tasks, roles and templates. */
   readonly sources: readonly string[];
   readonly isNameTemplated: boolean;

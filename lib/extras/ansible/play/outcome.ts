@@ -1,9 +1,10 @@
 // What a result of Ansible means here.
-import type { ExternalJob, ExternalOutcome } from '../../../model/external.ts';
+
 import { NOT_CHECKED } from '../../../model/results/events.ts';
 import type { Change } from '../../../model/task.ts';
 import { failedError, type PlayError } from '../../../util/errors.ts';
 import { isMap } from '../../../util/is-map.ts';
+import type { ExternalJob, ExternalOutcome } from '../run/jobs.ts';
 import type { Result, ResultMessage } from './messages.ts';
 
 /** The modules that have no state, and so no drift. */

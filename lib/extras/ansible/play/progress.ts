@@ -1,6 +1,6 @@
-import type { ExternalJob, ExternalTask } from '../../../model/external.ts';
 import { failedError, PlayError } from '../../../util/errors.ts';
 import { perRun } from '../../../util/run-scope.ts';
+import type { ExternalJob, ExternalTask } from '../run/jobs.ts';
 import type { ResultMessage, TaskMessage } from './messages.ts';
 import { messagesOf, outcomeOf } from './outcome.ts';
 import type { Recap } from './recap.ts';

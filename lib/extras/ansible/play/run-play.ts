@@ -1,6 +1,6 @@
-import type { ExternalJob } from '../../../model/external.ts';
 import { onAbort } from '../../../util/abort.ts';
 import { versionWarning } from '../installation.ts';
+import type { ExternalJob } from '../run/jobs.ts';
 import type { PlayMessage } from './messages.ts';
 import type { Progress } from './progress.ts';
 import type { AnsibleSession, PlayOrder, Stop } from './session.ts';

@@ -1,16 +1,10 @@
 import { relative } from 'node:path';
-import type {
-  ExternalContext,
-  ExternalPlay,
-  OpenPlaybook,
-  PlayJob,
-  PlayResult,
-} from '../../../model/external.ts';
 import { type AnsibleCommand, ansibleProgram, ansibleTerminal } from '../../../util/ansible-program.ts';
 import { failedError, inputError } from '../../../util/errors.ts';
 import { hasWord } from '../../../util/has-word.ts';
 import { withoutSecrets } from '../../../util/secrets/redact.ts';
 import { quote } from '../../../util/sh.ts';
+import type { ExternalContext, OpenPlaybook, PlayJob, PlayResult, RunnablePlay } from '../run/jobs.ts';
 import type { PlayOutline } from './messages.ts';
 import { Progress } from './progress.ts';
 import { Recap } from './recap.ts';
@@ -56,7 +50,7 @@ export async function openPlaybook(
   }
   return {
     plays: outlines.map(
-      (outline, index): ExternalPlay => ({
+      (outline, index): RunnablePlay => ({
         ...outline,
         file,
         standIn: standIn(() => file),

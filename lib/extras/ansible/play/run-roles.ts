@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { asWritten, type Written } from '../../../inventory/vars/as-written.ts';
 import { mergeEnvironments } from '../../../model/environment.ts';
-import type { External, RolesJob } from '../../../model/external.ts';
+import type { RolesJob, RunnableRole } from '../run/jobs.ts';
 import { Progress } from './progress.ts';
 import type { RoleSearch } from './role-outline.ts';
 import { runPlay } from './run-play.ts';
@@ -9,7 +9,7 @@ import { AnsibleSession } from './session.ts';
 import { mapOf, type YamlWriter } from './yaml.ts';
 
 /** One call of `ansibleRole`. */
-export interface AnsibleRole extends External, RoleSearch {
+export interface AnsibleRole extends RunnableRole, RoleSearch {
   readonly vars: Written;
   readonly varsFiles: readonly string[];
   readonly gatherFacts: boolean | undefined;

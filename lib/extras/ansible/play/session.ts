@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { stripVTControlCharacters } from 'node:util';
-import type { ExternalContext } from '../../../model/external.ts';
 import { type AnsibleCommand, ansibleTerminal } from '../../../util/ansible-program.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { runRedactor } from '../../../util/secrets/redact.ts';
 import { withSecrets } from '../../../util/secrets/slow-secrets.ts';
 import { taggedSecret } from '../../../vault/tags.ts';
+import type { ExternalContext } from '../run/jobs.ts';
 import { maskLines, maskText } from './masking.ts';
 import type { EndMessage, Message, PauseMessage, PlayMessage } from './messages.ts';
 import { reportPortedRole } from './ported-roles.ts';

@@ -3,13 +3,13 @@
 import { dirname, join } from 'node:path';
 import { NAMES, rejectedVars } from '../../../connection/known-vars.ts';
 import type { Written } from '../../../inventory/vars/as-written.ts';
-import type { ExternalContext } from '../../../model/external.ts';
 import { withTrait } from '../../../run/option-table.ts';
 import { defaultCacheDir } from '../../../run/options.ts';
 import { type AnsibleCommand, ansibleTerminal, ansibleVerbosity } from '../../../util/ansible-program.ts';
 import { isLinuxController } from '../../../util/linux-controller.ts';
 import { runRedactor } from '../../../util/secrets/redact.ts';
 import { versionWarning } from '../installation.ts';
+import type { ExternalContext } from '../run/jobs.ts';
 import { RECAP_MARK } from './masking.ts';
 import { mapOf, type YamlWriter } from './yaml.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Progress } from '../../../../lib/extras/ansible/play/progress.ts';
 import { Transport } from '../../../../lib/extras/ansible/play/transport.ts';
-import type { ExternalJob } from '../../../../lib/model/external.ts';
+import type { ExternalJob } from '../../../../lib/extras/ansible/run/jobs.ts';
 import { Cause } from '../../../../lib/util/cause.ts';
 import { PlayError } from '../../../../lib/util/errors.ts';
 

@@ -2,9 +2,9 @@
 
 import { earlierRuns } from '../../../features/resume/earlier-runs.ts';
 import type { RunEvent } from '../../../model/results/events.ts';
+import type { Running } from '../../../run/schedule/running.ts';
 import { failedError } from '../../../util/errors.ts';
 import { perRun } from '../../../util/run-scope.ts';
-import type { Running } from '../running.ts';
 
 const byPlay = perRun(() => new Map<string, Map<string, readonly string[]>>());
 
@@ -18,19 +18,25 @@ export const withPending = (running: Running) => (event: RunEvent) => {
   running.emit({ ...event, ...(pending && { pending }) });
 };
 
-/** Names the handlers that the resumed run has left. @returns a function that fails the run if they are still pending */
-export function resumeHandlers({ options, emit, stop }: Running): () => void {
-  const left = [...(earlierRuns(options).resumed?.pending.values() ?? [])].filter((of) => of.pending.length);
-  for (const { play, host, pending } of left) {
+/** The handlers that the resumed run has left. */
+function leftBy({ options }: Running) {
+  return [...(earlierRuns(options).resumed?.pending.values() ?? [])].filter((of) => of.pending.length);
+}
+
+/** Takes over the handlers that the resumed run has left, and names them. */
+export function resumeHandlers(running: Running): void {
+  for (const { play, host, pending } of leftBy(running)) {
     pendingIn(play).set(host, pending);
     const text = `pending handlers of play "${play}": "${pending.join('", "')}"`;
     // With this event, the journal keeps them even if the run does not reach their play.
-    emit({ type: 'warning', code: 'pending-handler', text, play, host, pending });
+    running.emit({ type: 'warning', code: 'pending-handler', text, play, host, pending });
   }
-  return () => {
-    const lost = left.map(({ play, host }) => [host, ...(pendingIn(play).get(host) ?? [])]);
-    const why = lost.flatMap(([host, ...names]) => names.map((name) => `${host}: ${name}`)).join('\n');
-    const next = 'restore the handlers and their play; or run them by hand, and do not resume this run';
-    if (why) stop(failedError("pending handlers can't run", { why, next }));
-  };
+}
+
+/** Fails the run if one of them is still pending. */
+export function refuseLostHandlers(running: Running): void {
+  const lost = leftBy(running).map(({ play, host }) => [host, ...(pendingIn(play).get(host) ?? [])]);
+  const why = lost.flatMap(([host, ...names]) => names.map((name) => `${host}: ${name}`)).join('\n');
+  const next = 'restore the handlers and their play; or run them by hand, and do not resume this run';
+  if (why) running.stop(failedError("pending handlers can't run", { why, next }));
 }

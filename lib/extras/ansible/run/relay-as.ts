@@ -6,9 +6,9 @@ import type { RelayOptions } from '../../../host/session-options.ts';
 import { isRefusal } from '../../../host/shell/frame.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import type { Reply } from '../../../model/fact.ts';
+import type { Shells } from '../../../run/schedule/hosts/shells.ts';
 import { PlayError } from '../../../util/errors.ts';
 import { sh } from '../../../util/sh.ts';
-import type { Shells } from '../hosts/shells.ts';
 
 /** What a command runs in. The old shell is used only after the run has lost its permission for sudo. */
 type Strategy = 'sudo' | 'new shell' | 'old shell';

@@ -1,11 +1,12 @@
 import { type ExternalPlay, externalPlayOf } from '../../../model/external.ts';
+import { externalHost } from '../../../run/prepare/hosts-of.ts';
+import type { PlannedPlay } from '../../../run/prepare/plan.ts';
+import { Shells } from '../../../run/schedule/hosts/shells.ts';
+import { PlayHosts } from '../../../run/schedule/play-hosts.ts';
+import type { Running } from '../../../run/schedule/running.ts';
 import { asPlayError } from '../../../util/errors.ts';
-import { externalHost } from '../../prepare/hosts-of.ts';
-import type { PlannedPlay } from '../../prepare/plan.ts';
-import { Shells } from '../hosts/shells.ts';
-import { PlayHosts } from '../play-hosts.ts';
-import type { Running } from '../running.ts';
 import { ExternalTasks } from './external-tasks.ts';
+import type { RunnablePlay } from './jobs.ts';
 
 /**
  * Lets another program run one play of its playbook.
@@ -13,7 +14,7 @@ import { ExternalTasks } from './external-tasks.ts';
  * @returns whether later plays may start
  */
 export async function runExternalPlay(
-  external: ExternalPlay,
+  external: RunnablePlay,
   planned: PlannedPlay,
   running: Running,
   removed: Set<string>,

@@ -2,14 +2,15 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { loginVariable, withConnectionVars } from '../../../connection/host-login.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
-import type { ExternalHost, LoginVars } from '../../../model/external.ts';
+import type { LoginVars } from '../../../model/external.ts';
 import { uploadedPath } from '../../../model/task.ts';
+import { failed } from '../../../run/converge/failures.ts';
+import { changedLogins } from '../../../run/prepare/mistakes/task-mistakes.ts';
+import type { Shells } from '../../../run/schedule/hosts/shells.ts';
+import type { Running } from '../../../run/schedule/running.ts';
 import { revealValue } from '../../../util/secrets/secret.ts';
 import { sh } from '../../../util/sh.ts';
-import { failed } from '../../converge/failures.ts';
-import { changedLogins } from '../../prepare/mistakes/task-mistakes.ts';
-import type { Shells } from '../hosts/shells.ts';
-import type { Running } from '../running.ts';
+import type { ExternalHost } from './jobs.ts';
 import { relayAs } from './relay-as.ts';
 
 /** The host with the variables that differ from its own. Without any, the program shares the connection of typed tasks. */

@@ -1,17 +1,17 @@
 import { resolve } from 'node:path';
-import { builtinConnections } from '../../connection/builtin.ts';
-import { localConnection } from '../../connection/types/local.ts';
-import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
-import { partsOf } from '../../inventory/parts.ts';
-import { type Written, writtenHost, writtenVars } from '../../inventory/vars/as-written.ts';
-import { extraVarPlace, noExtraVars } from '../../inventory/vars/extra-vars.ts';
-import { writtenVar } from '../../inventory/vars/templates.ts';
-import type { ExternalContext } from '../../model/external.ts';
-import type { Playbook } from '../../model/play.ts';
-import { isRegularPath } from '../../util/files/folders.ts';
-import { revealValue } from '../../util/secrets/secret.ts';
-import { readablePasswords } from '../../vault/current.ts';
-import type { RunOptions } from '../options.ts';
+import { builtinConnections } from '../../../connection/builtin.ts';
+import { localConnection } from '../../../connection/types/local.ts';
+import type { Inventory, InventoryHost } from '../../../inventory/inventory.ts';
+import { partsOf } from '../../../inventory/parts.ts';
+import { type Written, writtenHost, writtenVars } from '../../../inventory/vars/as-written.ts';
+import { extraVarPlace, noExtraVars } from '../../../inventory/vars/extra-vars.ts';
+import { writtenVar } from '../../../inventory/vars/templates.ts';
+import type { Playbook } from '../../../model/play.ts';
+import type { RunOptions } from '../../../run/options.ts';
+import { isRegularPath } from '../../../util/files/folders.ts';
+import { revealValue } from '../../../util/secrets/secret.ts';
+import { readablePasswords } from '../../../vault/current.ts';
+import type { ExternalContext } from './jobs.ts';
 
 /** The input of a run for another program. @param playHosts may include the implicit `localhost` */
 export function externalContext(

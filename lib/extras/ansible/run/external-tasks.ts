@@ -1,17 +1,18 @@
 import type { InventoryHost } from '../../../inventory/inventory.ts';
-import type { ExternalJob, ExternalTask, LoginVars } from '../../../model/external.ts';
+import type { LoginVars } from '../../../model/external.ts';
 import type { RecordPlace } from '../../../model/resources/undo.ts';
 import type { Task } from '../../../model/task.ts';
+import { externalHost } from '../../../run/prepare/hosts-of.ts';
+import type { PlannedPlay } from '../../../run/prepare/plan.ts';
+import { stopAtLockOuts } from '../../../run/schedule/hosts/lock-outs.ts';
+import { hostsByName, Shells } from '../../../run/schedule/hosts/shells.ts';
+import type { PlayHosts } from '../../../run/schedule/play-hosts.ts';
+import type { Running } from '../../../run/schedule/running.ts';
+import { taskEvents } from '../../../run/schedule/task-events.ts';
 import { asPlayError } from '../../../util/errors.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { sh } from '../../../util/sh.ts';
-import { externalHost } from '../../prepare/hosts-of.ts';
-import type { PlannedPlay } from '../../prepare/plan.ts';
-import { stopAtLockOuts } from '../hosts/lock-outs.ts';
-import { hostsByName, Shells } from '../hosts/shells.ts';
-import type { PlayHosts } from '../play-hosts.ts';
-import type { Running } from '../running.ts';
-import { taskEvents } from '../task-events.ts';
+import type { ExternalJob, ExternalTask } from './jobs.ts';
 import { lentHost, noteChangedLogin, withLoginVars } from './lent-host.ts';
 import { pendingIn, withPending } from './pending-handlers.ts';
 

@@ -1,12 +1,18 @@
 // A function stands in for Ansible here. spec/extras/ansible runs the real program.
+
 import assert from 'node:assert/strict';
 import { standIn } from '../../../../lib/extras/ansible/play/stand-in.ts';
+import type {
+  ExternalJob,
+  ExternalOutcome,
+  PlayJob,
+  RolesJob,
+} from '../../../../lib/extras/ansible/run/jobs.ts';
 import { defineRole, PlayError, type RunOptions, sh } from '../../../../lib/index.ts';
-import type { ExternalJob, ExternalOutcome, PlayJob, RolesJob } from '../../../../lib/model/external.ts';
 import { asRoleUse } from '../../../../lib/model/role.ts';
+import { names, role, Site } from '../../../run/site.ts';
+import { action } from '../../../run/things.ts';
 import { eachWorld, rewriting } from '../../../undo/world.ts';
-import { names, role, Site } from '../../site.ts';
-import { action } from '../../things.ts';
 import { command, externalPlay } from './stand-ins.ts';
 
 const BROKEN = new PlayError({ kind: 'failed', what: 'broken' });

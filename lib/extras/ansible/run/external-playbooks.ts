@@ -1,37 +1,22 @@
-import type { Inventory } from '../../inventory/inventory.ts';
-import type { ExternalPlaybook, OpenPlaybook } from '../../model/external.ts';
-import type { Play, Playbook } from '../../model/play.ts';
-import { inputError } from '../../util/errors.ts';
-import { perRun } from '../../util/run-scope.ts';
-import type { RunOptions } from '../options.ts';
-import { withExternalHosts } from './hosts-of.ts';
+import type { Inventory } from '../../../inventory/inventory.ts';
+import type { Play, Playbook } from '../../../model/play.ts';
+import type { RunOptions } from '../../../run/options.ts';
+import { withExternalHosts } from '../../../run/prepare/hosts-of.ts';
+import { inputError } from '../../../util/errors.ts';
+import { externalContext } from './external-context.ts';
+import type { ExternalPlaybook } from './jobs.ts';
 
 type Placeholder = Play & { readonly foreignPlaybook: ExternalPlaybook };
 
-/** The programs that wait to run their playbooks. Undefined if the run is only prepared. */
-const programs = perRun((): { waiting?: OpenPlaybook[] | undefined } => ({}));
-
-/** Keeps the programs that `work` starts until it has ended. */
-export async function withExternalPrograms<T>(work: () => Promise<T>): Promise<T> {
-  const waiting: OpenPlaybook[] = [];
-  programs().waiting = waiting;
-  try {
-    return await work();
-  } finally {
-    programs().waiting = undefined;
-    await Promise.all(waiting.map((each) => each.close()));
-  }
-}
-
-/** Replaces each placeholder with the plays of its playbook, and adds their hosts to an unread inventory. @throws PlayError `input` */
+/** Replaces each placeholder with the plays of its playbook, and adds their hosts to an unread inventory.
+ * @param cleanup keeps the programs until the run has ended @throws PlayError `input` */
 export async function withExternalPlays(
   playbook: Playbook,
   options: RunOptions,
   warn: (text: string) => void,
+  cleanup?: AsyncDisposableStack,
 ): Promise<{ readonly playbook: Playbook; readonly inventory: Inventory }> {
   let { inventory } = options;
-  if (!Array.isArray(playbook.plays) || !playbook.plays.some(isPlaceholder)) return { playbook, inventory };
-  const { externalContext } = await import('./external-context.ts');
   const names = new Set(playbook.plays.map((play) => play?.name));
   const expand = async ({
     foreignPlaybook: externalPlaybook,
@@ -43,8 +28,7 @@ export async function withExternalPlays(
     const [key = hosts === 'all' ? undefined : 'hosts'] = Object.keys(rest);
     if (key) throw inputError(`${key} can't be set on the plays of ${name}`, { next: `set it in ${name}` });
     const opened = await externalPlaybook.open(externalContext(playbook, options));
-    const { waiting } = programs();
-    if (waiting) waiting.push(opened);
+    if (cleanup) cleanup.defer(() => opened.close());
     else await opened.close();
     if (opened.logins) inventory = withExternalHosts(inventory, opened.logins);
     if (options.roles?.length) warn(`--role skips the playbook ${name}; to select its roles, use --tags`);

@@ -1,10 +1,11 @@
 // Roles and plays whose program is a function.
+
 import { Readable } from 'node:stream';
 import { standIn } from '../../../../lib/extras/ansible/play/stand-in.ts';
+import type { ExternalHost, RunnablePlay, RunnableRole } from '../../../../lib/extras/ansible/run/jobs.ts';
 import { type Connection, sh } from '../../../../lib/index.ts';
-import type { External, ExternalHost, ExternalPlay } from '../../../../lib/model/external.ts';
 import { asRoleUse } from '../../../../lib/model/role.ts';
-import { names, role } from '../../site.ts';
+import { names, role } from '../../../run/site.ts';
 
 export const command: Parameters<ExternalHost['run']>[0] = {
   title: 'module',
@@ -12,15 +13,15 @@ export const command: Parameters<ExternalHost['run']>[0] = {
   signal: new AbortController().signal,
 };
 
-export const externalRole = (run: External['run'], more: Partial<External> = {}) =>
+export const externalRole = (run: RunnableRole['run'], more: Partial<RunnableRole> = {}) =>
   asRoleUse({
     ...role('a', async () => () => [standIn(() => 'module')])(),
     foreign: { program: 'other', check: () => [], run, ...more },
   });
 
 /** The placeholder of a playbook with the play `other`, which has the role `a`. */
-export function externalPlay(run: ExternalPlay['run'], more: Partial<ExternalPlay> = {}) {
-  const play: ExternalPlay = {
+export function externalPlay(run: RunnablePlay['run'], more: Partial<RunnablePlay> = {}) {
+  const play: RunnablePlay = {
     file: 'site.yml',
     name: 'other',
     pattern: 'web',

@@ -2,17 +2,17 @@ import { FINISHED } from '../../../features/resume/finished.ts';
 import { factBook } from '../../../inventory/facts/book.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { asWritten, type Written, type WrittenVars } from '../../../inventory/vars/as-written.ts';
-import type { ExternalJob, RolesJob } from '../../../model/external.ts';
 import { withSecrets } from '../../../model/vars/values.ts';
+import { externalHost } from '../../../run/prepare/hosts-of.ts';
+import type { PlannedPlay } from '../../../run/prepare/plan.ts';
+import { playEnvironment } from '../../../run/prepare/vars/play-environment.ts';
+import { playFiles } from '../../../run/prepare/vars/play-files.ts';
+import type { Shells } from '../../../run/schedule/hosts/shells.ts';
+import type { LaidOutStep, PlayBatch } from '../../../run/schedule/play-batch.ts';
 import { asPlayError } from '../../../util/errors.ts';
-import { externalContext } from '../../prepare/external-context.ts';
-import { externalHost } from '../../prepare/hosts-of.ts';
-import type { PlannedPlay } from '../../prepare/plan.ts';
-import { playEnvironment } from '../../prepare/vars/play-environment.ts';
-import { playFiles } from '../../prepare/vars/play-files.ts';
-import type { Shells } from '../hosts/shells.ts';
-import type { LaidOutStep, PlayBatch } from '../play-batch.ts';
+import { externalContext } from './external-context.ts';
 import { ExternalTasks } from './external-tasks.ts';
+import type { ExternalJob, RolesJob, RunnableRole } from './jobs.ts';
 
 /** Lets another program run adjacent roles. @returns its hosts; the other hosts only report their stand-ins as skipped */
 export async function runExternal(
@@ -41,7 +41,8 @@ export async function runExternal(
   };
   const job = { ...tasks.job, leave, hosts: confirmed, removedHosts, mayFail, hasStartTask };
   try {
-    if (confirmed.length > 0) await laidOut[0]?.plannedStep.use?.foreign?.run(withRoles(job, laidOut, batch));
+    const role = laidOut[0]?.plannedStep.use?.foreign as RunnableRole;
+    if (confirmed.length > 0) await role.run(withRoles(job, laidOut, batch));
   } catch (thrown) {
     const error = asPlayError(thrown, 'failed', { role: roles[0] });
     if (error.kind === 'aborted' || signal?.aborted) throw error;

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
+import { relayAs } from '../../../../lib/extras/ansible/run/relay-as.ts';
 import { becomeError } from '../../../../lib/host/become/become-error.ts';
 import type { RelayOptions } from '../../../../lib/host/session-options.ts';
 import { PlayError, sh } from '../../../../lib/index.ts';
-import { relayAs } from '../../../../lib/run/schedule/external/relay-as.ts';
 import type { Shells } from '../../../../lib/run/schedule/hosts/shells.ts';
-import { Site } from '../../site.ts';
+import { Site } from '../../../run/site.ts';
 import { command, externalRole, relaying } from './stand-ins.ts';
 
 describe("the shell for another program's command with become", () => {

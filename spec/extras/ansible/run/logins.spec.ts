@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
+import type { ExternalJob } from '../../../../lib/extras/ansible/run/jobs.ts';
 import { defineRole, type Play, PlayError, parseInventory, type RunOptions } from '../../../../lib/index.ts';
-import type { ExternalJob, LoginVars } from '../../../../lib/model/external.ts';
+import type { LoginVars } from '../../../../lib/model/external.ts';
+import { role, Site } from '../../../run/site.ts';
+import { action } from '../../../run/things.ts';
 import { elapsed, simulateSleep } from '../../../support/simulated-clock.ts';
-import { role, Site } from '../../site.ts';
-import { action } from '../../things.ts';
 import { command, externalPlay, externalRole, relaying } from './stand-ins.ts';
 
 const tasks = [action({ name: 'later' })];

@@ -1,12 +1,13 @@
 // How the work of another program ends, and what it leaves for later plays and runs.
+
 import assert from 'node:assert/strict';
+import type { PlayJob } from '../../../../lib/extras/ansible/run/jobs.ts';
 import { withEarlierRuns } from '../../../../lib/features/resume/earlier-runs.ts';
 import { defineRole, type Play, PlayError, type RunOptions } from '../../../../lib/index.ts';
 import { Progress } from '../../../../lib/journal/progress.ts';
-import type { PlayJob } from '../../../../lib/model/external.ts';
+import { names, Site } from '../../../run/site.ts';
+import { action } from '../../../run/things.ts';
 import { eachWorld, rewriting } from '../../../undo/world.ts';
-import { names, Site } from '../../site.ts';
-import { action } from '../../things.ts';
 import { command, externalPlay, externalRole } from './stand-ins.ts';
 
 const later = { tasks: [action({ name: 'later' })] };
