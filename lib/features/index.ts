@@ -1,15 +1,29 @@
 import { ansible } from '../extras/ansible/feature.ts';
 import type { Feature, Features } from '../run/feature.ts';
 import { combineFeatures } from '../run/feature.ts';
+import { approval } from './approval/index.ts';
 import { guards } from './guards/index.ts';
 import { lock } from './lock/index.ts';
 import { once } from './once/index.ts';
+import { plans } from './plans/index.ts';
 import { resume } from './resume/index.ts';
 import { turns } from './turns/index.ts';
+import { validators } from './validators/index.ts';
 
 // The only file that knows all features.
 
 /** The order matters: an earlier feature wraps the later ones. @param executor the features of a run on workers */
 export function featuresWith(...executor: readonly Feature[]): Features {
-  return combineFeatures([ansible, resume, lock, once, ...executor, turns, guards]);
+  return combineFeatures([
+    ansible,
+    resume,
+    lock,
+    once,
+    ...executor,
+    turns,
+    plans,
+    approval,
+    validators,
+    guards,
+  ]);
 }

@@ -1,4 +1,5 @@
 import { createHmac } from 'node:crypto';
+import { inspect } from 'node:util';
 import { sha256Of } from '../util/sha256.ts';
 import type { Apply } from './task.ts';
 
@@ -32,4 +33,17 @@ export function identifyChange(effect: Effect, key?: string | Uint8Array, text?:
     secrets,
   ]);
   return sha256Of(all, 32);
+}
+
+/** Unlike JSON, it also has the items of maps and sets. */
+const COMPLETE = {
+  depth: null,
+  maxArrayLength: null,
+  maxStringLength: null,
+  breakLength: Number.POSITIVE_INFINITY,
+};
+
+/** A short hash of any value. */
+export function hashOf(value: unknown): string {
+  return sha256Of(inspect(value, COMPLETE), 16);
 }

@@ -1,12 +1,12 @@
+import { runOfPlan } from '../features/plans/apply.ts';
+import { earlierStages } from '../features/plans/earlier-stages.ts';
+import { planAt, readPlan, refuseOtherSources } from '../features/plans/file.ts';
 import { withEarlierRuns } from '../features/resume/earlier-runs.ts';
 import { checkRequest } from '../job/check-request.ts';
 import type { Job } from '../job/job.ts';
 import { openPlaybook } from '../load/load-playbook.ts';
 import { useTypeCheck } from '../load/type-check-switch.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
-import { runOfPlan } from '../saved-plan/apply.ts';
-import { earlierStages } from '../saved-plan/earlier-stages.ts';
-import { planAt, readPlan, refuseOtherSources } from '../saved-plan/file.ts';
 import { inputError } from '../util/errors.ts';
 import { quote } from '../util/sh.ts';
 import { processPath } from '../util/working-directory.ts';

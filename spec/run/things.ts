@@ -167,7 +167,6 @@ export async function convergeOn(
         shared: sharedOf.getOrInsertComputed(turns, () => new SharedSteps()),
         pendingChanges: () => pendingChanges,
         selected,
-        isConfirmed: () => true,
         isFatal: () => true,
         warn: (text) => void warnings.push(text),
         progressOf: ({ title }) => ({

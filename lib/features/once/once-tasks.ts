@@ -55,8 +55,8 @@ export function onceTasks({
       return next();
     },
     task: (entry, _, next) => runTask(entry, next),
-    approve({ task }) {
-      if (task.options.once) beforeChange(task);
+    approve({ task }, { changes }) {
+      if (task.options.once && changes.length > 0) beforeChange(task);
       return true;
     },
     mayJoin: (task) => !(task.options.once && (running.options.finished || planned.play.serial)),

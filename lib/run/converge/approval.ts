@@ -18,9 +18,6 @@ export async function whyRefused(
   proposed: Proposed,
   step: HostStep,
 ): Promise<Outcome | undefined> {
-  if (!mayContinue(step)) return skipped(step.stopReason ?? '');
-  const isApproved =
-    (await step.hooks.approve(entry, proposed, step)) &&
-    (await step.confirm?.(entry.task, proposed.changes)) !== false;
-  return isApproved ? undefined : skipped('not confirmed');
+  if (proposed.changes.length > 0 && !mayContinue(step)) return skipped(step.stopReason ?? '');
+  return (await step.hooks.approve(entry, proposed, step)) ? undefined : skipped('not confirmed');
 }

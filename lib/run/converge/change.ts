@@ -98,7 +98,11 @@ async function change(entry: Entry, step: HostStep, finish?: Finish, found?: Ass
   const { changes } = assessment;
   if (changes.length === 0) return OK;
   const { failure, hasChanged = () => true } = task.judge ?? {};
-  const refusal = hasChanged !== false && (await whyRefused(entry, assessment, step));
+  const refusal = await whyRefused(
+    entry,
+    hasChanged === false ? { ...assessment, changes: [] } : assessment,
+    step,
+  );
   if (refusal) return refusal;
   const { reply, apply: sent } = await runScript(entry, assessment, step);
   if (reply === 'outdated') return change(entry, step, finish);

@@ -12,7 +12,7 @@ import type { Progress } from './progress.ts';
 import { repeatAfterHandlers } from './repeated-checks.ts';
 import { report, reportHeld } from './results.ts';
 import { runTask } from './run-task.ts';
-import type { HostStep, StepHook, StepHooks } from './step.ts';
+import type { HostStep, Nesting, StepHook, StepHooks } from './step.ts';
 import { StepMarkers } from './step-markers.ts';
 import { type Entry, TaskList } from './task-list.ts';
 import { requireReloaded } from './unit-reloads.ts';
@@ -25,7 +25,7 @@ import { requireReloaded } from './unit-reloads.ts';
  */
 export async function converge(
   tasks: readonly Task[],
-  options: ConvergeOptions,
+  options: ConvergeOptions & Nesting,
   hooks: StepHooks,
   hook?: StepHook,
   outer?: HostStep,
@@ -51,7 +51,14 @@ export async function converge(
     hooks,
     isNested: outer !== undefined,
     hasRescue: outer?.hasRescue ?? false,
-    nest: (inner, own) => converge(inner, { ...options, whyStop: undefined, ...own }, hooks, hook, step),
+    nest: (inner, own) =>
+      converge(
+        inner,
+        { ...options, whyStop: undefined, ...(own.isApproved && { selected: () => true }), ...own },
+        hooks,
+        hook,
+        step,
+      ),
     run: (entry) => runTask(entry, step),
   };
   try {

@@ -6,7 +6,6 @@ import type { StrictCode } from '../../model/results/warning-codes.ts';
 import type { Change, ScriptResult, Task } from '../../model/task.ts';
 import type { TaskOrigin } from '../../model/task-origin.ts';
 import type { StepRecords } from '../../undo/record/step-records.ts';
-import type { BasisOf } from '../predict/basis.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
 import type { LateAttribute } from '../predict/task-history.ts';
 import type { HostSources } from '../sources/host-sources.ts';
@@ -42,22 +41,11 @@ export interface ConvergeOptions {
   readonly selected: (task: Task) => boolean;
   /** Why a task is omitted, if it is not because of tags. */
   readonly whyOmitted?: (task: Task) => string | undefined;
-  /** Only in check mode: hashes what a predicted change rests on. */
-  readonly basis?: BasisOf | undefined;
-  /** Called with the changes that are about to be made. If the result is false, the task is skipped. */
-  readonly confirm?: (task: Task, changes: readonly Change[]) => Promise<boolean>;
-  /** Whether `confirm` will agree. Only then may the changes be sent before it is called. */
-  readonly isConfirmed: (task: Task, changes: readonly Change[]) => boolean;
-  /** Whether `confirm` allows the changes of a plan, and refuses others. */
-  readonly isPlanned?: boolean;
   /** Whether the run shows the texts of changes. */
   readonly hasDiffs?: boolean;
-  readonly runsValidators?: boolean | undefined;
   /** The host on which a task runs. */
   readonly hostOf?: (task: Task) => CallHost;
   readonly originOf?: (task: Task, all: readonly Task[]) => TaskOrigin;
-  /** For the tasks of a handler: called when an action has failed with `reverted`. */
-  readonly onReverted?: () => void;
   /** Loads what records the changes, and decides about those of `confirmed`. A step without changes does not need it. */
   readonly records?: (() => Promise<StepRecords>) | undefined;
   /** Why no further task may start, because of another host. If there is a reason, the step stops. */

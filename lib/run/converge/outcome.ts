@@ -26,9 +26,6 @@ export function skipped(reason: string): Outcome {
   return { status: 'skipped', changes: [], reason };
 }
 
-/** The reason of a task with `standsForUnlisted`. Saved plans are recognized by this text. */
-export const UNLISTED = 'they depend on a service that is not set up yet';
-
 export function unknown(reason: string): Outcome {
   return { status: 'unknown', changes: [], reason };
 }

@@ -1,7 +1,6 @@
 import type { Kind } from '../../model/kinds/kind.ts';
 import { attempts } from '../../util/attempts.ts';
 import { asPlayError } from '../../util/errors.ts';
-import { UNASSESSED } from '../predict/basis.ts';
 import { failInBlock } from './blocks.ts';
 import { withPending } from './failures.ts';
 import { withFullDisks } from './full-disks.ts';
@@ -15,7 +14,7 @@ import { inProcess } from './kinds/in-process.ts';
 import { message } from './kinds/message.ts';
 import { state } from './kinds/state.ts';
 import { wait } from './kinds/wait.ts';
-import { type Outcome, skipped, type TaskOutcome, UNLISTED, unknown } from './outcome.ts';
+import { type Outcome, skipped, type TaskOutcome } from './outcome.ts';
 import { pendingBefore } from './pending-handlers.ts';
 import { recordWrite, withCurrentSources } from './sources.ts';
 import type { HostStep, Runner } from './step.ts';
@@ -56,8 +55,6 @@ async function runWithRetries(entry: Entry, step: HostStep): Promise<Outcome> {
   const { title, options } = entry.task;
   const { attempts: limit = 1, delay = 0 } = options.retry ?? {};
   let outcome = await runOnce(entry, step);
-  if (outcome.status === 'unknown' && step.basis && !step.isSelfContained && hasKnownWant(entry))
-    outcome = { ...outcome, basis: step.basis(UNASSESSED, entry.task) };
   if (outcome.status === 'failed' && !step.check)
     for await (const attempt of attempts({ pause: delay, signals: [step.signal] })) {
       if (attempt > 1) {
@@ -75,24 +72,18 @@ async function runWithRetries(entry: Entry, step: HostStep): Promise<Outcome> {
   return entry.reply ? { ...outcome, reply: entry.reply } : outcome;
 }
 
-/** Whether the task changes its host, and already has all of its input. */
-function hasKnownWant({ task, kind }: Entry): boolean {
-  return ['state', 'action', 'call'].includes(kind.name) && !task.sources?.error;
-}
-
 async function runOnce(entry: Entry, step: HostStep): Promise<Outcome> {
   const { task, kind } = entry;
   const runner: Runner = RUNNERS[kind.name];
   entry.reply = null;
-  if (task.standsForUnlisted && step.basis) return unknown(UNLISTED);
   try {
-    if (entry.work) return await entry.work();
-    if (step.check) return await withCurrentSources(entry, step, async () => runner.predict(entry, step));
+    if (step.check)
+      return await withCurrentSources(entry, step, entry.work ?? (async () => runner.predict(entry, step)));
     if (task.confirmed && kind.name !== 'confirm') {
       step.recorder ??= await step.records?.();
       step.recorder?.enter(task.confirmed.of, task.confirmed.part === 'flush');
     }
-    return await withCurrentSources(entry, step, async () => runner.apply(entry, step));
+    return await withCurrentSources(entry, step, entry.work ?? (async () => runner.apply(entry, step)));
   } catch (thrown) {
     const error = asPlayError(thrown, 'failed', { task: task.title });
     if (error.kind !== 'failed') throw error;

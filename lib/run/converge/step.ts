@@ -4,6 +4,7 @@ import type { Apply, Assessment, Change, ScriptResult, Task, TaskChange } from '
 import type { StepRecords } from '../../undo/record/step-records.ts';
 import type { Wrapper } from '../../util/compose.ts';
 import type { Script } from '../../util/sh.ts';
+import type { BasisOf } from '../predict/basis.ts';
 import type { Prediction } from '../predict/prediction.ts';
 import type { Answers } from './answers.ts';
 import type { ConvergeOptions } from './options.ts';
@@ -13,6 +14,10 @@ import type { Entry, TaskList } from './task-list.ts';
 
 /** What a feature may set in its hook `list`. */
 interface ListSettings {
+  /** In check mode: hashes what a predicted change rests on. */
+  basis?: BasisOf;
+  /** `approve` refuses the changes that `mayJoin` does, so such a call is first asked whether it has any. */
+  isPlanned?: boolean;
   /** Progress is stored before each change, so each call needs its own round trip. */
   hasCheckpoints?: boolean;
   /** The tasks of `withResult` have run earlier. */
@@ -21,8 +26,16 @@ interface ListSettings {
   endsWaits?: AbortSignal | undefined;
 }
 
+/** What a list within a task is for. */
+export interface Nesting {
+  /** Its tasks are selected, and need no approval. */
+  readonly isApproved?: boolean;
+  /** Set for the tasks of a handler: called when an action has failed with `reverted`. */
+  readonly onReverted?: () => void;
+}
+
 /** One step on one host, while it runs. */
-export interface HostStep extends ConvergeOptions, ListSettings {
+export interface HostStep extends ConvergeOptions, ListSettings, Nesting {
   readonly list: TaskList;
   readonly answers: Answers;
   readonly markers: StepMarkers;
@@ -46,7 +59,7 @@ export interface HostStep extends ConvergeOptions, ListSettings {
   /** True after a joint script has stopped: the next one would stop, too. */
   hasJointFailed?: boolean;
   /** Runs a list of tasks within the current task. @returns false if one failed */
-  nest(tasks: readonly Task[], options: Partial<ConvergeOptions>): Promise<boolean>;
+  nest(tasks: readonly Task[], nesting: Nesting & Partial<ConvergeOptions>): Promise<boolean>;
   /** Runs a task, and does not report its result. */
   run(entry: Entry): Promise<TaskOutcome>;
 }
@@ -94,7 +107,7 @@ export interface TaskHooks {
   check?(entry: Entry, assessment: Assessment, step: HostStep): void;
   /** Around a change and its verification. After waiting, call `step.answers.dropAfterChange()`, so that the task is probed again. */
   readonly turn?: Wrapper<[entry: Entry, step: HostStep], Outcome>;
-  /** False skips the task. A change that {@link TaskHooks.mayJoin} has allowed may already be made. */
+  /** False skips the task. It has no changes if it only reads. A change that {@link TaskHooks.mayJoin} has allowed may already be made. */
   approve?(entry: Entry, assessment: Proposed, step: HostStep): boolean | Promise<boolean>;
   /** Whether the change may be sent with earlier ones, before its turn. It must be false if `approve` may refuse. */
   mayJoin?(task: Task, changes: readonly Change[]): boolean;

@@ -1,6 +1,5 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { flatTasks } from '../../model/flow/task-list.ts';
-import { isHandlerTask, notifies } from '../../model/handler.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
 import { notePrinted } from '../../model/mistakes/odd-texts.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
@@ -64,10 +63,4 @@ export function continuationsOf(
     for (const task of tasks) layouts.set(task, layout);
     return tasks;
   };
-}
-
-/** The titles under which check mode has reported a task as unknown. A handler has the titles of the tasks that notify it. */
-export function followedTitles(task: Task, all: readonly Task[]): readonly string[] {
-  const sources = isHandlerTask(task) ? all.filter((each) => notifies(each, task.title)) : [task];
-  return sources.flatMap(({ follows = [] }) => follows);
 }

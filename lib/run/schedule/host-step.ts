@@ -12,7 +12,7 @@ import { noteExcludedBlocks } from './other-tasks.ts';
 import type { LaidOutStep, PlayBatch } from './play-batch.ts';
 import { pruneContext } from './prune-context.ts';
 import { stepHook } from './step-hook.ts';
-import { approvalOptions, hostOptions, selectionOptions } from './step-options.ts';
+import { hostOptions, selectionOptions } from './step-options.ts';
 import { stepReport } from './step-report.ts';
 import type { StepOnHost } from './step-selection.ts';
 import { StepSelection } from './step-selection.ts';
@@ -53,7 +53,6 @@ export async function runHostStep(
       return reason;
     },
     ...selectionOptions(step, selection, report.warn),
-    ...approvalOptions(step, selection),
     ...report,
   };
   const ok = await features.step(step, () => converge(tasks, options, combineHooks(hooks), hook));

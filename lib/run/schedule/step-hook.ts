@@ -55,7 +55,7 @@ export function stepHook(context: () => PruneContext): StepHook & TaskObserver {
       const updates = (!step.isNested && pruner?.updates(isOk)) || [];
       if (updates.length === 0) return isOk;
       step.onInsert?.(updates);
-      return (await step.nest(updates, { selected: () => true, confirm: async () => true })) && isOk;
+      return (await step.nest(updates, { isApproved: true })) && isOk;
     },
   };
 }
@@ -119,8 +119,7 @@ async function retryRemovals(pruner: Pruner, step: HostStep): Promise<boolean> {
   // Their first attempt was approved, and a plan has them in that step.
   const { confirmed: _, blocks = [], ...source } = end.task;
   return step.nest(await expand({ ...source, blocks: blocks.slice(-1) }, tasks, [], step), {
-    selected: () => true,
-    confirm: async () => true,
+    isApproved: true,
   });
 }
 

@@ -5,17 +5,15 @@ import { isRescue } from '../../model/flow/block.ts';
 import { behindBarrier } from '../../model/flow/once.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
 import { isFatal } from '../../model/results/warning-codes.ts';
-import type { Change, Task } from '../../model/task.ts';
+import type { Task } from '../../model/task.ts';
 import type { TaskOrigin } from '../../model/task-origin.ts';
 import { decryptedValue } from '../../util/secrets/decrypted-secret.ts';
 import type { ConvergeOptions } from '../converge/options.ts';
-import { type BasisOf, basisOfChange } from '../predict/basis.ts';
 import type { PlannedStep } from '../prepare/steps/planned-step.ts';
-import { continuationsOf, followedTitles } from './continuations.ts';
+import { continuationsOf } from './continuations.ts';
 import { markingPlaybook } from './hosts/orphaned-handlers.ts';
 import type { Running } from './running.ts';
 import type { StepOnHost, StepSelection } from './step-selection.ts';
-import { shownTitle } from './task-events.ts';
 
 /** The host, the mode of the run, and the state that the hosts share. */
 export function hostOptions({ host, laid: { plannedStep }, shells, batch }: StepOnHost) {
@@ -32,7 +30,6 @@ export function hostOptions({ host, laid: { plannedStep }, shells, batch }: Step
     pendingChanges: (on) => running.pendingChanges(on ?? host.name),
     isSelfContained: plannedStep.isSelfContained ?? false,
     hasDiffs: options.diff ?? false,
-    runsValidators: options.runValidators,
     hostOf: (task) => {
       const target = shells.targetOf(host.name, task).host;
       return {
@@ -69,34 +66,6 @@ export function selectionOptions(step: StepOnHost, selection: StepSelection, war
       const more = await tasksAfter(behindBarrier(task), result, known);
       await selection.follow(task, result, more, known);
       return more;
-    },
-  } satisfies Partial<ConvergeOptions>;
-}
-
-/** Who must agree to a change, and who learns of it: the operator, a plan, the other hosts and an executor. */
-export function approvalOptions({ host, shells, batch, of, laid }: StepOnHost, { selected }: StepSelection) {
-  const { options } = batch.running;
-  const { confirm, basisOf } = options;
-  const basis: BasisOf = (assessment, task) => {
-    const target = shells.targetOf(host.name, task);
-    const own = basisOfChange(assessment, target, options.hashKey);
-    return basisOf?.({ ...of, host, task, assessment, user: target.user, basis: own }) ?? own;
-  };
-  const proposal = (task: Task, changes: readonly Change[]) => ({
-    ...of,
-    task: shownTitle(task),
-    changes,
-    resources: task.resources,
-    isRescue: isRescue(task),
-    isSelfContained: laid.plannedStep.isSelfContained,
-    follows: followedTitles(task, selected),
-  });
-  return {
-    basis: options.basis ? basis : undefined,
-    isPlanned: confirm?.isCertain !== undefined,
-    confirm: async (task, changes) => confirm?.(proposal(task, changes)) ?? true,
-    isConfirmed(task, changes) {
-      return confirm === undefined || confirm.isCertain?.(proposal(task, changes)) === true;
     },
   } satisfies Partial<ConvergeOptions>;
 }

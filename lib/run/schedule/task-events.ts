@@ -1,4 +1,5 @@
 import { BUILT_AT } from '../../model/built-at.ts';
+import { hashOf } from '../../model/change-identity.ts';
 import { isRescue } from '../../model/flow/block.ts';
 import { isInHandler } from '../../model/flow/handler-block.ts';
 import { isOnceBarrier } from '../../model/flow/once.ts';
@@ -13,7 +14,7 @@ import { transferBar } from '../../util/text/transfer-bar.ts';
 import type { TaskOutcome } from '../converge/outcome.ts';
 import type { Progress } from '../converge/progress.ts';
 import { eventError } from '../emit.ts';
-import { hashOf, INPUTS } from '../predict/basis.ts';
+import { INPUTS } from '../predict/basis.ts';
 import { taskPreview } from '../predict/task-preview.ts';
 import type { PlannedStep } from '../prepare/steps/planned-step.ts';
 import { adviseBecome } from './hosts/permission.ts';

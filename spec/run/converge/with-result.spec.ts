@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { runOfPlan } from '../../../lib/features/plans/apply.ts';
+import { buildHash } from '../../../lib/features/plans/origin.ts';
 import type { execute } from '../../../lib/features/run.ts';
 import {
   action,
@@ -28,8 +30,6 @@ import {
   withResult,
 } from '../../../lib/index.ts';
 import { resultOf } from '../../../lib/run/converge/continuation.ts';
-import { runOfPlan } from '../../../lib/saved-plan/apply.ts';
-import { buildHash } from '../../../lib/saved-plan/origin.ts';
 
 const inventory = parseInventory('all: {hosts: {here: {ansible_connection: local, leaf: a}}}', 'hosts.yml');
 let folder: string;

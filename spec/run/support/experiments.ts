@@ -3,6 +3,9 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { outlineOf } from '../../../lib/extras/temporal/worker/outline.ts';
+import { runOfPlan } from '../../../lib/features/plans/apply.ts';
+import { buildHash } from '../../../lib/features/plans/origin.ts';
+import { basisOfUnknown } from '../../../lib/features/plans/want.ts';
 import { prepareRun } from '../../../lib/features/run.ts';
 import {
   confirmed,
@@ -17,9 +20,6 @@ import {
 } from '../../../lib/index.ts';
 import type { Support } from '../../../lib/model/kinds/support.ts';
 import { asRun } from '../../../lib/run/as-run.ts';
-import { runOfPlan } from '../../../lib/saved-plan/apply.ts';
-import { buildHash } from '../../../lib/saved-plan/origin.ts';
-import { basisOfUnknown } from '../../../lib/saved-plan/want.ts';
 import { attempted } from '../../extras/temporal/support/attempts.ts';
 import { driftReport } from '../../support/drift-report.ts';
 import { type Played, rewriting, type World } from '../../undo/world.ts';

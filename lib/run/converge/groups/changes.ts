@@ -128,7 +128,7 @@ function planSequence({ index }: Entry, step: HostStep): readonly Planned[] {
 }
 
 function planMember(entry: Entry, step: HostStep): Planned | undefined {
-  const { answers, markers, isConfirmed } = step;
+  const { answers, markers } = step;
   const { index, task } = entry;
   const answer = answers.known(entry);
   if (typeof answer !== 'object' || answer.code !== 0) return undefined;
@@ -144,12 +144,7 @@ function planMember(entry: Entry, step: HostStep): Planned | undefined {
     const { script, uploads = [], joint: _, ...more } = apply;
     const expected = assessment.expected?.();
     const isPlain = uploads.length + Object.keys(more).length === 0 && !assessment.consequences?.();
-    if (
-      !expected ||
-      !isPlain ||
-      !(step.hooks.mayJoin(task, assessment.changes) && isConfirmed(task, assessment.changes))
-    )
-      return undefined;
+    if (!expected || !isPlain || !step.hooks.mayJoin(task, assessment.changes)) return undefined;
     const change = { before: markers.before(task, assessment), script, expected };
     return { ...member, sent: { task, assessment, apply }, change };
   } catch {

@@ -97,11 +97,7 @@ function planEdits(first: Edit, step: HostStep): readonly Edit[] {
       const refusal = refusalOf(task, assessment, step);
       if (assessment.changes.length > 0) {
         left = assessment.deferred?.();
-        if (
-          !left ||
-          !(step.hooks.mayJoin(task, assessment.changes) && step.isConfirmed(task, assessment.changes))
-        )
-          break;
+        if (!left || !step.hooks.mayJoin(task, assessment.changes)) break;
         // The file never has this text, so no probe can verify the edit.
         if (task.assess(reply, [], left).changes.length > 0) break;
       }

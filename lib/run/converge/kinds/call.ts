@@ -42,7 +42,7 @@ export const call: Runner<'call'> = {
     const { task } = entry;
     checkReversible(task);
     if (entry.group === undefined && !isAllowed(task, step)) {
-      // The plan has no change for it, so it must not run. If it would make one now, `confirm` rejects it.
+      // The plan has no change for it, so it must not run. If it would make one now, it is refused.
       const now = step.isPlanned && (await check(entry, step, (later) => !isAllowed(later, step)));
       if (now && now.changes.length === 0 && now.skipped === undefined) return OK;
       const refusal = await whyRefused(entry, { changes: RUN }, step);
@@ -58,7 +58,7 @@ export const call: Runner<'call'> = {
 };
 
 function isAllowed(task: Task, step: HostStep): boolean {
-  return isReadOnly(task) || (step.hooks.mayJoin(task, RUN) && step.isConfirmed(task, RUN));
+  return isReadOnly(task) || step.hooks.mayJoin(task, RUN);
 }
 
 async function check(entry: CallEntry, step: HostStep, canJoin: (task: Task) => boolean): Promise<Result> {

@@ -4,11 +4,10 @@ import { applyChange, predictChange, verify } from '../change.ts';
 import { OK } from '../outcome.ts';
 import type { HostStep, Runner } from '../step.ts';
 import type { Entry } from '../task-list.ts';
-import { predictValidated } from '../validators.ts';
 
 /** A desired state, such as a file. It counts as changed only if its probe finds no difference after its script. */
 export const state: Runner<'state'> = {
-  predict: (entry, step) => (step.runsValidators ? predictValidated : predictChange)(entry, step),
+  predict: predictChange,
   async apply(entry, step) {
     try {
       const outcome = await applyChange(entry, step, verify);

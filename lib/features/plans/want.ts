@@ -1,16 +1,18 @@
 import { readFileSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
-import { isHandlerTask } from '../model/handler.ts';
-import type { Basis } from '../model/results/events.ts';
-import type { Task } from '../model/task.ts';
-import { localSources } from '../model/validate-task.ts';
-import { hashOf, keyedHash, type PredictedChange, UNASSESSED } from '../run/predict/basis.ts';
-import type { Traced } from '../util/caller.ts';
-import { orUndefined } from '../util/or-undefined.ts';
-import { Secret } from '../util/secrets/secret.ts';
-import { Script } from '../util/sh.ts';
-import { sha256Of } from '../util/sha256.ts';
-import { isEngineError } from '../util/stack.ts';
+import { hashOf } from '../../model/change-identity.ts';
+import { isHandlerTask } from '../../model/handler.ts';
+import type { Basis } from '../../model/results/events.ts';
+import type { Task } from '../../model/task.ts';
+import { localSources } from '../../model/validate-task.ts';
+import type { PredictedChange } from '../../run/predict/basis.ts';
+import type { Traced } from '../../util/caller.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
+import { Secret } from '../../util/secrets/secret.ts';
+import { Script } from '../../util/sh.ts';
+import { sha256Of } from '../../util/sha256.ts';
+import { isEngineError } from '../../util/stack.ts';
+import { keyedHash, UNASSESSED } from './basis.ts';
 
 /** The content of a larger source is not hashed. In bytes. */
 const MOST_READ = 4 * 1024 ** 2;

@@ -6,15 +6,15 @@ import { argumentsOf } from '../../model/arguments/arguments-of.ts';
 import { exportsOf } from '../../model/environment.ts';
 import { desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { HIDDEN_OUTPUT } from '../../model/secret-output.ts';
+import { reassess } from '../../run/converge/assess.ts';
+import { predictChange } from '../../run/converge/change.ts';
+import { failed, TASK_SECONDS } from '../../run/converge/failures.ts';
+import { editKey } from '../../run/converge/groups/edits.ts';
+import type { Outcome } from '../../run/converge/outcome.ts';
+import type { HostStep } from '../../run/converge/step.ts';
+import type { Entry } from '../../run/converge/task-list.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { bytesOf } from '../../util/text/bytes.ts';
-import { reassess } from './assess.ts';
-import { predictChange } from './change.ts';
-import { failed, TASK_SECONDS } from './failures.ts';
-import { editKey } from './groups/edits.ts';
-import type { Outcome } from './outcome.ts';
-import type { HostStep } from './step.ts';
-import type { Entry } from './task-list.ts';
 
 /** The edits that must also validate the changes before them. A run validates only the last text of consecutive edits. */
 const deferred = new WeakSet<Entry>();

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import type { TaskEvent } from '../../lib/report/state.ts';
-import type { Proposal } from '../../lib/run/options.ts';
-import { differenceOf, predictedBy, unplanned } from '../../lib/saved-plan/compare.ts';
-import { unifiedDiff } from '../../lib/util/text/diff.ts';
+import { differenceOf, predictedBy, unplanned } from '../../../lib/features/plans/compare.ts';
+import type { TaskEvent } from '../../../lib/report/state.ts';
+import type { Proposal } from '../../../lib/run/options.ts';
+import { unifiedDiff } from '../../../lib/util/text/diff.ts';
 
 const ref = { play: 'p', role: 'r', host: 'h', task: 't' };
 const [mode, owner] = [

@@ -1,6 +1,6 @@
-import type { RecordedRun } from '../model/results/recorded-run.ts';
-import type { TaskEvent } from '../report/state.ts';
-import { keyedHash } from '../run/predict/basis.ts';
+import type { RecordedRun } from '../../model/results/recorded-run.ts';
+import type { TaskEvent } from '../../report/state.ts';
+import { keyedHash } from './basis.ts';
 import { isSameTask, type Predicted } from './compare.ts';
 
 /** Whether only another key can check a part of the plan: a secret, or the variables of a task whose change is not known. */

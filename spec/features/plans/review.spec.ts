@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { Workplace } from '../cli/command.ts';
+import { Workplace } from '../../cli/command.ts';
 
 describe('the review of a plan @ci', function () {
   this.timeout(120_000);

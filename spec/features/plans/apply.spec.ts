@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
-import { parseInventory } from '../../lib/inventory/load.ts';
-import { run } from '../../lib/job/run.ts';
-import { block } from '../../lib/model/flow/block.ts';
-import { playSteps } from '../../lib/model/operation.ts';
-import type { Play } from '../../lib/model/play.ts';
-import type { RunEvent } from '../../lib/model/results/events.ts';
-import type { Task } from '../../lib/model/task.ts';
-import type { Connect } from '../../lib/run/options.ts';
-import { runOfPlan } from '../../lib/saved-plan/apply.ts';
-import { buildHash } from '../../lib/saved-plan/origin.ts';
-import { basisOfUnknown } from '../../lib/saved-plan/want.ts';
-import { PlayError } from '../../lib/util/errors.ts';
-import { type Override, Site } from '../run/site.ts';
-import { action, thing } from '../run/things.ts';
+import { runOfPlan } from '../../../lib/features/plans/apply.ts';
+import { buildHash } from '../../../lib/features/plans/origin.ts';
+import { basisOfUnknown } from '../../../lib/features/plans/want.ts';
+import { parseInventory } from '../../../lib/inventory/load.ts';
+import { run } from '../../../lib/job/run.ts';
+import { block } from '../../../lib/model/flow/block.ts';
+import { playSteps } from '../../../lib/model/operation.ts';
+import type { Play } from '../../../lib/model/play.ts';
+import type { RunEvent } from '../../../lib/model/results/events.ts';
+import type { Task } from '../../../lib/model/task.ts';
+import type { Connect } from '../../../lib/run/options.ts';
+import { PlayError } from '../../../lib/util/errors.ts';
+import { type Override, Site } from '../../run/site.ts';
+import { action, thing } from '../../run/things.ts';
 
 /** Plans a play on simulated hosts, calls `between`, and applies the plan. */
 async function planned(

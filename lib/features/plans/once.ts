@@ -1,10 +1,10 @@
 // A plan records the host of each task with `once`. No other host takes that task over.
 
-import { withEarlierRuns } from '../features/resume/earlier-runs.ts';
-import { Progress } from '../journal/progress.ts';
-import { ONCE_HOST, type RunEvent } from '../model/results/events.ts';
-import type { RunOptions } from '../run/options.ts';
-import { failedError, type PlayError } from '../util/errors.ts';
+import { Progress } from '../../journal/progress.ts';
+import { ONCE_HOST, type RunEvent } from '../../model/results/events.ts';
+import type { RunOptions } from '../../run/options.ts';
+import { failedError, type PlayError } from '../../util/errors.ts';
+import { withEarlierRuns } from '../resume/earlier-runs.ts';
 
 /** The options with the plan's order of hosts, and without the tasks with `once` that earlier stages have run. */
 export function withPlannedOnce(

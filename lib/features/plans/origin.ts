@@ -1,10 +1,11 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RunStart } from '../model/results/recorded-run.ts';
-import type { RunOptions } from '../run/options.ts';
-import { hashOf, keyedHash, writtenValues } from '../run/predict/basis.ts';
-import { packageRoot, refuseBundled } from '../util/package.ts';
+import { hashOf } from '../../model/change-identity.ts';
+import type { RunStart } from '../../model/results/recorded-run.ts';
+import type { RunOptions } from '../../run/options.ts';
+import { packageRoot, refuseBundled } from '../../util/package.ts';
+import { keyedHash, writtenValues } from './basis.ts';
 
 /** Identifies the code of this ts-play. The number of its version does not: a clone keeps it over many commits. */
 export function buildHash(): string {

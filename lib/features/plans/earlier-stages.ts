@@ -1,10 +1,10 @@
-import { defaultRunsFolder, runFile } from '../journal/folder.ts';
-import { listRuns } from '../journal/list.ts';
-import { readResults } from '../journal/shared-results.ts';
-import { EXIT } from '../model/results/exit-code.ts';
-import type { RecordedRun } from '../model/results/recorded-run.ts';
-import type { ScriptResult } from '../model/task.ts';
-import { processPath } from '../util/working-directory.ts';
+import { defaultRunsFolder, runFile } from '../../journal/folder.ts';
+import { listRuns } from '../../journal/list.ts';
+import { readResults } from '../../journal/shared-results.ts';
+import { EXIT } from '../../model/results/exit-code.ts';
+import type { RecordedRun } from '../../model/results/recorded-run.ts';
+import type { ScriptResult } from '../../model/task.ts';
+import { processPath } from '../../util/working-directory.ts';
 
 /** The hosts that a successful `apply --limit` of this plan has changed, and the shared results of these stages. */
 export async function earlierStages(

@@ -1,11 +1,11 @@
-import { execute } from '../features/run.ts';
-import { undoName } from '../model/play.ts';
-import type { RunEvent } from '../model/results/events.ts';
-import type { RecordedRun } from '../model/results/recorded-run.ts';
-import type { TaskEvent } from '../report/state.ts';
-import type { Proposal, RunOptions } from '../run/options.ts';
-import { withinLimit } from '../run/prepare/hosts-of.ts';
-import { failedError, inputError, PlayError, type Trouble } from '../util/errors.ts';
+import { undoName } from '../../model/play.ts';
+import type { RunEvent } from '../../model/results/events.ts';
+import type { RecordedRun } from '../../model/results/recorded-run.ts';
+import type { TaskEvent } from '../../report/state.ts';
+import type { Proposal, RunOptions } from '../../run/options.ts';
+import { withinLimit } from '../../run/prepare/hosts-of.ts';
+import { failedError, inputError, PlayError, type Trouble } from '../../util/errors.ts';
+import { execute } from '../run.ts';
 import { otherCause, refuseUncompared, withInputs } from './cause.ts';
 import {
   type Difference,

@@ -1,14 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Basis, RunEvent, TaskRef } from '../model/results/events.ts';
-import type { Change } from '../model/task.ts';
-import type { TaskEvent } from '../report/state.ts';
-import { describeChanges, describeUnmasked } from '../report/text/changes.ts';
-import { UNLISTED } from '../run/converge/outcome.ts';
-import type { Proposal } from '../run/options.ts';
-import { hashOf } from '../run/predict/basis.ts';
-import { isMaskOf } from '../util/secrets/masked-diff.ts';
-import { withoutSecrets } from '../util/secrets/redact.ts';
-import { unifiedDiff } from '../util/text/diff.ts';
+import { hashOf } from '../../model/change-identity.ts';
+import type { Basis, RunEvent, TaskRef } from '../../model/results/events.ts';
+import type { Change } from '../../model/task.ts';
+import type { TaskEvent } from '../../report/state.ts';
+import { describeChanges, describeUnmasked } from '../../report/text/changes.ts';
+import type { Proposal } from '../../run/options.ts';
+import { isMaskOf } from '../../util/secrets/masked-diff.ts';
+import { withoutSecrets } from '../../util/secrets/redact.ts';
+import { unifiedDiff } from '../../util/text/diff.ts';
+import { UNLISTED } from './basis.ts';
 
 type Part = Exclude<keyof Basis, 'want' | 'rendered' | 'goal'>;
 

@@ -1,13 +1,14 @@
 // Explains why a host does not match its plan.
 
-import type { RunEvent } from '../model/results/events.ts';
-import type { Task } from '../model/task.ts';
-import type { TaskEvent } from '../report/state.ts';
-import { UNKNOWN_RESULT } from '../run/converge/continuation.ts';
-import type { RunOptions } from '../run/options.ts';
-import { INPUTS, keyedHash } from '../run/predict/basis.ts';
-import { failedError, type PlayError, type Trouble } from '../util/errors.ts';
-import { orUndefined } from '../util/or-undefined.ts';
+import type { RunEvent } from '../../model/results/events.ts';
+import type { Task } from '../../model/task.ts';
+import type { TaskEvent } from '../../report/state.ts';
+import { UNKNOWN_RESULT } from '../../run/converge/continuation.ts';
+import type { RunOptions } from '../../run/options.ts';
+import { INPUTS } from '../../run/predict/basis.ts';
+import { failedError, type PlayError, type Trouble } from '../../util/errors.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
+import { keyedHash } from './basis.ts';
 import { type Difference, isSameTask, unlistedIn } from './compare.ts';
 import { wantOf } from './want.ts';
 
