@@ -24,6 +24,7 @@ export {
   stat,
 } from './facts/files.ts';
 export { hostFacts } from './facts/host-facts.ts';
+export { type Pruned, pruned, unpruned } from './features/pruning/pruned.ts';
 export { type Prepared, prepare } from './features/run.ts';
 export {
   defineInventory,
@@ -97,7 +98,6 @@ export {
   type WrittenPlay,
 } from './model/play.ts';
 export type { Program } from './model/programs.ts';
-export type { ServerList, ServerListState } from './model/pruned/server-list.ts';
 export { predicted } from './model/resources/predicted.ts';
 export type {
   Properties,
@@ -106,6 +106,7 @@ export type {
   ResourceKinds,
   SideEffects,
 } from './model/resources/resource.ts';
+export type { ServerList, ServerListState } from './model/resources/server-list.ts';
 export type { RecordPlace, Restorable, Undo } from './model/resources/undo.ts';
 export type {
   EventError,
@@ -185,7 +186,6 @@ export { type FileOrigin, fileOrigins } from './tasks/files/support/origins.ts';
 export { atomicWrite } from './tasks/files/support/replace.ts';
 export * from './tasks/index.ts';
 export { packageTransaction } from './tasks/packages/package-transaction.ts';
-export { type Pruned, pruned, unpruned } from './tasks/pruned/pruned.ts';
 export type { UnitScope } from './tasks/services/user-manager.ts';
 export { type DownloadOptions, downloadTo } from './tasks/support/download.ts';
 export {

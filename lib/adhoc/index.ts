@@ -1,10 +1,10 @@
 /** `ts-play/adhoc`: the ad hoc commands, as playbooks for `run`. `pattern` selects the hosts. */
 
+import type { UndoOptions } from '../features/undo/restore/options.ts';
+import { undoPlays } from '../features/undo/restore/playbook.ts';
 import type { Playbook } from '../model/play.ts';
 import type { HostFacts } from '../model/vars/fact-types.ts';
 import { defaultCacheDir } from '../run/options.ts';
-import type { UndoOptions } from '../undo/restore/options.ts';
-import { undoPlays } from '../undo/restore/playbook.ts';
 import { quote, Script } from '../util/sh.ts';
 import { commandScript } from './command-script.ts';
 import { execWork } from './exec.ts';
@@ -14,8 +14,8 @@ import { fetchWork } from './fetch.ts';
 import { pingWork } from './ping.ts';
 import { workPlaybook } from './play.ts';
 
-export type { UndoOptions, UndoProposal } from '../undo/restore/options.ts';
-export type { UndoResult } from '../undo/restore/result.ts';
+export type { UndoOptions, UndoProposal } from '../features/undo/restore/options.ts';
+export type { UndoResult } from '../features/undo/restore/result.ts';
 export { type Copy, copyPlaybook } from './copy.ts';
 
 /**

@@ -1,16 +1,16 @@
-import type { BlockOrigin } from '../model/flow/pruning.ts';
-import { playSteps } from '../model/operation.ts';
-import type { Playbook } from '../model/play.ts';
-import { isRecordFile, parseRecords } from '../model/pruned/record.ts';
-import { groupsPrefix } from '../tasks/pruned/memberships.ts';
-import { type Pruned, pruned } from '../tasks/pruned/pruned.ts';
+import { groupsPrefix } from '../features/pruning/memberships.ts';
+import { type Pruned, pruned } from '../features/pruning/pruned.ts';
+import { isRecordFile, parseRecords } from '../features/pruning/record.ts';
 import {
   CREATED,
   originFile,
   type Records,
   recordsFact,
   updateRecordsTask,
-} from '../tasks/pruned/records.ts';
+} from '../features/pruning/records.ts';
+import { playSteps } from '../model/operation.ts';
+import type { Playbook } from '../model/play.ts';
+import type { BlockOrigin } from '../run/schedule/hosts/playbook-origin.ts';
 import { orUndefined } from '../util/or-undefined.ts';
 import { listWork, workPlaybook } from './play.ts';
 

@@ -9,8 +9,8 @@ export function flowReference(root) {
   return [
     functionSection(root, 'model/flow/block.ts', 'block', 'Block'),
     functionSection(root, 'tasks/commands/confirmed.ts', 'confirmed', 'Confirmed'),
-    functionSection(root, 'tasks/pruned/pruned.ts', 'pruned', 'Pruned'),
-    functionSection(root, 'tasks/pruned/pruned.ts', 'unpruned'),
+    functionSection(root, 'features/pruning/pruned.ts', 'pruned', 'Pruned'),
+    functionSection(root, 'features/pruning/pruned.ts', 'unpruned'),
     functionSection(root, 'model/flow/with-result.ts', 'withResult', undefined, 'ScriptResult'),
   ].join('\n\n');
 }

@@ -20,18 +20,16 @@ const ALLOWED = {
   tasks: 'vault model',
   report: 'model html-report',
   journal: 'model',
-  undo: 'model host tasks',
-  run: 'template facts vault inventory connection model host journal undo',
-  features: 'template vault inventory connection model host journal report load tasks run undo ansible',
+  run: 'template facts vault inventory connection model host journal',
+  features: 'template vault inventory connection model host journal report load tasks run ansible',
   lint: 'features inventory model report run',
-  adhoc: 'features facts inventory model host tasks run undo',
-  job: 'features vault inventory connection model host report journal run undo',
+  adhoc: 'features facts inventory model host tasks run',
+  job: 'features vault inventory connection model host report journal run',
   index: 'features job facts vault inventory connection model host tasks run lint adhoc',
   testing: 'features job inventory connection model host tasks run index',
   load: 'features vault inventory model tasks run ansible index',
-  request:
-    'features job vault inventory connection model host report journal run load adhoc undo temporal',
-  cli: 'features job request load vault inventory connection model host report journal run lint adhoc index undo ansible temporal lab html-report',
+  request: 'features job vault inventory connection model host report journal run load adhoc temporal',
+  cli: 'features job request load vault inventory connection model host report journal run lint adhoc index ansible temporal lab html-report',
   // The extras. Their `commands/` may also import everything that `cli` may import.
   ansible: 'features template vault inventory connection model host tasks run',
   temporal: 'features job vault inventory connection model host journal run load request',
@@ -94,8 +92,9 @@ function objection(file, target) {
   if (!/^(lib|roles|playbooks|spec)\//.test(target)) return undefined;
   const layer = layerOf(file);
   if (layer !== undefined) {
-    const isEntry = isExtraIndex(target) || (file === 'lib/features/index.ts' && target.endsWith('/feature.ts'));
- if (extraOf(target) && extraOf(target) !== extraOf(file) && !isEntry)
+    const isEntry =
+      isExtraIndex(target) || (file === 'lib/features/index.ts' && target.endsWith('/feature.ts'));
+    if (extraOf(target) && extraOf(target) !== extraOf(file) && !isEntry)
       return 'an extra is reached only through its index.ts';
     if (layer === 'postgres' && layerOf(target) === 'util') return 'it uses only the public API';
     const ofCommand = extraOf(file) && file.includes('/commands/') ? `cli ${ALLOWED.cli}` : '';

@@ -6,8 +6,10 @@ import { guards } from './guards/index.ts';
 import { lock } from './lock/index.ts';
 import { once } from './once/index.ts';
 import { plans } from './plans/index.ts';
+import { pruning } from './pruning/index.ts';
 import { resume } from './resume/index.ts';
 import { turns } from './turns/index.ts';
+import { undo } from './undo/index.ts';
 import { validators } from './validators/index.ts';
 
 // The only file that knows all features.
@@ -18,6 +20,7 @@ export function featuresWith(...executor: readonly Feature[]): Features {
     ansible,
     resume,
     lock,
+    pruning,
     once,
     ...executor,
     turns,
@@ -25,5 +28,6 @@ export function featuresWith(...executor: readonly Feature[]): Features {
     approval,
     validators,
     guards,
+    undo,
   ]);
 }

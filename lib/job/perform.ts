@@ -1,5 +1,6 @@
 import { refuseKeyFile } from '../connection/ssh/vars.ts';
 import { execute, prepareRun } from '../features/run.ts';
+import { setUnfinishedLookup } from '../features/undo/record/unfinished.ts';
 import { hashKey } from '../journal/key.ts';
 import type { RunEvent } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
@@ -8,7 +9,6 @@ import { eventError, lastEvents, redacting } from '../run/emit.ts';
 import type { RunOptions } from '../run/options.ts';
 import { type RunResult, resultOf } from '../run/result.ts';
 import { unbegunEvents } from '../run/stop.ts';
-import { setUnfinishedLookup } from '../undo/record/unfinished.ts';
 import { allEnded } from '../util/all-ended.ts';
 import { asPlayError, inputError } from '../util/errors.ts';
 import { unlessAborted } from '../util/interrupt.ts';

@@ -1,11 +1,11 @@
 import { resolve } from 'node:path';
+import { hasFailed, numberOf, placesOf, RETRY_MS } from '../features/undo/restore/attempts.ts';
 import { defaultRunsFolder } from '../journal/folder.ts';
 import { listRuns } from '../journal/list.ts';
 import { readRun } from '../journal/read.ts';
 import type { RecordPlace } from '../model/resources/undo.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
-import { hasFailed, numberOf, placesOf, RETRY_MS } from '../undo/restore/attempts.ts';
 import { absolutePath } from '../util/working-directory.ts';
 
 /** Limits the cost for a scheduled playbook that fails every time. */

@@ -12,10 +12,10 @@ import type { Retry } from './flow/retry.ts';
 import type { Keys } from './keys.ts';
 import type { OddTexts } from './mistakes/odd-texts.ts';
 import type { Program } from './programs.ts';
-import type { ServerList } from './pruned/server-list.ts';
 import type { Pending } from './resources/pending.ts';
 import type { Removable } from './resources/removable.ts';
 import type { Resource, SideEffects } from './resources/resource.ts';
+import type { ServerList } from './resources/server-list.ts';
 import type { Undo } from './resources/undo.ts';
 import type { MarkRule } from './results/warning.ts';
 import type { WarningCode } from './results/warning-codes.ts';
@@ -424,8 +424,6 @@ export interface Task {
   readonly flushesHandlers?: boolean;
   /** @internal Returns a check that runs directly after this task if handlers are pending, because they may break its result. */
   afterHandlers?(task: Task): Task;
-  /** @internal Returns a check that undo runs after the handlers that it repeats. `$undo_began` is the Unix time of its start. */
-  checkAfterUndo?(): Pick<Handler, 'name' | 'script' | 'timeLimit'>;
   readonly options: TaskOptions;
   /** @internal Set for a task that reads files on the controller. */
   readonly sources?: TaskSources | undefined;

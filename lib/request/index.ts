@@ -1,3 +1,4 @@
+import type { UndoOptions } from '../features/undo/restore/options.ts';
 import { checkContext, type Given, type GivenContext, type RequestContext } from '../job/check-request.ts';
 import type { Job, Project } from '../job/job.ts';
 import { performOpened, type RequestResult } from '../job/perform.ts';
@@ -8,7 +9,6 @@ import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RecordedRun, RunStart } from '../model/results/recorded-run.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { asRun } from '../run/as-run.ts';
-import type { UndoOptions } from '../undo/restore/options.ts';
 import { inputError } from '../util/errors.ts';
 import { interruptible } from '../util/interrupt.ts';
 import { withoutUndefined } from '../util/with-undefined.ts';

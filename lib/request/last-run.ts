@@ -1,11 +1,11 @@
 // Selects the run for `resume` and `undo`. A run on Temporal continues without its client, so its journal may be missing or incomplete.
 
+import { hasChangedTask, type Journal, numberOf, placesOf } from '../features/undo/restore/attempts.ts';
 import { listRuns } from '../journal/list.ts';
 import { readRun } from '../journal/read.ts';
 import { FOLLOW_ADVICE, lastUnrecorded } from '../journal/temporal-runs.ts';
 import type { RunStart } from '../model/results/recorded-run.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
-import { hasChangedTask, type Journal, numberOf, placesOf } from '../undo/restore/attempts.ts';
 import { inputError } from '../util/errors.ts';
 import { workingDirectory } from '../util/working-directory.ts';
 import { temporalOf } from './stored.ts';

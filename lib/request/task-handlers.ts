@@ -1,11 +1,13 @@
 import { existsSync } from 'node:fs';
+import { knownHandlers } from '../features/pruning/block.ts';
 import { prepareRun } from '../features/run.ts';
+import type { Procedures, Query } from '../features/undo/restore/procedures.ts';
+import type { StoredHandler } from '../features/undo/store/format.ts';
 import { factBook } from '../inventory/facts/book.ts';
 import type { Project } from '../job/job.ts';
 import { openPlaybook } from '../load/load-playbook.ts';
 import { parseQueried } from '../model/fact-failure.ts';
 import { block } from '../model/flow/block.ts';
-import { knownHandlers } from '../model/flow/pruning.ts';
 import { handlerTasks } from '../model/flow/task-handler.ts';
 import type { Task } from '../model/task.ts';
 import { isTemplatedTask } from '../model/vars/templated-task.ts';
@@ -13,8 +15,6 @@ import { type PlannedStep, plannedStepsOf } from '../run/prepare/steps/planned-s
 import { previewOf } from '../run/prepare/steps/preview.ts';
 import { TagBook } from '../run/prepare/steps/tag-book.ts';
 import { playEnvironment } from '../run/prepare/vars/play-environment.ts';
-import type { Procedures, Query } from '../undo/restore/procedures.ts';
-import type { StoredHandler } from '../undo/store/format.ts';
 import { processPath } from '../util/working-directory.ts';
 
 /** By host and name. A handler is certain if its step needs nothing from the hosts. */

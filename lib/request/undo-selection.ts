@@ -1,12 +1,12 @@
 // Decides from the records of the hosts whether undo rolls back the run of a journal, or another run.
 import { basename, dirname, resolve } from 'node:path';
+import { type Attempt, idsOf, type Journal, numberOf, placesOf } from '../features/undo/restore/attempts.ts';
+import type { HostRun } from '../features/undo/restore/read.ts';
+import type { IsCandidate } from '../features/undo/restore/recorded-runs.ts';
+import { describeRun, newestFirst } from '../features/undo/restore/run-order.ts';
+import type { Access, Survey } from '../features/undo/restore/survey.ts';
 import { warnOnce } from '../load/loader.ts';
 import type { RunStart } from '../model/results/recorded-run.ts';
-import { type Attempt, idsOf, type Journal, numberOf, placesOf } from '../undo/restore/attempts.ts';
-import type { HostRun } from '../undo/restore/read.ts';
-import type { IsCandidate } from '../undo/restore/recorded-runs.ts';
-import { describeRun, newestFirst } from '../undo/restore/run-order.ts';
-import type { Access, Survey } from '../undo/restore/survey.ts';
 import { inputError } from '../util/errors.ts';
 import { inventoryOption } from '../util/inventory-option.ts';
 import { packageAt } from '../util/package-at.ts';

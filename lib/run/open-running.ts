@@ -54,24 +54,19 @@ export async function closeRunning(
   isComplete: boolean | 'part' = false,
 ): Promise<void> {
   const { drift, limit, roles = [], tags = [], skipTags = [] } = running.options;
-  const { orphans, blocks } = running.pool;
+  const { orphans } = running.pool;
   try {
-    blocks.reportKept(running);
-    if (isComplete !== 'part') {
+    if (isComplete !== 'part')
       orphans.report(running.emit, {
         playbook: markingPlaybook(runName(running), running),
         hasSeenAll: isComplete && roles.length + tags.length + skipTags.length === 0,
         isLimited: limit !== undefined,
         isDrift: drift === true,
       });
-      blocks.reportLeftovers(running, isComplete);
-    }
     const unseen = unseenFollowUps();
     if (unseen) running.emit({ type: 'warning', code: 'unseen-follow-up', text: unseen });
     reportLateWarnings((text, code) => running.emit({ type: 'warning', code, text }));
     await features.close(running, isComplete);
-    if (running.loginRisks.size > 0 && !running.options.signal?.aborted)
-      await (await import('./schedule/hosts/lock-outs.ts')).warnOfLockOuts(running);
   } finally {
     await running.pool.close();
   }
@@ -141,7 +136,6 @@ export function openRunning(
     once: onceRecords(),
     histories: new Map(),
     branch: '',
-    loginRisks: new Map(),
     lookedAhead: new Map(),
     handoffs: new Handoffs(),
     ids: { last: 0 },

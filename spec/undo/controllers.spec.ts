@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import type { UndoOptions } from '../../lib/adhoc/index.ts';
+import { newestFirst } from '../../lib/features/undo/restore/run-order.ts';
 import { file, PlayError, type RunEvent, type RunRequest } from '../../lib/index.ts';
 import { resumeRun, runRequest, undoRun } from '../../lib/request/index.ts';
-import { newestFirst } from '../../lib/undo/restore/run-order.ts';
 import { eachWorld, type Replacements, rewriting, saidIn } from './world.ts';
 
 describe('undo with several controllers @full', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { fromFormat1 } from '../../lib/undo/restore/format-1.ts';
+import { fromFormat1 } from '../../lib/features/undo/restore/format-1.ts';
 
 describe('an undo record of format 1 @ci', () => {
   for (const verb of ['restart', 'reload'])

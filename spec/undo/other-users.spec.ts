@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { STORE } from '../../lib/features/undo/store/location.ts';
 import {
   type Connection,
   command,
@@ -10,7 +11,6 @@ import {
   type Task,
 } from '../../lib/index.ts';
 import { runRequest, undoRun } from '../../lib/request/index.ts';
-import { STORE } from '../../lib/undo/store/location.ts';
 import { quote } from '../../lib/util/sh.ts';
 import { fakeSystemd } from './service.ts';
 import { asNobody, eachWorld, IS_ROOT, rewriting, saidIn } from './world.ts';

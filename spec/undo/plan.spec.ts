@@ -1,16 +1,22 @@
 import assert from 'node:assert/strict';
+import { canAffectLogin, canRollbackAffectLogin } from '../../lib/features/undo/confirmed/login-risk.ts';
+import type { TaskWithUndoCheck } from '../../lib/features/undo/record/entry.ts';
+import { entryOf, type RecordedTask } from '../../lib/features/undo/record/entry.ts';
+import { keyOf, UNKNOWN } from '../../lib/features/undo/record/footprint.ts';
+import { actionsOf, changesOf } from '../../lib/features/undo/restore/actions.ts';
+import { fromFormat1 } from '../../lib/features/undo/restore/format-1.ts';
+import { historyOf } from '../../lib/features/undo/restore/history.ts';
+import type { Plan } from '../../lib/features/undo/restore/plan.ts';
+import { timerSeconds } from '../../lib/features/undo/restore/protection.ts';
+import {
+  describeResults,
+  failureOf,
+  missedRestarts,
+  resultOf,
+} from '../../lib/features/undo/restore/result.ts';
+import { withSpaceForTimer } from '../../lib/features/undo/restore/timer-space.ts';
 import { file, group, service, sh, type Task, user } from '../../lib/index.ts';
 import { RECORDS_UPDATE } from '../../lib/model/results/events.ts';
-import { canAffectLogin, canRollbackAffectLogin } from '../../lib/undo/confirmed/login-risk.ts';
-import { entryOf, type RecordedTask } from '../../lib/undo/record/entry.ts';
-import { keyOf, UNKNOWN } from '../../lib/undo/record/footprint.ts';
-import { actionsOf, changesOf } from '../../lib/undo/restore/actions.ts';
-import { fromFormat1 } from '../../lib/undo/restore/format-1.ts';
-import { historyOf } from '../../lib/undo/restore/history.ts';
-import type { Plan } from '../../lib/undo/restore/plan.ts';
-import { timerSeconds } from '../../lib/undo/restore/protection.ts';
-import { describeResults, failureOf, missedRestarts, resultOf } from '../../lib/undo/restore/result.ts';
-import { withSpaceForTimer } from '../../lib/undo/restore/timer-space.ts';
 import { type Circumstances, directoryAt, type Edit, fileAt, linkAt, planFor, valueIs } from './records.ts';
 
 const [F1, F2, F3] = [fileAt('/f', 1), fileAt('/f', 2), fileAt('/f', 3)];
@@ -404,7 +410,7 @@ describe('the record of a change @ci', () => {
       { path: '/f', content: '' },
       { name: 'n', script: sh`:` },
     ];
-    const check: Task = { ...file(want), checkAfterUndo: () => notify };
+    const check: TaskWithUndoCheck = { ...file(want), checkAfterUndo: () => notify };
     const changes = [
       changeOf(file(want)),
       changeOf(file(want, { notify })),

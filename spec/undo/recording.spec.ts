@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
+import { footprintOf, secretPathsOf } from '../../lib/features/undo/record/footprint.ts';
+import type { RecordedStep } from '../../lib/features/undo/recorded-step.ts';
+import type { StoredTask } from '../../lib/features/undo/store/format.ts';
+import { customStore, undoSetting } from '../../lib/features/undo/store/location.ts';
 import { action, command, confirmed, file, secret, sh, type Task } from '../../lib/index.ts';
 import { handlerTask } from '../../lib/model/handler.ts';
-import type { RecordedStep } from '../../lib/undo/engine.ts';
-import { footprintOf, secretPathsOf } from '../../lib/undo/record/footprint.ts';
-import type { StoredTask } from '../../lib/undo/store/format.ts';
-import { customStore, undoSetting } from '../../lib/undo/store/location.ts';
 import { changeOf, SimulatedStep, writing } from './simulated-step.ts';
 
 const value = { name: 'unit', read: sh`get`, restore: sh`put` };

@@ -1,10 +1,10 @@
 // Builds records and host states as data, for the states that are slow or impossible to produce on a real host.
-import type { Current } from '../../lib/undo/restore/current.ts';
-import { historyOf } from '../../lib/undo/restore/history.ts';
-import { type Plan, planOf } from '../../lib/undo/restore/plan.ts';
-import type { RecordedEntry } from '../../lib/undo/restore/read.ts';
-import type { About } from '../../lib/undo/store/format.ts';
-import { parseSnapshot } from '../../lib/undo/store/parse-snapshot.ts';
+import type { Current } from '../../lib/features/undo/restore/current.ts';
+import { historyOf } from '../../lib/features/undo/restore/history.ts';
+import { type Plan, planOf } from '../../lib/features/undo/restore/plan.ts';
+import type { RecordedEntry } from '../../lib/features/undo/restore/read.ts';
+import type { About } from '../../lib/features/undo/store/format.ts';
+import { parseSnapshot } from '../../lib/features/undo/store/parse-snapshot.ts';
 
 /** The lines of a snapshot. @param content a digit that stands for the file's checksum */
 export const fileAt = (path: string, content: number, mode = '81a4', links = '1#1') =>

@@ -1,24 +1,28 @@
 import assert from 'node:assert/strict';
+import { actionsOf, pathCalls, valueCall } from '../../lib/features/undo/restore/actions.ts';
+import { archiveTimeCalls } from '../../lib/features/undo/restore/archive-times.ts';
+import { commandScript } from '../../lib/features/undo/restore/commands.ts';
+import { currentFact } from '../../lib/features/undo/restore/current.ts';
+import { isRemovedWithoutCopy } from '../../lib/features/undo/restore/history.ts';
+import { noteRestored, noteStart, readStart } from '../../lib/features/undo/restore/milestones.ts';
+import type { Plan } from '../../lib/features/undo/restore/plan.ts';
+import { undoPlays } from '../../lib/features/undo/restore/playbook.ts';
+import { footprintOfAction } from '../../lib/features/undo/restore/protection.ts';
+import { recordsFact, storeFact } from '../../lib/features/undo/restore/read.ts';
+import {
+  findLaterRefs,
+  findMissingTargets,
+  gitDirectoryOf,
+} from '../../lib/features/undo/restore/references.ts';
+import { failureOf, missedRestarts, resultOf } from '../../lib/features/undo/restore/result.ts';
+import { pathsIn } from '../../lib/features/undo/restore/rules/rule.ts';
+import { tasksOf } from '../../lib/features/undo/restore/tasks.ts';
+import { withSpaceForTimer } from '../../lib/features/undo/restore/timer-space.ts';
+import { inRunOrder } from '../../lib/features/undo/store/handler-order.ts';
+import { parseSnapshot, typeOf } from '../../lib/features/undo/store/parse-snapshot.ts';
+import { LISTS } from '../../lib/features/undo/store/snapshot.ts';
 import { notified } from '../../lib/model/handler.ts';
 import { STAMP } from '../../lib/tasks/transfers/replace-tree.ts';
-import { actionsOf, pathCalls, valueCall } from '../../lib/undo/restore/actions.ts';
-import { archiveTimeCalls } from '../../lib/undo/restore/archive-times.ts';
-import { commandScript } from '../../lib/undo/restore/commands.ts';
-import { currentFact } from '../../lib/undo/restore/current.ts';
-import { isRemovedWithoutCopy } from '../../lib/undo/restore/history.ts';
-import { noteRestored, noteStart, readStart } from '../../lib/undo/restore/milestones.ts';
-import type { Plan } from '../../lib/undo/restore/plan.ts';
-import { undoPlays } from '../../lib/undo/restore/playbook.ts';
-import { footprintOfAction } from '../../lib/undo/restore/protection.ts';
-import { recordsFact, storeFact } from '../../lib/undo/restore/read.ts';
-import { findLaterRefs, findMissingTargets, gitDirectoryOf } from '../../lib/undo/restore/references.ts';
-import { failureOf, missedRestarts, resultOf } from '../../lib/undo/restore/result.ts';
-import { pathsIn } from '../../lib/undo/restore/rules/rule.ts';
-import { tasksOf } from '../../lib/undo/restore/tasks.ts';
-import { withSpaceForTimer } from '../../lib/undo/restore/timer-space.ts';
-import { inRunOrder } from '../../lib/undo/store/handler-order.ts';
-import { parseSnapshot, typeOf } from '../../lib/undo/store/parse-snapshot.ts';
-import { LISTS } from '../../lib/undo/store/snapshot.ts';
 import { lines, type Script, sh } from '../../lib/util/sh.ts';
 import { directoryAt, type Edit, fileAt, linkAt, planFor, valueIs } from './records.ts';
 import { eachWorld } from './world.ts';

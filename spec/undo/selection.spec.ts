@@ -1,16 +1,21 @@
 // The selection of runs, the approval and the reports of undo, with journals and records as data.
 import assert from 'node:assert/strict';
+import {
+  type Attempt,
+  attemptsOf,
+  hasFailed,
+  type Journal,
+} from '../../lib/features/undo/restore/attempts.ts';
+import type { UndoOptions, UndoProposal } from '../../lib/features/undo/restore/options.ts';
+import type { Records } from '../../lib/features/undo/restore/read.ts';
+import { type Context, loadAccounts, runsToUndo } from '../../lib/features/undo/restore/recorded-runs.ts';
+import { Rollback } from '../../lib/features/undo/restore/rollback.ts';
+import type { StoredRun } from '../../lib/features/undo/store/format.ts';
 import { handlerTasks, NEEDS_PLAYBOOK } from '../../lib/model/flow/task-handler.ts';
 import { notified } from '../../lib/model/handler.ts';
 import { RECORDS_UPDATE } from '../../lib/model/results/events.ts';
 import { asRun } from '../../lib/run/as-run.ts';
 import { action } from '../../lib/tasks/commands/action.ts';
-import { type Attempt, attemptsOf, hasFailed, type Journal } from '../../lib/undo/restore/attempts.ts';
-import type { UndoOptions, UndoProposal } from '../../lib/undo/restore/options.ts';
-import type { Records } from '../../lib/undo/restore/read.ts';
-import { type Context, loadAccounts, runsToUndo } from '../../lib/undo/restore/recorded-runs.ts';
-import { Rollback } from '../../lib/undo/restore/rollback.ts';
-import type { StoredRun } from '../../lib/undo/store/format.ts';
 import { sh } from '../../lib/util/sh.ts';
 import { type Edit, fileAt, planFor, valueIs } from './records.ts';
 

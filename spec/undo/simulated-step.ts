@@ -1,10 +1,10 @@
 // A step whose host executes nothing, for the decisions of the controller about records and logins.
 
+import { StepRecords } from '../../lib/features/undo/record/step-records.ts';
+import type { HostLogin, RecordedStep } from '../../lib/features/undo/recorded-step.ts';
 import type { Shell } from '../../lib/host/session.ts';
 import { file, PlayError, sh, type Task, type TaskOptions } from '../../lib/index.ts';
 import type { TaskChange } from '../../lib/model/task.ts';
-import type { HostLogin, RecordedStep } from '../../lib/undo/engine.ts';
-import { StepRecords } from '../../lib/undo/record/step-records.ts';
 import { elapsed } from '../support/simulated-clock.ts';
 
 export const REFUSED = new PlayError({
@@ -99,6 +99,7 @@ export class SimulatedStep {
         );
       },
       useAsFallback: () => void this.log.push('fallback'),
+      keepConnection() {},
       verifyAtEnd: (task) => void this.log.push(`later ${task}`),
       ...given,
     };

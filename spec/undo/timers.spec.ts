@@ -1,7 +1,7 @@
 // The scripts with which a run finds the timers of other runs. No timer runs here.
 import assert from 'node:assert/strict';
-import { pendingTimers } from '../../lib/undo/confirmed/pending.ts';
-import { askOthers, discard, forget } from '../../lib/undo/confirmed/timer.ts';
+import { pendingTimers } from '../../lib/features/undo/confirmed/pending.ts';
+import { askOthers, discard, forget } from '../../lib/features/undo/confirmed/timer.ts';
 import { eachWorld } from './world.ts';
 
 describe('the timer of another run', () => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
+import { logInBefore } from '../../lib/features/undo/confirmed/new-login.ts';
+import { pendingTimers } from '../../lib/features/undo/confirmed/pending.ts';
 import { action, command, group, PlayError, restart, sh, type Task } from '../../lib/index.ts';
 import type { Confirmation } from '../../lib/model/flow/confirmation.ts';
 import { handlerTask } from '../../lib/model/handler.ts';
-import { logInBefore } from '../../lib/undo/confirmed/new-login.ts';
-import { pendingTimers } from '../../lib/undo/confirmed/pending.ts';
 import { Cause } from '../../lib/util/cause.ts';
 import { elapsed, simulateSleep } from '../support/simulated-clock.ts';
 import { changeOf, REFUSED, SILENT, SimulatedStep, writing } from './simulated-step.ts';

@@ -13,7 +13,7 @@ import type { Script } from '../../util/sh.ts';
 import { foresee } from '../predict/foresee.ts';
 import { whyRefused } from './approval.ts';
 import { assess, checkRules, reassess } from './assess.ts';
-import { checkReversible, checkUntil, cutShort, exitFailure, failed, interruptedApply } from './failures.ts';
+import { checkUntil, cutShort, exitFailure, failed, interruptedApply } from './failures.ts';
 import { sendChange } from './groups/changes.ts';
 import { describeChange, OK, type Outcome, skipped } from './outcome.ts';
 import { notifyHandlers } from './pending-handlers.ts';
@@ -32,7 +32,7 @@ export async function predictChange(entry: Entry, step: HostStep): Promise<Outco
   await foresee(task, found, prediction.pending(task), step.shell(task.options.on));
   const assessment = await withConsequences(task, found, step.shell(task.options.on), true);
   entry.progress.predicted?.(assessment);
-  step.hook?.beforeChange(task, assessment);
+  step.hooks.prelude(task, assessment);
   const { hasChanged, known } = task.judge ?? {};
   if (hasChanged === false) return skipped('it changes nothing, and check mode does not run it');
   const reason = 'it would run, and its result says whether that is a change';
@@ -45,8 +45,6 @@ export async function predictChange(entry: Entry, step: HostStep): Promise<Outco
 export async function applyChange(entry: Entry, step: HostStep, finish?: Finish): Promise<Outcome> {
   const found = await assess(entry, step);
   if (found.changes.length === 0) return OK;
-  checkReversible(entry.task);
-  step.recorder ??= await step.records?.();
   const { on } = entry.task.options;
   const { drops } = step.answers;
   return step.hooks.turn(entry, step, () => {
@@ -134,14 +132,9 @@ async function runScript(
   step: HostStep,
 ): Promise<{ readonly reply: Reply | 'outdated'; readonly apply: Apply }> {
   const { task, progress } = entry;
-  progress.applying(step.recorder?.placeOf(task));
+  progress.applying(entry.record);
   if (assessment.notifies !== false) notifyHandlers(task, step.list);
   const apply = assessment.apply();
-  // Such a change closes the connection that a rollback needs.
-  if (apply.restartSeconds ?? apply.resetsConnection) {
-    step.lockOut ??= await step.recorder?.verifyLogins(false);
-    if (step.lockOut) throw step.lockOut;
-  }
   step.hooks.change(entry, apply, step);
   startTemporaryState(task);
   const reply = await sendChange(entry, { task, assessment, apply }, step).catch((thrown: unknown) => {

@@ -12,7 +12,7 @@ import type { Progress } from './progress.ts';
 import { repeatAfterHandlers } from './repeated-checks.ts';
 import { report, reportHeld } from './results.ts';
 import { runTask } from './run-task.ts';
-import type { HostStep, Nesting, StepHook, StepHooks } from './step.ts';
+import type { HostStep, Nesting, StepHooks } from './step.ts';
 import { StepMarkers } from './step-markers.ts';
 import { type Entry, TaskList } from './task-list.ts';
 import { requireReloaded } from './unit-reloads.ts';
@@ -27,7 +27,6 @@ export async function converge(
   tasks: readonly Task[],
   options: ConvergeOptions & Nesting,
   hooks: StepHooks,
-  hook?: StepHook,
   outer?: HostStep,
 ): Promise<boolean> {
   if (tasks.length === 0) return true;
@@ -45,9 +44,8 @@ export async function converge(
     progressOf,
     list,
     answers: new Answers(list, options),
-    markers: new StepMarkers(list, options.shared.order, { ...options, hook }),
+    markers: new StepMarkers(list, options.shared.order, { ...options, prelude: hooks.prelude }),
     prediction: new Prediction(options.pendingChanges, options.isSelfContained),
-    hook,
     hooks,
     isNested: outer !== undefined,
     hasRescue: outer?.hasRescue ?? false,
@@ -56,23 +54,17 @@ export async function converge(
         inner,
         { ...options, whyStop: undefined, ...(own.isApproved && { selected: () => true }), ...own },
         hooks,
-        hook,
         step,
       ),
     run: (entry) => runTask(entry, step),
   };
   try {
-    const hasSucceeded = await hooks.list(step, async () => {
-      const isOk = await runBlocks(step, (entry) => runEntry(entry, step));
-      return hook ? hook.afterList(isOk, step) : isOk;
-    });
+    const hasSucceeded = await hooks.list(step, () => runBlocks(step, (entry) => runEntry(entry, step)));
     if (hasSucceeded) requireReloaded(step);
     return hasSucceeded;
   } finally {
     step.markers.end();
     reportHeld(list);
-    const warning = await step.recorder?.abandon();
-    if (warning !== undefined) step.warn(warning, 'undo-record');
   }
 }
 
@@ -86,10 +78,7 @@ async function runEntry(entry: Entry, step: HostStep): Promise<boolean> {
     return report(entry, { ...skipped('later tasks have ended its condition'), durationMs: 0 }, step.list);
   // A handler on another host leaves the answers of this one valid.
   if (entry.repetition) step.answers.outdate(entry);
-  const refusal = step.hook?.beforeTask(entry, step);
-  const own =
-    (refusal && (await refusal)) ?? (await step.hooks.entry(entry, step, () => runTask(entry, step)));
-  const outcome = (await step.hook?.afterTask(entry, own, step)) ?? own;
+  const outcome = await step.hooks.entry(entry, step, () => runTask(entry, step));
   if (!report(entry, outcome, step.list)) return false;
   if (outcome.status === 'ok' && !step.check && hasTrait(task, 'isCheck'))
     repeatAfterHandlers(entry, pendingBefore(entry, step.list), step);

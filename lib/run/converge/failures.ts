@@ -3,7 +3,6 @@ import type { Cut } from '../../host/probe-set.ts';
 import { isRefusal } from '../../host/shell/frame.ts';
 import type { Reply } from '../../model/fact.ts';
 import { notFoundIn } from '../../model/programs.ts';
-import { rejectionByConfirmed } from '../../model/resources/reversible.ts';
 import { explainFailure } from '../../model/script-failure.ts';
 import { HIDDEN_OUTPUT, withHiddenErrors } from '../../model/secret-output.ts';
 import type { Task } from '../../model/task.ts';
@@ -63,12 +62,6 @@ export function cutShort(how: Cut, { options }: Task, noun: 'change' | 'task'): 
 export function unansweredCall(reply: Reply | string | undefined, task: Task): PlayError {
   if (typeof reply !== 'object') return cutShort(reply === 'died' ? reply : 'timeout', task, 'task');
   return failed(`the task ended with exit code ${reply.code} and no result`, explainFailure(reply));
-}
-
-/** For tasks that `confirmed` could not examine in advance. @throws PlayError `failed` if it rejects the task */
-export function checkReversible(task: Task): void {
-  const [what, next] = (task.confirmed && rejectionByConfirmed(task)) ?? [];
-  if (what !== undefined) throw failed(what, { next });
 }
 
 /** @throws PlayError `failed` if the task's `retry.until` rejects the reply */

@@ -5,7 +5,6 @@ import type { CodedWarn } from '../../model/results/warning.ts';
 import type { StrictCode } from '../../model/results/warning-codes.ts';
 import type { Change, ScriptResult, Task } from '../../model/task.ts';
 import type { TaskOrigin } from '../../model/task-origin.ts';
-import type { StepRecords } from '../../undo/record/step-records.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
 import type { LateAttribute } from '../predict/task-history.ts';
 import type { HostSources } from '../sources/host-sources.ts';
@@ -46,8 +45,6 @@ export interface ConvergeOptions {
   /** The host on which a task runs. */
   readonly hostOf?: (task: Task) => CallHost;
   readonly originOf?: (task: Task, all: readonly Task[]) => TaskOrigin;
-  /** Loads what records the changes, and decides about those of `confirmed`. A step without changes does not need it. */
-  readonly records?: (() => Promise<StepRecords>) | undefined;
   /** Why no further task may start, because of another host. If there is a reason, the step stops. */
   readonly whyStop?: (() => string | undefined) | undefined;
   /** The tasks that `withResult` makes of a task's result, followed by their new handlers. */

@@ -57,10 +57,7 @@ function layOut({ task }: Entry, step: HostStep): Promise<readonly Task[]> {
   return expand({ ...task, options: {}, blocks: [{ block: HANDLER_BLOCK, part: 'tasks' }] }, tasks, [], step);
 }
 
-/**
- * `undo` repeats the whole handler, so its tasks have no records of their own.
- * @param discard removes the handler's markers
- */
+/** @param discard removes the handler's markers */
 async function runTasks(
   tasks: readonly Task[],
   step: HostStep,
@@ -70,7 +67,7 @@ async function runTasks(
   const onReverted = () => {
     isReverted = true;
   };
-  if (await step.nest(tasks, { records: undefined, onReverted })) return;
+  if (await step.nest(tasks, { onReverted })) return;
   if (isReverted) await discard?.();
   throw failed('a task of the handler failed', {
     next: `correct the cause and run the playbook again${isReverted ? '' : ', which repeats all tasks of the handler'}`,

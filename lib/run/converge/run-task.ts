@@ -2,11 +2,11 @@ import type { Kind } from '../../model/kinds/kind.ts';
 import { attempts } from '../../util/attempts.ts';
 import { asPlayError } from '../../util/errors.ts';
 import { failInBlock } from './blocks.ts';
+import { predictChange } from './change.ts';
 import { withPending } from './failures.ts';
 import { withFullDisks } from './full-disks.ts';
 import { action } from './kinds/action.ts';
 import { call } from './kinds/call.ts';
-import { confirm } from './kinds/confirm.ts';
 import { download } from './kinds/download.ts';
 import { flush } from './kinds/flush.ts';
 import { handler } from './kinds/handler.ts';
@@ -14,7 +14,7 @@ import { inProcess } from './kinds/in-process.ts';
 import { message } from './kinds/message.ts';
 import { state } from './kinds/state.ts';
 import { wait } from './kinds/wait.ts';
-import { type Outcome, skipped, type TaskOutcome } from './outcome.ts';
+import { OK, type Outcome, skipped, type TaskOutcome } from './outcome.ts';
 import { pendingBefore } from './pending-handlers.ts';
 import { recordWrite, withCurrentSources } from './sources.ts';
 import type { HostStep, Runner } from './step.ts';
@@ -22,6 +22,9 @@ import type { Entry } from './task-list.ts';
 import { endTemporaryState } from './temporary-states.ts';
 
 type Runners = { readonly [Name in Kind['name']]: Runner<Name> };
+
+/** The end of `confirmed`. In a run, its feature has the work. */
+const confirm: Runner = { predict: predictChange, apply: () => OK };
 
 const RUNNERS: Runners = { state, action, call, wait, download, message, handler, flush, confirm, inProcess };
 
@@ -79,10 +82,6 @@ async function runOnce(entry: Entry, step: HostStep): Promise<Outcome> {
   try {
     if (step.check)
       return await withCurrentSources(entry, step, entry.work ?? (async () => runner.predict(entry, step)));
-    if (task.confirmed && kind.name !== 'confirm') {
-      step.recorder ??= await step.records?.();
-      step.recorder?.enter(task.confirmed.of, task.confirmed.part === 'flush');
-    }
     return await withCurrentSources(entry, step, entry.work ?? (async () => runner.apply(entry, step)));
   } catch (thrown) {
     const error = asPlayError(thrown, 'failed', { task: task.title });

@@ -17,7 +17,7 @@ interface Options {
   readonly host: string;
   readonly playbook?: MarkingPlaybook | undefined;
   readonly warn: CodedWarn;
-  readonly hook?: { beforeChange(task: Task, assessment: Assessment): Script | undefined } | undefined;
+  readonly prelude?: (task: Task, assessment: Assessment) => Script | undefined;
 }
 
 /** The order of a run's steps. They overlap on a machine in branches, and if it has several names. */
@@ -78,7 +78,7 @@ export class StepMarkers {
     if (turn) return task.markTurn(turn);
     const mark = (handler: HandlerTask) => handler.mark(task, this.#id, this.#options.playbook);
     const marks = assessment?.notifies !== false && this.#forHandlers(task, mark);
-    const record = assessment && this.#options.hook?.beforeChange(task, assessment);
+    const record = assessment && this.#options.prelude?.(task, assessment);
     return marks || record ? lines(task.prelude?.(), record, marks) : task.prelude?.();
   }
 

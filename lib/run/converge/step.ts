@@ -1,7 +1,6 @@
 import type { ApplyOptions } from '../../host/session-options.ts';
 import type { Kind } from '../../model/kinds/kind.ts';
 import type { Apply, Assessment, Change, ScriptResult, Task, TaskChange } from '../../model/task.ts';
-import type { StepRecords } from '../../undo/record/step-records.ts';
 import type { Wrapper } from '../../util/compose.ts';
 import type { Script } from '../../util/sh.ts';
 import type { BasisOf } from '../predict/basis.ts';
@@ -12,8 +11,10 @@ import type { Outcome, TaskOutcome } from './outcome.ts';
 import type { StepMarkers } from './step-markers.ts';
 import type { Entry, TaskList } from './task-list.ts';
 
-/** What a feature may set in its hook `list`. */
+/** What a feature may set for a list. */
 interface ListSettings {
+  /** The changes get records, so one with `staged` needs both its scripts. */
+  isRecorded?: boolean;
   /** In check mode: hashes what a predicted change rests on. */
   basis?: BasisOf;
   /** `approve` refuses the changes that `mayJoin` does, so such a call is first asked whether it has any. */
@@ -40,14 +41,9 @@ export interface HostStep extends ConvergeOptions, ListSettings, Nesting {
   readonly answers: Answers;
   readonly markers: StepMarkers;
   readonly prediction: Prediction;
-  readonly hook: StepHook | undefined;
   readonly hooks: StepHooks;
   /** Whether the tasks run within a task of another list. */
   readonly isNested: boolean;
-  /** Loaded before the first change. */
-  recorder?: StepRecords | undefined;
-  /** A lockout that was found before the end of the step. Neither `rescue` nor `ignoreFailure` hides it. */
-  lockOut?: Outcome['error'];
   /** Whether the current task runs despite `whyStop`, because it cleans up or was already sent. */
   mustFinish?: boolean;
   /** Set when the step has stopped. */
@@ -64,20 +60,6 @@ export interface HostStep extends ConvergeOptions, ListSettings, Nesting {
   run(entry: Entry): Promise<TaskOutcome>;
 }
 
-/** Adds work to a step, without a change to its loop. */
-export interface StepHook {
-  /** Returns an outcome if the task must not run. */
-  beforeTask(entry: Entry, step: HostStep): Promise<TaskOutcome | undefined> | undefined;
-  /** Returns a script that must precede the change. Check mode calls it too. */
-  beforeChange(task: Task, assessment: Assessment): Script | undefined;
-  /** The paths of the files that this script creates. */
-  newRecords(task: Task, assessment: Assessment): readonly string[];
-  /** Returns the outcome to report. It may insert tasks. */
-  afterTask(entry: Entry, outcome: TaskOutcome, step: HostStep): TaskOutcome | Promise<TaskOutcome>;
-  /** Runs after the handlers, also of a nested list. @returns false if the host failed */
-  afterList(isOk: boolean, step: HostStep): Promise<boolean>;
-}
-
 /** How the tasks of one kind run. Both functions throw if the task fails. */
 export interface Runner<Name extends Kind['name'] = Kind['name']> {
   /** For check mode. */
@@ -89,7 +71,7 @@ export interface Runner<Name extends Kind['name'] = Kind['name']> {
 export interface Payload {
   /** The task whose turn it is. */
   readonly entry: Entry;
-  /** The tasks that the payload completes. */
+  /** The tasks whose changes it makes. None if it only prepares or records them. */
   readonly entries: readonly Entry[];
   /** Edits that share a write are one change. */
   readonly changes: readonly TaskChange[];

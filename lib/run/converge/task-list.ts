@@ -3,6 +3,7 @@ import type { Receipt } from '../../host/lease/receipt.ts';
 import type { Reply } from '../../model/fact.ts';
 import { byHandlerOrder, notifies } from '../../model/handler.ts';
 import { type Kind, kindOf } from '../../model/kinds/kind.ts';
+import type { RecordPlace } from '../../model/resources/undo.ts';
 import type { Assessment, ScriptResult, Task } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
 import type { Member } from './groups/task-group.ts';
@@ -25,6 +26,8 @@ export interface Entry<Name extends Kind['name'] = Kind['name']> extends Member 
   result?: ScriptResult | undefined;
   /** Set by a feature: returns the receipt for the next script of a task that must not run twice. */
   receipt?: () => Receipt | undefined;
+  /** Set by a feature: where its next change is recorded, for the event that announces it. */
+  record?: RecordPlace | undefined;
   /** For a call: its answer in check mode, if that arrived with an earlier call's. */
   checked?: string | undefined;
   /** For an edit that shares a write with other edits: its assessments before and after its change, which replace its probes. */

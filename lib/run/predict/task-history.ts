@@ -24,8 +24,6 @@ export type LateAttribute = Readonly<Record<'path' | 'key' | 'title', string>>;
 export class TaskHistory {
   readonly #earlier = new Map<string, Earlier[]>();
   #count = 0;
-  /** The names of the resources of tasks that only the run knows. */
-  readonly dynamic = new Set<string>();
 
   /**
    * Adds a task that has succeeded.

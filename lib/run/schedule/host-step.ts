@@ -8,10 +8,7 @@ import type { StepBuilds } from '../sources/step-builds.ts';
 import { noteFirstHost } from './first-host.ts';
 import { whyHalted } from './halt.ts';
 import type { Shells } from './hosts/shells.ts';
-import { noteExcludedBlocks } from './other-tasks.ts';
 import type { LaidOutStep, PlayBatch } from './play-batch.ts';
-import { pruneContext } from './prune-context.ts';
-import { stepHook } from './step-hook.ts';
 import { hostOptions, selectionOptions } from './step-options.ts';
 import { stepReport } from './step-report.ts';
 import type { StepOnHost } from './step-selection.ts';
@@ -31,8 +28,7 @@ export async function runHostStep(
   const of = { play: batch.planned.name, role: plannedStep.role, host: host.name };
   const place = { host, laid, shells, batch, builds, of };
   noteFirstHost(host.name, laid, running, builds);
-  const hook = stepHook(() => pruneContext(host, plannedStep, batch, shells));
-  const selection = new StepSelection(place, hook);
+  const selection = new StepSelection(place);
   const hooks: TaskHooks[] = [];
   const warn = strictly(
     (text, code) => running.emit({ type: 'warning', code, host: host.name, text }),
@@ -42,7 +38,7 @@ export async function runHostStep(
   const { tasks } = selection;
   await selection.openShell();
   let isStopped = false;
-  const report = stepReport(step, selection, hook);
+  const report = stepReport(step);
   report.onInsert(tasks);
 
   const options = {
@@ -55,10 +51,9 @@ export async function runHostStep(
     ...selectionOptions(step, selection, report.warn),
     ...report,
   };
-  const ok = await features.step(step, () => converge(tasks, options, combineHooks(hooks), hook));
+  const ok = await features.step(step, () => converge(tasks, options, combineHooks(hooks)));
 
   selection.end(ok);
-  if (ok) await noteExcludedBlocks(host.name, running);
   if (isStopped && !report.hasFailed) {
     batch.unfinished.add(host.name);
     return true;

@@ -71,8 +71,6 @@ export interface Running extends PreparedRun {
   readonly controllerWrites: ControllerWrite[];
   /** For each play that has looked ahead before the run's first change: the pool's epoch at that time. */
   readonly lookedAhead: Map<Play, number>;
-  /** The hosts on which a task has changed a way in, with the title of the last one. */
-  readonly loginRisks: Map<string, LoginTarget & { readonly task: string }>;
   /** The branch of `parallel` that runs. It has its own shells, unless this is empty. */
   readonly branch: string;
   /** Whether other processes run other parts of the run. */

@@ -47,7 +47,7 @@ export function hostOptions({ host, laid: { plannedStep }, shells, batch }: Step
 /** Which tasks run, and where. */
 export function selectionOptions(step: StepOnHost, selection: StepSelection, warn: CodedWarn) {
   const { host, laid, shells, batch } = step;
-  const { tasks, selected, sources } = selection;
+  const { sources } = selection;
   const shell: ConvergeOptions['shell'] = (on) => selection.shell(on);
   const tasksAfter = continuationsOf(
     laid,
@@ -58,7 +58,6 @@ export function selectionOptions(step: StepOnHost, selection: StepSelection, war
   );
   return {
     shell,
-    records: () => shells.records(host.name, tasks, shell, selected, laid.plannedStep.use),
     sources,
     selected: selection.has,
     whyOmitted: (task) => laid.whyOmitted(host.name, task),

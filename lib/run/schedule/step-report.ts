@@ -1,13 +1,10 @@
 import { isOnceBarrier } from '../../model/flow/once.ts';
-import { isHandlerTask } from '../../model/handler.ts';
-import { desiredStatesOf } from '../../model/resources/desired-state.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
 import type { Task } from '../../model/task.ts';
 import type { ConvergeOptions } from '../converge/options.ts';
 import { TaskHistory } from '../predict/task-history.ts';
 import { placeOf } from './play-batch.ts';
-import type { TaskObserver } from './step-hook.ts';
-import type { StepOnHost, StepSelection } from './step-selection.ts';
+import type { StepOnHost } from './step-selection.ts';
 import { taskEvents } from './task-events.ts';
 
 interface StepReport extends Pick<ConvergeOptions, 'warn' | 'progressOf' | 'onSuccess' | 'lateAttribute'> {
@@ -17,7 +14,7 @@ interface StepReport extends Pick<ConvergeOptions, 'warn' | 'progressOf' | 'onSu
 }
 
 /** Passes the progress of a step's tasks to the reporters, and to the parts of the run that depend on it. */
-export function stepReport(step: StepOnHost, selection: StepSelection, observer: TaskObserver): StepReport {
+export function stepReport(step: StepOnHost): StepReport {
   const { host, shells, batch, builds, of } = step;
   const { plannedStep } = step.laid;
   const { running } = batch;
@@ -47,8 +44,6 @@ export function stepReport(step: StepOnHost, selection: StepSelection, observer:
           report.hasFailed = true;
           batch.failing ??= host.name;
         }
-        if (task.blocks || isHandlerTask(task))
-          observer.onDone(task, selection.has(task) ? outcome.status : 'excluded');
         if (task.options.on !== undefined) builds.wake();
         events.done(outcome);
       };
@@ -60,7 +55,7 @@ export function stepReport(step: StepOnHost, selection: StepSelection, observer:
 
 /** Compares each task with the host's history, and adds it when it has finished. */
 function historyOf(
-  { host, laid, shells, batch: { running, planned } }: StepOnHost,
+  { host, shells, batch: { running, planned } }: StepOnHost,
   warn: CodedWarn,
 ): Pick<StepReport, 'onSuccess' | 'lateAttribute'> {
   const history = running.histories.getOrInsertComputed(host.name, () => new TaskHistory());
@@ -71,9 +66,6 @@ function historyOf(
     lateAttribute: (task, changes, later) =>
       history.lateAttribute(task, changes, shells.targetOf(host.name, task).user, later),
     onSuccess(task, changes) {
-      if ((task.follows || laid.plannedStep.hasContext) && !task.options.on)
-        for (const { name, state } of desiredStatesOf(task))
-          if (state['exists'] !== false) history.dynamic.add(name);
       const warning = history.add(task, changes, play);
       if (warning !== undefined) warn(warning, 'task-order');
     },

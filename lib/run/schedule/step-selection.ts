@@ -12,7 +12,6 @@ import type { StepBuilds } from '../sources/step-builds.ts';
 import { writeOf } from '../sources/writes.ts';
 import type { Shells } from './hosts/shells.ts';
 import type { LaidOutStep, PlayBatch } from './play-batch.ts';
-import type { TaskObserver } from './step-hook.ts';
 import { noteUnseenFollowUps } from './unseen-follow-ups.ts';
 
 /** One step on one host, before it runs. */
@@ -42,14 +41,12 @@ export class StepSelection {
   readonly sources: HostSources;
   shell: ConvergeOptions['shell'] = noShell;
   readonly #step: Place;
-  readonly #observer: TaskObserver;
   /** Tasks that follow from a change. They don't recur on a converged host, so they conflict with no other task. */
   readonly #transient = new Set<Task>();
 
-  constructor(step: Place, observer: TaskObserver) {
+  constructor(step: Place) {
     const { host, laid } = step;
     this.#step = step;
-    this.#observer = observer;
     this.tasks = laid.tasks.get(host.name) ?? [];
     this.sources = sourcesOf(step);
     this.sources.begin(this.tasks.filter(this.has));
@@ -83,12 +80,10 @@ export class StepSelection {
     const { batch, of } = this.#step;
     const all = [...this.tasks, ...this.selected];
     batch.running.pool.orphans.addStep(of, all, this.selected, isOk);
-    batch.running.pool.blocks.addStep(of.host, all);
   }
 
   #select(more: readonly Task[]): void {
     const { host, laid, batch } = this.#step;
-    this.#observer.onAdd(more);
     const added = more.filter(this.has);
     this.selected.push(...added);
     const lasting = added.filter((task) => !isRescue(task) && !this.#transient.has(task));
@@ -113,4 +108,10 @@ function sourcesOf({ host, laid, batch: { running }, builds }: Place): HostSourc
 
 function noShell(): never {
   throw new RangeError('an in-process play has no shell');
+}
+
+/** False for a self-contained role, and for a play's `undo` tasks and `ts-play undo`, which revert other tasks on purpose. */
+export function isUsersWork({ laid, batch: { running, planned } }: StepOnHost): boolean {
+  const isUndo = !running.playbook.plays.includes(planned.play) || running.options.playbookName === 'undo';
+  return !isUndo && !laid.plannedStep.isSelfContained;
 }

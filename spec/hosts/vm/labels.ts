@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { undoPlaybook } from '../../../lib/adhoc/index.ts';
+import { STORE } from '../../../lib/features/undo/store/location.ts';
 import { type Connection, parseInventory, run, sh } from '../../../lib/index.ts';
 import { type TaskCase, taskContract } from '../../../lib/testing/index.ts';
-import { STORE } from '../../../lib/undo/store/location.ts';
 import { RESET, ROOT } from '../tasks/world.ts';
 import { output } from './machine.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
+import { itemsOf } from '../../../lib/features/pruning/items.ts';
 import { closedPorts, type FirewallWant, firewall } from '../../../lib/index.ts';
 import { defineTask } from '../../../lib/model/define-task.ts';
-import { itemsOf } from '../../../lib/model/pruned/items.ts';
 import { ruleRemovalType } from '../../../lib/tasks/system/firewall.ts';
 
 const NETWORK = `== routes

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import type { Difference, PathDifference } from '../../../lib/undo/restore/differences.ts';
-import type { History } from '../../../lib/undo/restore/history.ts';
-import { referencedObjectsStay } from '../../../lib/undo/restore/rules/clones.ts';
+import type { Difference, PathDifference } from '../../../lib/features/undo/restore/differences.ts';
+import type { History } from '../../../lib/features/undo/restore/history.ts';
+import { referencedObjectsStay } from '../../../lib/features/undo/restore/rules/clones.ts';
 import {
   linksHaveTargets,
   linkTargetsStay,
@@ -11,7 +11,7 @@ import {
   wholeHandlers,
   wholeTasks,
   workingLinksStay,
-} from '../../../lib/undo/restore/rules/consistent.ts';
+} from '../../../lib/features/undo/restore/rules/consistent.ts';
 import { changed, created, DIRECTORY, excludedBy, FILE, linkTo, removed, taskAt } from './draft.ts';
 
 /** A run whose second and third tasks restart a service. */

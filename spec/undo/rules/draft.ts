@@ -1,9 +1,9 @@
 // Builds the input of a rollback rule without a host.
-import type { Current } from '../../../lib/undo/restore/current.ts';
-import type { Difference, PathDifference } from '../../../lib/undo/restore/differences.ts';
-import type { History, TaskRecord } from '../../../lib/undo/restore/history.ts';
-import { pathsIn, type Rule } from '../../../lib/undo/restore/rules/rule.ts';
-import type { Node } from '../../../lib/undo/store/parse-snapshot.ts';
+import type { Current } from '../../../lib/features/undo/restore/current.ts';
+import type { Difference, PathDifference } from '../../../lib/features/undo/restore/differences.ts';
+import type { History, TaskRecord } from '../../../lib/features/undo/restore/history.ts';
+import { pathsIn, type Rule } from '../../../lib/features/undo/restore/rules/rule.ts';
+import type { Node } from '../../../lib/features/undo/store/parse-snapshot.ts';
 
 export const FILE: Node = {
   mode: '81a4',

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { Current } from '../../../lib/undo/restore/current.ts';
-import type { PathDifference } from '../../../lib/undo/restore/differences.ts';
+import type { Current } from '../../../lib/features/undo/restore/current.ts';
+import type { PathDifference } from '../../../lib/features/undo/restore/differences.ts';
 import {
   directoryIsEmpty,
   diskHasSpace,
@@ -8,7 +8,7 @@ import {
   parentExists,
   reserve,
   userHasPermission,
-} from '../../../lib/undo/restore/rules/feasible.ts';
+} from '../../../lib/features/undo/restore/rules/feasible.ts';
 import { changed, created, DIRECTORY, excludedBy, FILE, linkTo, removed } from './draft.ts';
 
 describe('the disk space for a rollback @ci', () => {

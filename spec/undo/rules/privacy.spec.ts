@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
-import type { PathDifference } from '../../../lib/undo/restore/differences.ts';
-import { backupsStayWithTheirFile, secretsStayPrivate } from '../../../lib/undo/restore/rules/secrets.ts';
-import type { Node } from '../../../lib/undo/store/parse-snapshot.ts';
+import type { PathDifference } from '../../../lib/features/undo/restore/differences.ts';
+import {
+  backupsStayWithTheirFile,
+  secretsStayPrivate,
+} from '../../../lib/features/undo/restore/rules/secrets.ts';
+import type { Node } from '../../../lib/features/undo/store/parse-snapshot.ts';
 import { changed, created, DIRECTORY, excludedBy, FILE, linkTo, taskAt } from './draft.ts';
 
 const fileWith = (mode: number, overrides: Partial<Node> = {}): Node => ({

@@ -1,4 +1,7 @@
-import { isPruningRecord } from '../../../model/flow/pruning.ts';
+import { isPruningRecord } from '../../../features/pruning/location.ts';
+import type { UndoneRun, UndoProposal } from '../../../features/undo/restore/options.ts';
+import { describeResults, type UndoResult } from '../../../features/undo/restore/result.ts';
+import { describeRun } from '../../../features/undo/restore/run-order.ts';
 import { isRecordsUpdate, type RunEvent } from '../../../model/results/events.ts';
 import { adHocReporter } from '../../../report/ad-hoc.ts';
 import type { Reporter, ReporterOptions, Stream } from '../../../report/options.ts';
@@ -13,9 +16,6 @@ import { columnsOf } from '../../../report/text/fold.ts';
 import { painter } from '../../../report/text/paint.ts';
 import { printable } from '../../../report/text/printable.ts';
 import { plural } from '../../../report/text/text.ts';
-import type { UndoneRun, UndoProposal } from '../../../undo/restore/options.ts';
-import { describeResults, type UndoResult } from '../../../undo/restore/result.ts';
-import { describeRun } from '../../../undo/restore/run-order.ts';
 import { withoutSecrets } from '../../../util/secrets/redact.ts';
 
 /** The warnings whose facts the list of the rollback has. */

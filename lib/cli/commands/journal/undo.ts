@@ -1,8 +1,8 @@
 import { Command, InvalidArgumentError } from 'commander';
+import type { UndoOptions, UndoOptions, UndoProposal, UndoProposal } from '../../../features/undo/restore/options.ts';
 import { withoutLiveView } from '../../../report/live/suspension.ts';
 import { printable } from '../../../report/text/printable.ts';
 import { openUndoing } from '../../../request/undo.ts';
-import type { UndoOptions, UndoProposal } from '../../../undo/restore/options.ts';
 import { inputError } from '../../../util/errors.ts';
 import { withoutSecrets } from '../../../util/secrets/redact.ts';
 import { type AdHocFlags, withRunOptions } from '../../ad-hoc.ts';

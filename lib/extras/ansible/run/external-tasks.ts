@@ -1,10 +1,11 @@
+import { stopAtLockOuts } from '../../../features/undo/confirmed/lock-outs.ts';
+import { openRecords } from '../../../features/undo/record/open.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import type { LoginVars } from '../../../model/external.ts';
 import type { RecordPlace } from '../../../model/resources/undo.ts';
 import type { Task } from '../../../model/task.ts';
 import { externalHost } from '../../../run/prepare/hosts-of.ts';
 import type { PlannedPlay } from '../../../run/prepare/plan.ts';
-import { stopAtLockOuts } from '../../../run/schedule/hosts/lock-outs.ts';
 import { hostsByName, Shells } from '../../../run/schedule/hosts/shells.ts';
 import type { PlayHosts } from '../../../run/schedule/play-hosts.ts';
 import type { Running } from '../../../run/schedule/running.ts';
@@ -199,7 +200,10 @@ export class ExternalTasks {
     const task = { ...standIn, title: role === 'tasks' ? `play ${planned.name}` : `role ${role}` };
     const shells = new Shells({ ...planned, hosts: [host] }, running);
     const shell = await shells.of(host.name);
-    const records = await shells.records(host.name, [], () => shell);
+    const records = await openRecords(
+      { host: host.name, play: planned.play, tasks: [], selected: [], shells, shell: () => shell },
+      running,
+    );
     const place = records.placeOf(task);
     if (place === undefined) return undefined;
     const apply = { script: sh`:` };

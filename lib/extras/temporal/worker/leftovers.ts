@@ -1,10 +1,11 @@
 // Each part notes what it has found and seen. The last parts read the hosts with open notes again, and judge as a local run does.
+import { blocksOf } from '../../../features/pruning/leftovers.ts';
+import { noteExcludedBlocks } from '../../../features/pruning/other-tasks.ts';
 import type { HostSession } from '../../../host/session.ts';
 import { eventError } from '../../../run/emit.ts';
 import type { RunOptions } from '../../../run/options.ts';
 import { type HasNote, NOTE, type Note } from '../../../run/schedule/hosts/leftover-notes.ts';
 import { hostsByName, Shells } from '../../../run/schedule/hosts/shells.ts';
-import { noteExcludedBlocks } from '../../../run/schedule/other-tasks.ts';
 import type { Running } from '../../../run/schedule/running.ts';
 import { asPlayError } from '../../../util/errors.ts';
 import { sh } from '../../../util/sh.ts';
@@ -45,7 +46,10 @@ export function notesOf(
 ): readonly HostNotes[] {
   const { pool, plays } = running;
   const own = [...plays.entries()].slice(work.play, work.kind === 'span' ? work.end : work.play + 1);
-  const byHost = Map.groupBy([...pool.orphans.notes(), ...pool.blocks.notes(running)], ([host]) => host);
+  const byHost = Map.groupBy(
+    [...pool.orphans.notes(), ...blocksOf(running).notes(running)],
+    ([host]) => host,
+  );
   const texts = [...byHost].map(([host, all]) => {
     const notes = all.map(([, ...note]) => stored(...note));
     if (pool.roundTrips(host) > early.roundTrips(host)) notes.push(stored('seen', 'answer'));
@@ -83,7 +87,7 @@ export async function readLeftovers(
     }
     await noteExcludedBlocks(host, running);
     pool.orphans.restore(host, has);
-    pool.blocks.restore(host, has);
+    blocksOf(running).restore(host, has);
   };
   const reads = groups.flatMap(({ notes, hosts }) => {
     const known = new Set(notes);

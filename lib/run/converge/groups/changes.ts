@@ -28,7 +28,7 @@ interface Planned extends Member {
 
 /** Makes a task's change, if possible in a task group with the next ones, unless an earlier task's group has started it. */
 export async function sendChange(entry: Entry, sent: TaskChange, step: HostStep): Promise<Applied['reply']> {
-  if (sent.apply.staged && step.recorder) return sendStaged(entry, sent, sent.apply.staged, step);
+  if (sent.apply.staged && step.isRecorded) return sendStaged(entry, sent, sent.apply.staged, step);
   if (entry.assessments?.shift()) return { code: 0, stdout: '', stderr: '' };
   const started = entry.group?.hasReached(entry) ? entry.group : undefined;
   // No await may precede the start: another host with the same task on this delegate must find its probe outdated.
@@ -62,7 +62,9 @@ async function sendStaged(
   // The journal already refers to a record, so one must exist even if this script fails. Attributes are enough for that.
   const files = task.resources?.map(({ kind, id }) => ({ kind, id, state: {} }));
   const first = { task, assessment: { ...assessment, undo: () => ({ files }) }, apply: options.apply };
-  const { reply } = await step.shell(on).apply(step.recorder?.around([first], options) ?? options, []);
+  const { reply } = await step
+    .shell(on)
+    .apply(step.hooks.payload(options, { entry, entries: [], changes: [first] }, step), []);
   if (typeof reply !== 'object' || reply.code !== 0) return reply;
   const [listed = 'died'] = await step
     .shell(on)
@@ -82,6 +84,7 @@ function startGroup(entry: Entry, sent: TaskChange, step: HostStep): TaskGroup {
   const joint = step.hasJointFailed ? undefined : jointMembers(all);
   const members = joint ?? all;
   const later = members.slice(1);
+  const changing = [entry, ...later.flatMap((each) => (each.sent ? each.entry : []))];
   const plain: ApplyOptions = {
     title: task.title,
     apply: sent.apply,
@@ -90,15 +93,15 @@ function startGroup(entry: Entry, sent: TaskChange, step: HostStep): TaskGroup {
     timeLimit: task.options.timeLimit,
     before: step.markers.before(task, sent.assessment),
     receipt: entry.receipt?.(),
-    atExit: unitReload([entry, ...later.flatMap((each) => (each.sent ? each.entry : []))], step),
+    atExit: unitReload(changing, step),
     onTransfer: (transfer) => progress.transfer?.(transfer),
     onLine(stream, line) {
       watchChange(step.host, task, sent.apply, line);
       progress.line(stream, line);
     },
   };
-  const options =
-    step.recorder?.around([sent, ...later.flatMap((each) => each.sent ?? [])], plain, step.hook) ?? plain;
+  const changes = [sent, ...later.flatMap((each) => each.sent ?? [])];
+  const options = step.hooks.payload(plain, { entry, entries: changing, changes }, step);
   const entries = [entry, ...later.map((each) => each.entry)];
   return new TaskGroup(entries, async (group) => {
     const last = later.at(-1)?.entry;

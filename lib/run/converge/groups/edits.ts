@@ -61,8 +61,8 @@ async function writeEdits(
   // A record has one state of each path before and after its payload, so it is the record of one task with all handlers.
   const notify = handlersOf(step.list.tasks).filter(({ name }) => tasks.some((task) => notifies(task, name)));
   const task = { ...entry.task, options: { ...entry.task.options, notify } };
-  const options =
-    step.recorder?.around([{ task, assessment: first.assessment, apply }], plain, step.hook) ?? plain;
+  const changes = [{ task, assessment: first.assessment, apply }];
+  const options = step.hooks.payload(plain, { entry, entries, changes }, step);
   const { reply } = await step.answers.send(entry, options, last.entry.index);
   if (typeof reply !== 'object') return reply;
   if (reply.code !== 0) {

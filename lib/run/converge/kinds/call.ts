@@ -6,14 +6,7 @@ import type { Change, Task, TaskChange } from '../../../model/task.ts';
 import { reasonOf } from '../../../util/errors.ts';
 import { lines, sh } from '../../../util/sh.ts';
 import { whyRefused } from '../approval.ts';
-import {
-  checkReversible,
-  checkUntil,
-  failed,
-  interruptedApply,
-  unansweredCall,
-  withLaterCalls,
-} from '../failures.ts';
+import { checkUntil, failed, interruptedApply, unansweredCall, withLaterCalls } from '../failures.ts';
 import { checkCalls, sendCalls } from '../groups/calls.ts';
 import { type Calls, callsFrom } from '../groups/members.ts';
 import { type Member, TaskGroup } from '../groups/task-group.ts';
@@ -40,7 +33,6 @@ export const call: Runner<'call'> = {
 
   async apply(entry, step) {
     const { task } = entry;
-    checkReversible(task);
     if (entry.group === undefined && !isAllowed(task, step)) {
       // The plan has no change for it, so it must not run. If it would make one now, it is refused.
       const now = step.isPlanned && (await check(entry, step, (later) => !isAllowed(later, step)));
@@ -116,14 +108,14 @@ async function settle(entry: CallEntry, group: TaskGroup, step: HostStep): Promi
   const idle = group.members.filter((each) => !group.applied.has(each) && notified(each.task).length > 0);
   const script = lines(sh`:`, ...idle.map(({ task }) => step.markers.withdraw(task)));
   const plain: ApplyOptions = { title: entry.task.title, apply: { script } };
-  const changed = [...group.applied].map(sentOf);
-  if (changed.length > 0) step.recorder ??= await step.records?.();
-  const options = (changed.length > 0 && step.recorder?.around(changed, plain)) || plain;
+  const changes = [...group.applied].map(sentOf);
+  entry.record = undefined;
+  const options =
+    changes.length > 0 ? step.hooks.payload(plain, { entry, entries: [], changes }, step) : plain;
   if (idle.length === 0 && options.recording === undefined) return;
-  const place = changed[0] && step.recorder?.placeOf(changed[0].task);
-  if (place) {
+  if (entry.record) {
     entry.progress.applied();
-    entry.progress.applying(place);
+    entry.progress.applying(entry.record);
   }
   // The results of the calls hold in any case. If the host is lost, its next task finds that.
   const reply = await step.answers.send(entry, options, entry.index + 1).then((sent) => sent.reply, reasonOf);

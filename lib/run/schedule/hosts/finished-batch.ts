@@ -1,5 +1,4 @@
 import type { InventoryHost } from '../../../inventory/inventory.ts';
-import { hasReplacedLogin } from '../../../undo/confirmed/login-guard.ts';
 import type { PlannedPlay } from '../../prepare/plan.ts';
 import type { Running } from '../running.ts';
 
@@ -14,6 +13,7 @@ export async function disconnectBatch(
 ): Promise<void> {
   // Another branch of `parallel` may be using the hosts.
   if (hosts.length <= MAX_KEPT || branch !== '') return;
-  // A login that the run has replaced could not be repeated.
-  await Promise.all(batch.filter(({ name }) => !hasReplacedLogin(name)).map((host) => pool.disconnect(host)));
+  await Promise.all(
+    batch.filter(({ name }) => !pool.lastLogins.has(name)).map((host) => pool.disconnect(host)),
+  );
 }

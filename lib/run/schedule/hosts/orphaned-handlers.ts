@@ -10,8 +10,8 @@ import type { Listener, RunEvent } from '../../../model/results/events.ts';
 import type { Task } from '../../../model/task.ts';
 import { sh } from '../../../util/sh.ts';
 import { sha256Of } from '../../../util/sha256.ts';
-import { type Named, originOf } from './block-origin.ts';
 import type { HasNote, Note } from './leftover-notes.ts';
+import { type Named, originOf } from './playbook-origin.ts';
 
 const reportMarkers = sh`(${inMarkerFolders(sh`for marker in "$folder"/*@2.*; do
     [ ! -f "$marker" ] || mark notice marker "$marker $(tr '\n' , <"$marker")"

@@ -8,8 +8,6 @@ import type { OnScript } from '../../../host/payloads.ts';
 import { HostSession } from '../../../host/session.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import type { Listener } from '../../../model/results/events.ts';
-import { pendingTimers } from '../../../undo/confirmed/pending.ts';
-import { customStore } from '../../../undo/store/location.ts';
 import { orAborted } from '../../../util/abort.ts';
 import { asPlayError, type PlayError, unreachableError } from '../../../util/errors.ts';
 import { recordPrintedOutput } from '../../../util/secrets/printed-output.ts';
@@ -22,7 +20,6 @@ import { withoutContent } from './file-content.ts';
 import { firstLogin } from './first-login.ts';
 import { patienceOn, projectOn } from './local.ts';
 import { OrphanedHandlers } from './orphaned-handlers.ts';
-import { PrunedBlocks } from './pruned-blocks.ts';
 import type { SessionHooks } from './session-hooks.ts';
 import { joinNotices, oneByOne } from './session-hooks.ts';
 
@@ -67,10 +64,11 @@ export class Pool {
   /** How many hosts are being connected, and how many were connected so far. */
   readonly attempts = { pending: 0, succeeded: 0 };
   readonly orphans = new OrphanedHandlers();
-  readonly blocks = new PrunedBlocks();
   readonly admission: Admission;
   /** By host: whether the play can continue without the login, so that the run need not wait for it yet. */
   readonly skipsWait = new Map<string, () => Promise<boolean>>();
+  /** The hosts whose login the run has replaced or closed, so that it could not be repeated. */
+  readonly lastLogins = new Set<string>();
   readonly #deferred = new Set<string>();
   /** By login: the wait that a running task has asked for. */
   readonly #waits = new Map<string, LoginWait>();
@@ -301,7 +299,6 @@ export class Pool {
       patience: patienceOn(host, run),
       notices: joinNotices([
         this.orphans.notices(host.name),
-        this.blocks.withBlocks(host.name, pendingTimers(customStore(run.undo), warn('rollback-timer'))),
         ...hooks.flatMap(({ notices }) => notices ?? []),
       ]),
       onWait: warn('host-lease'),

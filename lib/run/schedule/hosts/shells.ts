@@ -5,16 +5,14 @@ import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { overlay } from '../../../inventory/vars/templates.ts';
 import { isHandlerTask } from '../../../model/handler.ts';
 import { isReadOnly } from '../../../model/resources/reversible.ts';
-import type { RoleUse } from '../../../model/role.ts';
 import type { Task } from '../../../model/task.ts';
-import type { StepRecords } from '../../../undo/record/step-records.ts';
 import { inputError } from '../../../util/errors.ts';
 import type { Target } from '../../predict/basis.ts';
 import { becomeUser, canBecome } from '../../prepare/become.ts';
 import { namedHost } from '../../prepare/hosts-of.ts';
 import type { PlannedPlay } from '../../prepare/plan.ts';
 import { hostCopy } from '../../sources/host-copies.ts';
-import type { Running } from '../running.ts';
+import type { LoginTarget, Running } from '../running.ts';
 
 const indexes = new WeakMap<PlannedPlay['hosts'], ReadonlyMap<string, InventoryHost>>();
 
@@ -133,24 +131,11 @@ export class Shells {
     return { session: await open(become), become };
   }
 
-  /** What records the changes of a step on a host. */
-  async records(
-    name: string,
-    tasks: readonly Task[],
-    shell: (on?: string) => Shell,
-    selected = tasks,
-    role?: Pick<RoleUse, 'allow' | 'selfContained'>,
-  ): Promise<StepRecords> {
-    const { stepRecords } = await import('./recorded-step.ts');
-    const target = (on = name) => {
-      const host = this.#host(on);
-      if (!isLoginOnly(on, name, selected)) return { host, become: this.#planned.play.become };
-      return { host: { ...host, vars: overlay(host.vars, { ansible_become: false }) }, become: false };
-    };
-    return stepRecords(tasks, shell, target, this.#running, {
-      isLockOutAllowed: [this.#planned.play.allow, role?.allow].flat().includes('lock-out'),
-      isSelfContained: role?.selfContained ?? false,
-    });
+  /** The host and the user of a host's selected tasks, or of those that it delegates to `on`. */
+  loginFor(name: string, selected: readonly Task[], on = name): LoginTarget {
+    const host = this.#host(on);
+    if (!isLoginOnly(on, name, selected)) return { host, become: this.#planned.play.become };
+    return { host: { ...host, vars: overlay(host.vars, { ansible_become: false }) }, become: false };
   }
 
   /** Where a host's task runs, and as whom. */

@@ -7,6 +7,7 @@ import type {
   ExternalOutcome,
   PlayJob,
   RolesJob,
+  RunnableRole,
 } from '../../../../lib/extras/ansible/run/jobs.ts';
 import { defineRole, PlayError, type RunOptions, sh } from '../../../../lib/index.ts';
 import { asRoleUse } from '../../../../lib/model/role.ts';
@@ -59,7 +60,7 @@ describe('the roles of another program', () => {
           async () => (host) => (name === 'c' && host.name === 'h3' ? [] : [standIn(() => `task ${name}`)]),
         )(),
         tags: [name],
-        foreign: { program: 'other', check: () => [], run },
+        foreign: { program: 'other', check: () => [], run } as RunnableRole,
       }),
     );
     return site.run([{ roles: [...roles, ...typed], tasks, ...keys }], options);

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
+import { ROOT_RECORDS } from '../../../../lib/features/pruning/location.ts';
 import { defineRole, type Play, type RunOptions, withResult } from '../../../../lib/index.ts';
-import { type BlockOrigin, ROOT_RECORDS } from '../../../../lib/model/flow/pruning.ts';
 import { continuationTitle } from '../../../../lib/model/flow/with-result.ts';
-import { originOf } from '../../../../lib/run/schedule/hosts/block-origin.ts';
+import type { BlockOrigin } from '../../../../lib/run/schedule/hosts/playbook-origin.ts';
+import { originOf } from '../../../../lib/run/schedule/hosts/playbook-origin.ts';
 import { eachWorld } from '../../../undo/world.ts';
 import { inventory, Site } from '../../site.ts';
 import { action, thing } from '../../things.ts';

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
+import { warnOfLockOuts } from '../../../../lib/features/undo/confirmed/lock-outs.ts';
+import { logIn, withLogin } from '../../../../lib/features/undo/confirmed/login.ts';
+import { loginRisks } from '../../../../lib/features/undo/confirmed/untested-logins.ts';
 import { PlayError, type RunEvent, sh } from '../../../../lib/index.ts';
 import type { InventoryHost } from '../../../../lib/inventory/inventory.ts';
 import { firstLogin } from '../../../../lib/run/schedule/hosts/first-login.ts';
-import { warnOfLockOuts } from '../../../../lib/run/schedule/hosts/lock-outs.ts';
-import { logIn, withLogin } from '../../../../lib/run/schedule/hosts/login.ts';
 import { Pool, type PoolOptions } from '../../../../lib/run/schedule/hosts/pool.ts';
 import { Shells } from '../../../../lib/run/schedule/hosts/shells.ts';
 import type { Running } from '../../../../lib/run/schedule/running.ts';
@@ -184,14 +185,13 @@ describe('the pool of connections', () => {
   ] as const)
     it(`reports ${isLockedOut ? 'a' : 'no'} lockout after ${title}`, async () => {
       open([...failures]);
-      await warnOfLockOuts(
-        running({
-          pool,
-          emit: (event: RunEvent) => events.push(event),
-          forks: { add: (work: () => unknown) => work() },
-          loginRisks: new Map([['h1', { host: h1, task: 't' }]]),
-        }),
-      );
+      const run = running({
+        pool,
+        emit: (event: RunEvent) => events.push(event),
+        forks: { add: (work: () => unknown) => work() },
+      });
+      loginRisks(run).set('h1', { host: h1, become: undefined, task: 't' });
+      await warnOfLockOuts(run);
       assert.deepEqual(warnings(), isLockedOut ? ['lock-out h1'] : []);
     });
 });

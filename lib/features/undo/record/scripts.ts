@@ -1,0 +1,178 @@
+// The scripts that write an entry. They run without `set -e`.
+import { lines, type Script, sh } from '../../../util/sh.ts';
+import { recordAcls } from '../store/acls.ts';
+import { type About, FORMAT, type StoredRun } from '../store/format.ts';
+import { defineSnapshot, defineValue, LISTS, omitUnmanaged } from '../store/snapshot.ts';
+import { BOUNDS, defineErase, findStore, openStore, prune } from '../store/store.ts';
+import { type Entry, isUndo } from './entry.ts';
+
+/** What an entry takes apart from its copies, in KiB. */
+const ENTRY_SIZE = 24;
+
+/** Defines `place ITEM…`: prints each with its physical path, and the directories above it that are missing. `+` follows a link. */
+const definePlace = sh`place() {
+  last=//
+  for item; do
+    [ "$item" != '#' ] || { echo '#'; continue; }
+    p=/\${item#*/} dir=/\${item#*/}; dir=\${dir%/*}
+    if [ "$dir" != "$last" ]; then
+      last=$dir real=
+      until cd -P "$dir/" 2>/dev/null; do real=/\${dir##*/}$real dir=\${dir%/*}; done
+      real=\${PWD%/}$real; dir=$real
+      case $real in *"$nl"*) return 1 ;; esac
+      while [ "$dir" != "\${PWD%/}" ]; do printf 'a%s\n' "$dir"; dir=\${dir%/*}; done
+    fi
+    p=$real/\${p##*/} scope=\${item%%/*}
+    case $scope in *+) [ ! -L "$p" ] || p=$(readlink -f -- "$p" || printf %s "$p") ;; esac
+    case $p in *"$nl"*) return 1 ;; esac
+    printf '%s%s\n' "\${scope%+}" "$p"
+  done
+}`;
+
+/** Defines `has_room KIB`, for `$run` and `$used`, and `copy PATH…`, for the entry `$e`. */
+const defineCopy = sh`has_room() {
+  # shellcheck disable=SC2046,SC2086
+  set -- "$1" $(stat -f -c "%a$nl%S" "$store")
+  [ $((used + $1)) -le ${BOUNDS.run} ] && [ $(($2 * ($3 / 512) / 2 - $1)) -ge ${BOUNDS.free} ]
+}
+# shellcheck disable=SC2046,SC2086
+copy() {
+  [ $# != 0 ] || return 0
+  # BusyBox's cp fails if a path is named twice.
+  [ $# = 1 ] || { unique=$(printf '%s\n' "$@" | LC_ALL=C sort -u) || return; set -- $unique; }
+  size=$(du -kc -- "$@" | tail -n 1)
+  size=$((\${size%%[!0-9]*} + 16))
+  has_room "$size" || return
+  used=$((used + size))
+  mkdir "$e.old" && cd / && cp -a --parents -- $(printf '.%s\n' "$@") "$e.old" || { erase "$e.old"; return 1; }
+}
+specials() { for p in $(pick c c); do if [ -L "$p" ] || { [ ! -f "$p" ] && [ ! -d "$p" ]; }; then printf '%s\n' "$p"; fi; done; }`;
+
+const FUNCTIONS = lines(LISTS, defineErase, definePlace, defineSnapshot, defineValue, defineCopy);
+
+/** Sets `$list` to the physical paths of an entry. */
+function resolvePaths({ tasks, paths }: Entry): Script {
+  const items = tasks.flatMap((task) => [
+    ...task.paths.map(({ scope, follows, path }) => `${scope}${follows ? '+' : ''}${path}`),
+    '#',
+  ]);
+  return paths.length === 0 ? sh`list=` : sh`list=$(place ${items}) || exit`;
+}
+
+/** Writes `$e.list`, `$e.before` and the old values. */
+function snapshotBefore({ paths, values, unmanaged }: Entry, onUnreadableValue: Script): Script {
+  return lines(
+    unmanaged && omitUnmanaged(unmanaged, 'before'),
+    sh`printf '%s\n' "$list" >"$e.list" || exit
+{ snapshot "$list" || exit
+${lines(...values.map(({ key, read }) => sh`value ${key} ${read.quoted()} "$e".${key} || ${onUnreadableValue}`))}
+echo end; } >"$e.before" || exit`,
+    paths.some(({ scope }) => scope === 'C' || scope === 'S') && recordAcls,
+  );
+}
+
+/** Writes `$e.after`. Its last line is `end` if it is complete. */
+export function snapshotAfter({ values, unmanaged }: Pick<Entry, 'values' | 'unmanaged'>): Script {
+  const print = lines(
+    sh`snapshot "$(cat "$e.list")" || exit`,
+    unmanaged &&
+      sh`[ ! -f "$e.unmanaged" ] || sed -n 's|^[ac]:[^/]*||p' "$e.before" | grep -Fxf "$e.unmanaged" | sed 's/^/unmanaged /'
+rm -f "$e.unmanaged"`,
+    ...values.map(({ key, read }) => sh`value ${key} ${read.quoted()}`),
+  );
+  return lines(
+    defineSnapshot,
+    values.length > 0 && defineValue,
+    unmanaged && omitUnmanaged(unmanaged, 'after'),
+    sh`{ ${print}
+echo end; } >"$e.after"`,
+  );
+}
+
+/** Records the state before a change, as far as the limits allow. If it fails, the run is marked as incomplete. */
+export function recordBefore(store: string | undefined, run: StoredRun, entry: Entry, about: About): Script {
+  const hasState = entry.paths.length + entry.values.length > 0;
+  const text = JSON.stringify(about);
+  return lines(
+    openStore(store),
+    hasState ? FUNCTIONS : lines(LISTS, defineErase),
+    sh`run=$store/${run.id} used=0; e=$run/${entry.name}
+if [ ! -d "$run" ]; then
+${prune}
+mkdir "$run"; printf '%s\n' ${JSON.stringify(run)} >"$run/run"
+fi
+trap '[ $? = 0 ] || { true >"$run/incomplete"; true >"$run/kept"; }' EXIT
+read -r used <"$run/used"
+used=$((\${used:-0} + ${Math.ceil(text.length / 1024) + ENTRY_SIZE}))`,
+    hasState && resolvePaths(entry),
+    sh`[ "$used" -le ${BOUNDS.run} ] || exit`,
+    hasState &&
+      sh`has_room 0 || exit
+true >"$run/kept"
+${snapshotBefore(entry, sh`:`)}
+used=$((used + (\${#list} + \${#items}) / 100))
+# shellcheck disable=SC2046,SC2086
+[ -z "$items" ] || copy $files $(specials)`,
+    sh`echo "$used" >"$run/used"
+printf '%s\n' ${text} >"$e.about" && echo ${entry.name} >>"$run/index"`,
+  );
+}
+
+/** Appends an entry without paths or values to the first of these runs that has recorded a state, if there is one. */
+export function appendEntry(
+  store: string | undefined,
+  ids: readonly string[],
+  entry: Entry,
+  about: About,
+): Script {
+  return sh`${findStore(store)}
+umask 077
+[ -z "$store" ] || for id in ${ids}; do
+  run=$store/$id
+  [ -e "$run/kept" ] && grep -q ${`^{"version":[2-${FORMAT}],`} "$run/run" || continue
+  printf '%s\n' ${JSON.stringify(about)} >"$run"/${entry.name}.about && echo ${entry.name} >>"$run/index" || true >"$run/incomplete"
+  break
+done`;
+}
+
+/** Prints `CAUSE PATH` for the first few changed paths that have no copy. */
+const printUncopied = sh`set --
+for line in $(grep -h '^!' "$e.before" "$e.after"; grep -Fxvf "$e.after" "$e.before"); do
+  p=/\${line#*/}
+  case $line in c:8*) [ ! -e "$e.old$p" ] && ! grep -qF -e ":\${line#c:*:*:*:}" "$e.after" ;; *) [ "$line" = "! $p" ] ;; esac || continue
+  if grep -qFx -e "s$p" -e "S$p" "$e.list"; then set -- "$@" "secret $p"; else set -- "$@" "large $p"; fi
+  [ $# -lt 10 ] || break
+done
+printf '%s\n' "$@"`;
+
+/** Records the state after the change, prints what undo can't restore, and deletes the copies of unchanged files below a directory. */
+export function recordAfter(store: string | undefined, run: StoredRun, entry: Entry): Script {
+  return lines(
+    findStore(store),
+    sh`umask 077; e=$store/${run.id}/${entry.name}
+[ -n "$store" ] && [ -s "$e.about" ] || { echo unrecorded; exit; }`,
+    LISTS,
+    snapshotAfter(entry),
+    entry.paths.length > 0 && printUncopied,
+    entry.paths.some(({ scope }) => scope === 'C') &&
+      sh`# shellcheck disable=SC2046,SC2086
+cd "$e.old" && rm -f -- $(grep -Fxf "$e.after" "$e.before" | sed -n 's|^[0-9a-f]*  /|./|p')`,
+  );
+}
+
+/** For `confirmed`: records a whole entry in `$run`, even with `secret: true`, or fails. An undo has no size limit. */
+export function recordAll(entry: Entry): Script {
+  return lines(
+    FUNCTIONS,
+    sh`e=$run/${entry.name} used=0`,
+    resolvePaths(entry),
+    sh`printf '%s\n' "$list" | sed -n 's/^[sS]//p' >>"$run/secret.paths"
+list=$(printf '%s\n' "$list" | sed 's/^s/c/; s/^S/C/')
+${snapshotBefore(entry, sh`exit`)}
+case $nl$items in *"$nl!"*) exit 1 ;; esac
+contents() { for p in $(pick c c); do if [ -L "$p" ] || [ ! -d "$p" ]; then printf '%s\n' "$p"; fi; done; }
+has_room() { ${isUndo(entry) ? sh`:` : sh`[ "$1" -le ${BOUNDS.run} ]`}; }
+# shellcheck disable=SC2046,SC2086
+copy $(contents)`,
+  );
+}
