@@ -4,12 +4,15 @@ import { combineFeatures } from '../run/feature.ts';
 import { approval } from './approval/index.ts';
 import { guards } from './guards/index.ts';
 import { lock } from './lock/index.ts';
+import { mistakes } from './mistakes/index.ts';
 import { once } from './once/index.ts';
 import { plans } from './plans/index.ts';
 import { pruning } from './pruning/index.ts';
 import { resume } from './resume/index.ts';
 import { turns } from './turns/index.ts';
+import { types } from './types/index.ts';
 import { undo } from './undo/index.ts';
+import { unitReloads } from './unit-reloads/index.ts';
 import { validators } from './validators/index.ts';
 
 // The only file that knows all features.
@@ -20,6 +23,9 @@ export function featuresWith(...executor: readonly Feature[]): Features {
     ansible,
     resume,
     lock,
+    types,
+    mistakes,
+    unitReloads,
     pruning,
     once,
     ...executor,

@@ -1,7 +1,7 @@
 // The type check has the types of roles as their files are now, so a run does not depend on `ts-play types` for them.
 import { dirname, join } from 'node:path';
+import { findTypesFile } from '../features/types/types-file.ts';
 import { type RoleSource, rolesWithFiles } from '../model/vars/role-source.ts';
-import { findTypesFile } from '../run/prepare/vars/types/types-file.ts';
 import { cachedFile } from '../util/files/cache-files.ts';
 import { sha256Of } from '../util/sha256.ts';
 
@@ -21,8 +21,8 @@ export async function varTypes(
 ): Promise<readonly string[]> {
   const written = findTypesFile(dirname(playbook));
   if (roles.length === 0 && written === undefined) return [];
-  const { hostVarsPartOf, typesText } = await import('../run/prepare/vars/types/type-text.ts');
-  const { readTypes } = await import('../run/prepare/vars/types/stale-types.ts');
+  const { hostVarsPartOf, typesText } = await import('../features/types/type-text.ts');
+  const { readTypes } = await import('../features/types/stale-types.ts');
   const text = typesText(roles, written === undefined ? '' : hostVarsPartOf(readTypes(written)));
   return [cachedFile(join(cacheDir, 'types'), `vars-${sha256Of(text)}.d.ts`, text)];
 }

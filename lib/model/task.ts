@@ -10,7 +10,6 @@ import type { Fact, Probe, Reply } from './fact.ts';
 import type { ConfirmedPart } from './flow/confirmation.ts';
 import type { Retry } from './flow/retry.ts';
 import type { Keys } from './keys.ts';
-import type { OddTexts } from './mistakes/odd-texts.ts';
 import type { Program } from './programs.ts';
 import type { Pending } from './resources/pending.ts';
 import type { Removable } from './resources/removable.ts';
@@ -433,8 +432,6 @@ export interface Task {
   readonly warnings?: readonly string[];
   /** @internal The arguments and the default title, to search them for unset variables. */
   given?(): unknown;
-  /** @internal Its texts that may be mistakes, such as `[object Object]`. */
-  readonly odd?: OddTexts | undefined;
   /** @internal For a task that needs no host: returns the text to show, or throws. In a rescue, it gets the error that is being handled. */
   say?(rescued?: PlayError): string;
   /** @internal Runs on the host directly before the task's change, as the play's user. If it fails, the change is not made. */
@@ -454,8 +451,6 @@ export interface Task {
   continuation?(result: ScriptResult): unknown;
   /** @internal For a task that a continuation has returned: the titles of the continuations, outermost first. */
   readonly follows?: readonly string[];
-  /** @internal In a plan, it is `unknown`, and stands for the tasks that self-contained roles can't list yet, on all hosts. */
-  readonly standsForUnlisted?: boolean;
   /** @internal The unset secrets that were read to create it. */
   readonly unsetSecrets?: readonly unknown[];
   /** The blocks that contain the task, outermost first. */

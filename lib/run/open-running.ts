@@ -21,7 +21,6 @@ import { Pool } from './schedule/hosts/pool.ts';
 import { onceRecords } from './schedule/once-records.ts';
 import { FORKS } from './schedule/play-hosts.ts';
 import type { Running } from './schedule/running.ts';
-import { unseenFollowUps } from './schedule/unseen-follow-ups.ts';
 
 /** For a run that continues an earlier start, or whose other parts run in other processes. */
 export interface RunSetup extends Partial<Pick<Running, 'author' | 'forks' | 'ids' | 'once' | 'isPart'>> {
@@ -63,8 +62,6 @@ export async function closeRunning(
         isLimited: limit !== undefined,
         isDrift: drift === true,
       });
-    const unseen = unseenFollowUps();
-    if (unseen) running.emit({ type: 'warning', code: 'unseen-follow-up', text: unseen });
     reportLateWarnings((text, code) => running.emit({ type: 'warning', code, text }));
     await features.close(running, isComplete);
   } finally {
@@ -134,7 +131,6 @@ export function openRunning(
     pendingChanges: (host) => pending.getOrInsertComputed(host, () => new PendingChanges()),
     shownWarnings: new Set(prepared.warnings.events.map(({ text }) => text)),
     once: onceRecords(),
-    histories: new Map(),
     branch: '',
     lookedAhead: new Map(),
     handoffs: new Handoffs(),

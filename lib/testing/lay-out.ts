@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { findMaskedSecret } from '../features/mistakes/masked-secrets.ts';
 import type { CheckedVars, HostFacts, Reply, Report, RoleUse, Script, StepContext, Task } from '../index.ts';
 import type { WithRows } from '../inventory/define-inventory.ts';
 import { noExtraVars } from '../inventory/vars/extra-vars.ts';
@@ -12,7 +13,6 @@ import { orNoTasks } from '../model/step.ts';
 import { hasTrait } from '../model/type-traits.ts';
 import { isTemplatedTask } from '../model/vars/templated-task.ts';
 import { namedHost } from '../run/prepare/hosts-of.ts';
-import { findMaskedSecret } from '../run/prepare/mistakes/masked-secrets.ts';
 import { hostsOf, plan } from '../run/prepare/plan.ts';
 import { Handoffs, handoffContext } from '../run/prepare/steps/handoffs.ts';
 import { renderTasks } from '../run/prepare/steps/render-tasks.ts';

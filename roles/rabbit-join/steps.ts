@@ -59,7 +59,7 @@ const placeholder = defineTask<Record<string, never>, Snapshot>({
  * For check mode. The cluster's steps choose their tasks by what the brokers answer, so a plan can't list them for a broker
  * that has yet to be installed, started or joined.
  */
-const afterFirstStart = (): Task => ({ ...placeholder({}), standsForUnlisted: true });
+const afterFirstStart = (): Task => ({ ...placeholder({}), ...{ standsForUnlisted: true } });
 
 export const openPorts: Step<Vars> = (context) => protectionTasks(context, brokerNeeds);
 

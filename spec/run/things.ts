@@ -1,4 +1,5 @@
 import { guardHooks } from '../../lib/features/guards/index.ts';
+import { changeChecks } from '../../lib/features/mistakes/changes.ts';
 import { Turns } from '../../lib/features/turns/turns.ts';
 import { HostSession } from '../../lib/host/session.ts';
 import { defineTask } from '../../lib/model/define-task.ts';
@@ -179,7 +180,7 @@ export async function convergeOn(
           },
         }),
       },
-      combineHooks([turns.hooks(), guardHooks()]),
+      combineHooks([turns.hooks(), changeChecks, guardHooks()]),
     );
     const summary = results.map(({ task, status }) => `${task} ${status}`);
     return { ok, results, applying, warnings, lines, session, summary };

@@ -1,6 +1,9 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { Command } from 'commander';
+import { readTypes, sourcesFor, staleTypes } from '../../features/types/stale-types.ts';
+import { inventoryPartOf, inventoryText, typesText, withPlayFiles } from '../../features/types/type-text.ts';
+import { TYPES_FILE } from '../../features/types/types-file.ts';
 import { requireDecrypted } from '../../inventory/vars/vault-errors.ts';
 import type { LoadedPlaybook } from '../../load/load-playbook.ts';
 import { rolesDefinedIn } from '../../load/var-types.ts';
@@ -9,14 +12,6 @@ import { EXIT } from '../../model/results/exit-code.ts';
 import type { RoleSource } from '../../model/vars/role-source.ts';
 import { readSources, settle } from '../../request/sources.ts';
 import { playFiles, withAbsoluteVarsFiles } from '../../run/prepare/vars/play-files.ts';
-import { readTypes, sourcesFor, staleTypes } from '../../run/prepare/vars/types/stale-types.ts';
-import {
-  inventoryPartOf,
-  inventoryText,
-  typesText,
-  withPlayFiles,
-} from '../../run/prepare/vars/types/type-text.ts';
-import { TYPES_FILE } from '../../run/prepare/vars/types/types-file.ts';
 import { inputError } from '../../util/errors.ts';
 import type { CommandContext } from '../context.ts';
 import { requestFields } from '../options/request.ts';

@@ -1,10 +1,4 @@
-import {
-  behindBarrier,
-  isOnceBarrier,
-  isRequiredOnce,
-  type OnceBarrier,
-  OnceKeys,
-} from '../../model/flow/once.ts';
+import { behindBarrier, isOnceBarrier, type OnceBarrier } from '../../model/flow/once.ts';
 import { continuationTitle, isSharedOnce } from '../../model/flow/with-result.ts';
 import { isHandlerTask } from '../../model/handler.ts';
 import { FINISHED_ONCE, PERFORMED_ONCE } from '../../model/results/events.ts';
@@ -23,6 +17,7 @@ import { PlayError } from '../../util/errors.ts';
 import { someOf } from '../../util/text/some-of.ts';
 import { earlierRuns, keepsOrder } from '../resume/earlier-runs.ts';
 import { FINISHED, isDoneOnce } from '../resume/finished.ts';
+import { isRequiredOnce, OnceKeys } from './keys.ts';
 
 /** By the key of a task that has ended: its shared result, if it has one. It may be secret, so an executor does not store it. */
 const sharedResults = new WeakMap<OnceRecords, Map<string, ScriptResult | undefined>>();

@@ -20,7 +20,8 @@ export const plans: Feature = {
         return run();
       },
       async task(entry, step, run) {
-        if (entry.task.standsForUnlisted) entry.work = async () => unknown(UNLISTED);
+        // Such a task stands for those that self-contained roles can't list yet, on all hosts.
+        if ('standsForUnlisted' in entry.task) entry.work = async () => unknown(UNLISTED);
         const outcome = await run();
         const isHashed = outcome.status === 'unknown' && !step.isSelfContained && hasKnownWant(entry);
         return isHashed ? { ...outcome, basis: basis(UNASSESSED, entry.task) } : outcome;

@@ -1,7 +1,7 @@
 // The type check with the settings and the ambient types of a project.
 import { readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { TYPES_FILE } from '../../run/prepare/vars/types/types-file.ts';
+import { TYPES_FILE } from '../../features/types/types-file.ts';
 import { MODULE_TYPES_FILE } from '../../util/ansible-program.ts';
 import { packageFolders } from '../../util/tsconfig/compiler.ts';
 import type { Tsconfig } from '../../util/tsconfig/read.ts';

@@ -3,7 +3,7 @@ import { type ObjectShape, pickFields } from '../../util/shapes/shape.ts';
 import type { WithUndefined } from '../../util/with-undefined.ts';
 import { checkShape } from '../arguments/check.ts';
 import { checkEnvironment, type Environment } from '../environment.ts';
-import { oddTexts } from '../mistakes/odd-texts.ts';
+import { oddTexts, oddTextsOf } from '../mistakes/odd-texts.ts';
 import type { BlockPart, Task } from '../task.ts';
 import { removeGuards } from './guards.ts';
 import { flatTasks, type TaskList } from './task-list.ts';
@@ -60,7 +60,7 @@ export function block(given: WithUndefined<Block<TaskList>>): readonly Task[] {
         ...task,
         warnings: [...warnings, ...(task.warnings ?? [])],
         ...(tags && { options: { ...task.options, tags: [...tags, ...(task.options.tags ?? [])] } }),
-        ...(odd && { odd: { ...odd, texts: [...odd.texts, ...(task.odd?.texts ?? [])] } }),
+        ...(odd && { odd: { ...odd, texts: [...odd.texts, ...(oddTextsOf(task)?.texts ?? [])] } }),
         blocks: [
           { block: id, part, ...(Object.keys(inherited).length > 0 && { inherited }) },
           ...(task.blocks ?? []),

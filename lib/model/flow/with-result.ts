@@ -2,6 +2,7 @@ import { callerPlace } from '../../util/caller.ts';
 import { inputError } from '../../util/errors.ts';
 import type { WithSecrets } from '../secret-output.ts';
 import type { ScriptResult, SecretTask, Task, TaskWithData } from '../task.ts';
+import { hasTrait } from '../type-traits.ts';
 import { isUnmade } from './renewal.ts';
 import type { OptionalTasks } from './task-list.ts';
 
@@ -54,4 +55,9 @@ export function following(task: Task, source: Task): Task {
   const follows = [...(source.follows ?? []), continuationTitle(source)];
   const confirmed = task.options.on === undefined && source.confirmed;
   return { ...(confirmed && { confirmed }), ...task, options: { ...task.options, tags }, blocks, follows };
+}
+
+/** Whether the guard of a command has skipped its script, so that there is no output. */
+export function isWithoutOutput(task: Task, { changed, failed, stdout }: ScriptResult): boolean {
+  return hasTrait(task, 'hasGuard') && !task.always && !changed && !failed && stdout === '';
 }

@@ -62,3 +62,8 @@ export const sourceWarnings = new WeakMap<object, readonly string[]>();
 
 /** For a playbook of the user, the files that it was loaded from. */
 export const playbookFiles = new WeakMap<object, readonly string[]>();
+
+/** The texts of a task that may be mistakes, such as `[object Object]`. */
+export function oddTextsOf(task: object): OddTexts | undefined {
+  return (task as { readonly odd?: OddTexts }).odd;
+}

@@ -1,45 +1,27 @@
 import type { Answer } from '../../host/probe-set.ts';
 import type { Fact } from '../../model/fact.ts';
-import type { Resource } from '../../model/resources/resource.ts';
 import { strictFailure } from '../../model/results/strict.ts';
 import { isStrictCode } from '../../model/results/warning-codes.ts';
 import type { Assessment, Predicted } from '../../model/task.ts';
-import { CUSTOM_TYPE, hasTrait } from '../../model/type-traits.ts';
-import { quotingWarningsOf } from '../../util/late-warnings.ts';
-import { orUndefined } from '../../util/or-undefined.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 import { resourcesBeside } from '../predict/resource-book.ts';
-import { failed, refuseWithoutUser, unanswered } from './failures.ts';
-import { checkHbaText } from './hba-typos.ts';
+import { refuseWithoutUser, unanswered } from './failures.ts';
 import type { HostStep } from './step.ts';
 import type { Entry } from './task-list.ts';
 
 /** Determines the changes that the task needs, and shows its warnings. */
 export async function assess(entry: Entry, step: HostStep): Promise<Assessment> {
   const assessment = await reassess(entry, step);
-  checkRules(assessment, step);
-  checkChange(entry, assessment, step);
-  step.hooks.check(entry, assessment, step);
+  checkAssessment(entry, assessment, step);
   for (const text of assessment.warnings ?? []) step.warn(text, assessment.rules?.get(text) ?? 'task');
-  for (const each of entry.task.resources ?? []) {
-    if (each.id.startsWith('/etc/sudoers.d/')) checkSudoersName(each, step);
-    if (each.kind === 'file' && each.id.endsWith('/pg_hba.conf')) checkHbaText(each.id, assessment);
-  }
   return assessment;
 }
 
-function checkSudoersName({ kind, id, state }: Resource, step: HostStep): void {
-  const isRemoved = typeof state === 'string' ? state === 'absent' : state['exists'] === false;
-  if (kind === 'file' && !isRemoved && /(?:\.[^/]*|~)$/.test(id) && step.isFatal('ignored-sudoers'))
-    throw strictFailure(
-      `sudo ignores ${id}, because its name contains a dot or ends with ~`,
-      'ignored-sudoers',
-    );
-}
-
-/** @throws PlayError `failed` if the task breaks a rule */
-export function checkRules({ rules }: Assessment, step: HostStep): void {
-  for (const [text, code] of rules ?? [])
+/** @throws PlayError `failed` if the task breaks a rule, or a feature refuses it */
+export function checkAssessment(entry: Entry, assessment: Assessment, step: HostStep): void {
+  for (const [text, code] of assessment.rules ?? [])
     if (isStrictCode(code) && step.isFatal(code)) throw strictFailure(text, code);
+  step.hooks.check(entry, assessment, step);
 }
 
 /** If this fails, the task is probed once more, alone: the other probes may have used up the time, or the answer may be outdated. */
@@ -86,22 +68,4 @@ export function assessAnswer(
     refuseWithoutUser(answer, task, false);
     throw thrown;
   }
-}
-
-/** @throws PlayError `failed` if the task's change would succeed with a wrong result */
-export function checkChange({ task, index }: Entry, assessment: Assessment, step: HostStep): void {
-  if (assessment.changes.length === 0) return;
-  const later = () =>
-    step.list.entries.slice(index + 1).flatMap((each) => (each.isSelected ? each.task : []));
-  const late = step.lateAttribute?.(task, assessment.changes, later);
-  if (late)
-    throw failed(
-      `${late.path} would get its ${late.key} from the earlier task "${late.title}" only in the next run`,
-      { next: `swap the tasks, or set ${late.key} in both` },
-    );
-  // The other scripts of the user exist before their step begins.
-  if (step.check || !(CUSTOM_TYPE in task) || !step.isFatal('script-quoting')) return;
-  // A wait has no script. An error of any other `apply` is reported when its change begins.
-  const [text] = task.wait ? [] : quotingWarningsOf(() => orUndefined(() => assessment.apply()));
-  if (text !== undefined) throw strictFailure(text, 'script-quoting');
 }

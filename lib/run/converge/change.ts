@@ -12,7 +12,7 @@ import type { PlayError } from '../../util/errors.ts';
 import type { Script } from '../../util/sh.ts';
 import { foresee } from '../predict/foresee.ts';
 import { whyRefused } from './approval.ts';
-import { assess, checkRules, reassess } from './assess.ts';
+import { assess, checkAssessment, reassess } from './assess.ts';
 import { checkUntil, cutShort, exitFailure, failed, interruptedApply } from './failures.ts';
 import { sendChange } from './groups/changes.ts';
 import { describeChange, OK, type Outcome, skipped } from './outcome.ts';
@@ -88,8 +88,7 @@ async function change(entry: Entry, step: HostStep, finish?: Finish, found?: Ass
   const { task } = entry;
   if (found === undefined || (dependsOnProbe(entry, step) && step.answers.isStale(entry))) {
     const current = await reassess(entry, step);
-    checkRules(current, step);
-    step.hooks.check(entry, current, step);
+    checkAssessment(entry, current, step);
     return change(entry, step, finish, current);
   }
   const assessment = await withConsequences(task, found, step.shell(task.options.on), false);

@@ -15,7 +15,6 @@ import { runTask } from './run-task.ts';
 import type { HostStep, Nesting, StepHooks } from './step.ts';
 import { StepMarkers } from './step-markers.ts';
 import { type Entry, TaskList } from './task-list.ts';
-import { requireReloaded } from './unit-reloads.ts';
 
 /**
  * Runs the tasks on one host, in order, and stops at the first failure that is neither ignored nor rescued.
@@ -59,9 +58,7 @@ export async function converge(
     run: (entry) => runTask(entry, step),
   };
   try {
-    const hasSucceeded = await hooks.list(step, () => runBlocks(step, (entry) => runEntry(entry, step)));
-    if (hasSucceeded) requireReloaded(step);
-    return hasSucceeded;
+    return await hooks.list(step, () => runBlocks(step, (entry) => runEntry(entry, step)));
   } finally {
     step.markers.end();
     reportHeld(list);
@@ -83,7 +80,6 @@ async function runEntry(entry: Entry, step: HostStep): Promise<boolean> {
   if (outcome.status === 'ok' && !step.check && hasTrait(task, 'isCheck'))
     repeatAfterHandlers(entry, pendingBefore(entry, step.list), step);
   const hasSucceeded = outcome.status === 'ok' || outcome.status === 'changed';
-  if (hasSucceeded) step.onSuccess?.(task, outcome.changes);
   const isContinued = task.continuation && (entry.isSelected || entry.result);
   if (isContinued && !(await insertContinuation(entry, outcome, step))) return false;
   if (task.afterHandlers && hasSucceeded && !step.check && awaitsHandlers(entry, step))

@@ -3,10 +3,9 @@ import type { CallHost } from '../../model/call.ts';
 import type { MarkingPlaybook } from '../../model/handler-notes.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
 import type { StrictCode } from '../../model/results/warning-codes.ts';
-import type { Change, ScriptResult, Task } from '../../model/task.ts';
+import type { ScriptResult, Task } from '../../model/task.ts';
 import type { TaskOrigin } from '../../model/task-origin.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
-import type { LateAttribute } from '../predict/task-history.ts';
 import type { HostSources } from '../sources/host-sources.ts';
 import type { Progress } from './progress.ts';
 import type { SharedSteps } from './shared-steps.ts';
@@ -28,14 +27,6 @@ export interface ConvergeOptions {
   pendingChanges(on: string | undefined): PendingChanges;
   /** Whether the tasks are from a self-contained role. */
   readonly isSelfContained?: boolean;
-  /** Called after each task that is `ok` or `changed`. */
-  onSuccess?(task: Task, changes: readonly Change[]): void;
-  /** What a path that the changes create would get from a finished task only in the next run. */
-  lateAttribute?(
-    task: Task,
-    changes: readonly Change[],
-    later: () => readonly Task[],
-  ): LateAttribute | undefined;
   /** False for a task that the tags exclude, or that is omitted. */
   readonly selected: (task: Task) => boolean;
   /** Why a task is omitted, if it is not because of tags. */

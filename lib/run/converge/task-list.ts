@@ -50,8 +50,6 @@ export class TaskList {
   readonly rescuing = new Set<symbol>();
   /** Set when the connection to the host is lost. */
   lost: PlayError | undefined;
-  /** Set when systemd could not be reloaded after a unit file changed. */
-  reloadError: string | undefined;
   #entries: readonly Entry[];
   readonly #options: Pick<ConvergeOptions, 'selected' | 'progressOf' | 'sources'>;
 

@@ -1,6 +1,6 @@
 import { builtinConnections } from '../../connection/builtin.ts';
 import { Connections } from '../../connection/registry.ts';
-import type { InventoryHost } from '../../inventory/inventory.ts';
+import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
 import { isTemplateRefusal } from '../../inventory/vars/evaluation.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { noExtraVars } from '../../inventory/vars/extra-vars.ts';
@@ -25,6 +25,8 @@ import type { Warnings } from './warnings.ts';
 export interface RunInput {
   /** The playbook as the caller has passed it. */
   readonly requested: Playbook | ParametricPlaybook;
+  /** The inventory before the playbook and `-e` have changed it. */
+  readonly givenInventory: Inventory;
   readonly playbook: Playbook;
   readonly options: RunOptions;
   readonly mistakes: Mistakes;

@@ -29,9 +29,9 @@ import {
   withinLimit,
   withPlayLogin,
 } from './hosts-of.ts';
-import { allowedAnywhere, checkPlaybookOptions } from './mistakes/playbook-options.ts';
 import { inOrder, type Pace, paceOf } from './pace.ts';
 import { patternErrors } from './pattern-errors.ts';
+import { allowedAnywhere, checkPlaybookOptions } from './playbook-options.ts';
 import { missingDependencies } from './role-dependencies.ts';
 import { RunSelection } from './selection.ts';
 import { HostViews } from './vars/host-views.ts';

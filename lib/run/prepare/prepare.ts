@@ -2,11 +2,9 @@ import type { Vars } from '../../inventory/inventory.ts';
 import { maskLoadedValues } from '../../inventory/vars/decrypted-strings.ts';
 import { noExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { withoutTemplates } from '../../inventory/vars/templates.ts';
-import { wholeRunOf } from '../../model/external.ts';
 import { renewed } from '../../model/flow/renewal.ts';
-import { sourceWarnings } from '../../model/mistakes/odd-texts.ts';
-import type { ParametricPlaybook, Play, Playbook } from '../../model/play.ts';
-import { strictError, unlessAllowed } from '../../model/results/strict.ts';
+import type { ParametricPlaybook, Playbook } from '../../model/play.ts';
+import { strictError } from '../../model/results/strict.ts';
 import { isFatal } from '../../model/results/warning-codes.ts';
 import { ruleMode } from '../../model/vars/read-rules.ts';
 import { UnsetSecret } from '../../model/vars/unset-secret.ts';
@@ -27,13 +25,12 @@ import type { RunOptions } from '../options.ts';
 import type { PreparedRun, RunInput } from './check-input.ts';
 import { checkInput } from './check-input.ts';
 import { makePlaybook } from './make.ts';
-import { allowedAnywhere, checkPlaybookOptions } from './mistakes/playbook-options.ts';
 import { openText } from './open-text.ts';
+import { allowedAnywhere, checkPlaybookOptions } from './playbook-options.ts';
 import { declaredVars } from './vars/file-vars.ts';
 import { loadUsedSecrets, staticTasks } from './vars/load-secrets.ts';
 import { refuseUnknownExtraVars } from './vars/play-vars.ts';
 import { withTypedTexts } from './vars/text-types.ts';
-import { findTypesFile } from './vars/types/types-file.ts';
 import { Warnings } from './warnings.ts';
 import { workOf } from './work.ts';
 
@@ -77,6 +74,7 @@ export async function prepareWith(
   const extra = given.extraVars ?? noExtraVars;
   const input = {
     requested,
+    givenInventory: asked.inventory,
     playbook: own,
     options: given,
     mistakes: new Mistakes(),
@@ -87,23 +85,10 @@ export async function prepareWith(
   };
   const checked = await features.prepare(input, async (final) => {
     final.mistakes.attempt(() => refuseUnknownExtraVars(requested, final.playbook, given.inventory, extra));
-    for (const text of sourceWarnings.get(requested) ?? []) unlessAllowed(warn, allowed)(text, 'source-text');
     await loadUsedSecrets(final.playbook, final.options);
     return checkInput(final, features);
   });
   const { playbook, options } = checked;
-  if (!isChecked && (sourceWarnings.has(requested) || playbook.plays.some(hasUserCode))) {
-    const { checkVariables } = await import('./mistakes/variables.ts');
-    checkVariables(requested, checked, warn);
-  }
-  const types = findTypesFile(options.inventory.playbookFolder);
-  if (types !== undefined && !wholeRunOf(playbook)) {
-    const { staleTypes } = await import('./vars/types/stale-types.ts');
-    const uses = playbook.plays.flatMap(({ roles = [] }) => roles);
-    const roles = uses.flatMap(({ source }) => (source?.files ? source : []));
-    const stale = staleTypes(types, roles, asked.inventory);
-    if (stale !== undefined) warn(stale, 'stale-types');
-  }
   if (options.check && playbook.plays.some(workOf))
     throw inputError('this ad hoc command has no check mode', { next: 'remove the option check' });
   // Also those of plays that are left out: a host may print their secrets.
@@ -119,11 +104,4 @@ export async function prepareWith(
     if (!(secret instanceof UnsetSecret)) runRedactor().add(secret);
   if (!isList) warnings.refuseRules();
   return { ...checked, extra, warnings };
-}
-
-/** Operations, such as undo, have parameters instead of variables. */
-function hasUserCode({ tasks, roles = [] }: Play): boolean {
-  return (
-    tasks !== undefined || roles.some(({ kind, selfContained }) => kind !== 'operation' && !selfContained)
-  );
 }

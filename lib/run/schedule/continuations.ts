@@ -1,5 +1,6 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { flatTasks } from '../../model/flow/task-list.ts';
+import { isWithoutOutput } from '../../model/flow/with-result.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
 import { notePrinted } from '../../model/mistakes/odd-texts.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
@@ -9,15 +10,9 @@ import type { ScriptResult, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { recordPrintedOutput } from '../../util/secrets/printed-output.ts';
 import type { ConvergeOptions } from '../converge/options.ts';
-import { type StepCall, taskMistakes } from '../prepare/mistakes/task-mistakes.ts';
 import type { Reading } from '../prepare/steps/planned-step.ts';
-import {
-  emptyResult,
-  isWithoutOutput,
-  resultWarnings,
-  unsharedResult,
-  watchedResult,
-} from './result-mistakes.ts';
+import type { StepCall } from '../prepare/steps/step-call.ts';
+import type { Running } from './running.ts';
 
 /** Returns the function that gets the tasks of `withResult` for one host's step. It throws the error of the user's function. */
 export function continuationsOf(
@@ -26,6 +21,7 @@ export function continuationsOf(
   ofStep: Reading,
   warn: CodedWarn,
   withUser: (task: Task) => Task,
+  inspect: Running['hooks']['inspect'],
 ): NonNullable<ConvergeOptions['after']> {
   const { plannedStep, first } = step;
   /** For each added task, the function that has returned it. */
@@ -52,15 +48,25 @@ export function continuationsOf(
       );
     const layout = again as Layout<CheckedVars>;
     const call = { plannedStep, layout, first, hosts: [host], tasks: new Map([[host.name, tasks]]) };
-    const [mistake] = (await taskMistakes({ ...call, reading: () => reading }, warn)).values();
+    const after = { source, result, reads };
+    const [mistake] = (await inspect({ ...call, after, reading: () => reading }, warn)).values();
     if (mistake) throw mistake;
-    const empty = isWithoutOutput(source, result) && emptyResult(source, reads, tasks);
-    if (empty) warn(empty, 'empty-result');
-    for (const text of resultWarnings(source, reads, tasks)) warn(text, 'task-result');
-    const unshared = unsharedResult(source, tasks);
-    if (unshared && plannedStep.planned.hosts.filter(plannedStep.includes).length > 1)
-      warn(unshared, 'unshared-result');
     for (const task of tasks) layouts.set(task, layout);
     return tasks;
   };
+}
+
+/** A copy of the result that adds the name of each property that is read to `reads`. */
+export function watchedResult(result: ScriptResult, reads: Set<string>): ScriptResult {
+  const values: Record<string, unknown> = { ...result };
+  const copy = { ...result };
+  for (const name of Object.keys(values))
+    Object.defineProperty(copy, name, {
+      get() {
+        reads.add(name);
+        return values[name];
+      },
+      set: (value: unknown) => Reflect.set(values, name, value),
+    });
+  return copy;
 }

@@ -9,11 +9,11 @@ import { orAborted } from '../../util/abort.ts';
 import { asPlayError, type PlayError } from '../../util/errors.ts';
 import { defaultCacheDir } from '../options.ts';
 import { ResourceBook } from '../predict/resource-book.ts';
-import { type StepCall, taskMistakes } from '../prepare/mistakes/task-mistakes.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import { handoffContext } from '../prepare/steps/handoffs.ts';
 import type { Omissions, WhyOmitted } from '../prepare/steps/omissions.ts';
 import type { PlannedStep, Reading } from '../prepare/steps/planned-step.ts';
+import type { StepCall } from '../prepare/steps/step-call.ts';
 import { type StepMode, type StepView, stepContext } from '../prepare/steps/step-context.ts';
 import { workOf } from '../prepare/work.ts';
 import { PlayFacts } from './hosts/play-facts.ts';
@@ -135,7 +135,7 @@ export class PlayBatch {
         hosts: this.hosts.left,
         step: { context, reads },
       };
-      for (const [host, error] of await taskMistakes(call, warn))
+      for (const [host, error] of await this.running.hooks.inspect(call, warn))
         this.hosts.drop(host, error.at(placeOf(plannedStep)));
       return { plannedStep, tasks, layout, first, awaits };
     } catch (thrown) {

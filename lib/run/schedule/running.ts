@@ -9,12 +9,11 @@ import type { PlayError } from '../../util/errors.ts';
 import type { Redactor } from '../../util/secrets/redact.ts';
 import type { SharedSteps } from '../converge/shared-steps.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
-import type { TaskHistory } from '../predict/task-history.ts';
 import type { PreparedRun } from '../prepare/check-input.ts';
-import type { StepCall } from '../prepare/mistakes/task-mistakes.ts';
 import type { Handoffs } from '../prepare/steps/handoffs.ts';
 import type { Omissions, WhyOmitted } from '../prepare/steps/omissions.ts';
 import type { PlannedStep } from '../prepare/steps/planned-step.ts';
+import type { StepCall } from '../prepare/steps/step-call.ts';
 import type { TagBook } from '../prepare/steps/tag-book.ts';
 import type { ControllerWrite } from '../sources/writes.ts';
 import type { Pool } from './hosts/pool.ts';
@@ -60,8 +59,6 @@ export interface Running extends PreparedRun {
   /** The warnings about steps and gates that the run has shown. Their code may be called many times. */
   readonly shownWarnings: Set<string>;
   readonly once: OnceRecords;
-  /** The finished tasks, by host. */
-  readonly histories: Map<string, TaskHistory>;
   /** The values that steps and gates handed on. Each play has its own store. */
   readonly handoffs: Handoffs;
   /** Limits how many hosts work at the same time in all plays together, with `--forks`. */

@@ -55,6 +55,7 @@ export function selectionOptions(step: StepOnHost, selection: StepSelection, war
     batch.reading(host, shells, laid.plannedStep),
     warn,
     (task) => shells.withUser(host.name, task),
+    batch.running.hooks.inspect,
   );
   return {
     shell,

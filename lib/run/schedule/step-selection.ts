@@ -12,7 +12,6 @@ import type { StepBuilds } from '../sources/step-builds.ts';
 import { writeOf } from '../sources/writes.ts';
 import type { Shells } from './hosts/shells.ts';
 import type { LaidOutStep, PlayBatch } from './play-batch.ts';
-import { noteUnseenFollowUps } from './unseen-follow-ups.ts';
 
 /** One step on one host, before it runs. */
 export interface StepOnHost {
@@ -51,7 +50,6 @@ export class StepSelection {
     this.sources = sourcesOf(step);
     this.sources.begin(this.tasks.filter(this.has));
     this.#select(this.tasks);
-    noteUnseenFollowUps(this.tasks, laid.plannedStep);
   }
 
   readonly has = (task: Task): boolean => {

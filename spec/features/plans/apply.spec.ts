@@ -71,7 +71,7 @@ describe('applying a plan with a task that stands for unlisted ones @ci', () => 
       ],
       { selfContained },
     );
-  const placeholder: Task = { ...thing({ name: 't', value: 'old' }), standsForUnlisted: true };
+  const placeholder = { ...thing({ name: 't', value: 'old' }), standsForUnlisted: true };
   const start = (first: readonly Task[]) =>
     playSteps(
       'start',

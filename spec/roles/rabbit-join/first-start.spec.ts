@@ -17,7 +17,7 @@ async function hasUnlisted(nodes: readonly Snapshot[], check = true): Promise<bo
     'state of the broker': (host: string) => nodes.find(({ node }) => node === `rabbit@${host}`),
   };
   const tasks = await scene(hosts, facts, { check }).tasksOf(start);
-  return tasks.some(({ standsForUnlisted }) => standsForUnlisted);
+  return tasks.some((task) => 'standsForUnlisted' in task);
 }
 
 describe("the cluster's tasks that a plan cannot list", () => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
+import { resultWarnings } from '../../../lib/features/mistakes/results.ts';
 import {
   action,
   command,
@@ -17,7 +18,6 @@ import {
 import { flatTasks } from '../../../lib/model/flow/task-list.ts';
 import type { Play } from '../../../lib/model/play.ts';
 import type { RunOptions } from '../../../lib/run/options.ts';
-import { resultWarnings } from '../../../lib/run/schedule/result-mistakes.ts';
 import { emptyFolder } from '../../support/local-contract.ts';
 
 async function warningsOf(

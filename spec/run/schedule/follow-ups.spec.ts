@@ -1,13 +1,8 @@
 import assert from 'node:assert/strict';
+import { emptyResult, resultWarnings, unsharedResult } from '../../../lib/features/mistakes/results.ts';
 import { action, command, flushHandlers, sh, type Task } from '../../../lib/index.ts';
-import { withResult } from '../../../lib/model/flow/with-result.ts';
-import {
-  emptyResult,
-  isWithoutOutput,
-  resultWarnings,
-  unsharedResult,
-  watchedResult,
-} from '../../../lib/run/schedule/result-mistakes.ts';
+import { isWithoutOutput, withResult } from '../../../lib/model/flow/with-result.ts';
+import { watchedResult } from '../../../lib/run/schedule/continuations.ts';
 import { Site } from '../site.ts';
 
 describe('the warnings about follow-up tasks', () => {

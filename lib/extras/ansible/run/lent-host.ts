@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { loginVariable, withConnectionVars } from '../../../connection/host-login.ts';
+import { changedLogins } from '../../../features/mistakes/task-mistakes.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import type { LoginVars } from '../../../model/external.ts';
 import { uploadedPath } from '../../../model/task.ts';
 import { failed } from '../../../run/converge/failures.ts';
-import { changedLogins } from '../../../run/prepare/mistakes/task-mistakes.ts';
 import type { Shells } from '../../../run/schedule/hosts/shells.ts';
 import type { Running } from '../../../run/schedule/running.ts';
 import { revealValue } from '../../../util/secrets/secret.ts';

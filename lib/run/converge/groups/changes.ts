@@ -5,11 +5,10 @@ import type { Applied, ApplyOptions } from '../../../host/session-options.ts';
 import { desiredStatesOf } from '../../../model/resources/desired-state.ts';
 import type { Apply, TaskChange } from '../../../model/task.ts';
 import { lines, sh } from '../../../util/sh.ts';
-import { checkChange, checkRules } from '../assess.ts';
+import { checkAssessment } from '../assess.ts';
 import type { HostStep } from '../step.ts';
 import type { Entry } from '../task-list.ts';
 import { watchChange } from '../temporary-states.ts';
-import { unitReload } from '../unit-reloads.ts';
 import { sendEdits } from './edits.ts';
 import { sequenceCandidates } from './members.ts';
 import { TaskGroup } from './task-group.ts';
@@ -93,7 +92,6 @@ function startGroup(entry: Entry, sent: TaskChange, step: HostStep): TaskGroup {
     timeLimit: task.options.timeLimit,
     before: step.markers.before(task, sent.assessment),
     receipt: entry.receipt?.(),
-    atExit: unitReload(changing, step),
     onTransfer: (transfer) => progress.transfer?.(transfer),
     onLine(stream, line) {
       watchChange(step.host, task, sent.apply, line);
@@ -139,8 +137,7 @@ function planMember(entry: Entry, step: HostStep): Planned | undefined {
   if (desiredStatesOf(task).some(({ state }) => state['recurse'])) return undefined;
   try {
     const assessment = task.assess(answer, []);
-    checkRules(assessment, step);
-    checkChange(entry, assessment, step);
+    checkAssessment(entry, assessment, step);
     const member = { entry, index, probe: task.probe.script, found: answer.stdout };
     if (assessment.changes.length === 0) return member;
     const apply = assessment.apply();

@@ -10,10 +10,9 @@ import { asPlayError } from '../../../util/errors.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
 import { lines, sh } from '../../../util/sh.ts';
 import { someOf } from '../../../util/text/some-of.ts';
-import { checkRules } from '../assess.ts';
+import { checkAssessment } from '../assess.ts';
 import type { HostStep } from '../step.ts';
 import type { Entry } from '../task-list.ts';
-import { unitReload } from '../unit-reloads.ts';
 import { canJoinGroup } from './members.ts';
 
 interface Edit extends Pick<TaskChange, 'assessment'> {
@@ -55,7 +54,6 @@ async function writeEdits(
     title: `${entry.task.title} (first of ${tasks.length} changes)`,
     apply,
     before: marks.length > 0 ? lines(...marks) : undefined,
-    atExit: unitReload(entries, step),
     onLine: (...line) => entry.progress.line(...line),
   };
   // A record has one state of each path before and after its payload, so it is the record of one task with all handlers.
@@ -94,7 +92,7 @@ function planEdits(first: Edit, step: HostStep): readonly Edit[] {
       const { task } = entry;
       if (!isDeepStrictEqual(editKey(entry), key)) break;
       const assessment = left ? task.assess(reply, [], left) : first.assessment;
-      const refusal = refusalOf(task, assessment, step);
+      const refusal = refusalOf(entry, assessment, step);
       if (assessment.changes.length > 0) {
         left = assessment.deferred?.();
         if (!left || !step.hooks.mayJoin(task, assessment.changes)) break;
@@ -110,9 +108,10 @@ function planEdits(first: Edit, step: HostStep): readonly Edit[] {
 }
 
 /** @throws PlayError `failed` if a rule stops an edit without `validate`, on which the earlier edits do not depend */
-function refusalOf(task: DeferrableTask, assessment: Edit['assessment'], step: HostStep): string | undefined {
+function refusalOf(entry: Entry, assessment: Edit['assessment'], step: HostStep): string | undefined {
+  const task: DeferrableTask = entry.task;
   try {
-    checkRules(assessment, step);
+    checkAssessment(entry, assessment, step);
     return undefined;
   } catch (thrown) {
     if (!task.isValidated?.()) throw thrown;

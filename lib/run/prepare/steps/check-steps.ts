@@ -1,13 +1,11 @@
 // The one pass over all steps without hosts. A run, the syntax check and the lists begin with it.
 import { externalPlayOf } from '../../../model/external.ts';
 import type { Play } from '../../../model/play.ts';
-import { unlessAllowed } from '../../../model/results/strict.ts';
 import { perRun } from '../../../util/run-scope.ts';
-import { EarlierTasks } from '../mistakes/earlier-tasks.ts';
-import { jinjaInValues } from '../mistakes/odd-texts.ts';
 import type { PlannedPlay } from '../plan.ts';
 import { taskVars } from '../vars/play-vars.ts';
 import { Conflicts } from './conflicts.ts';
+import { EarlierTasks } from './earlier-tasks.ts';
 import { plannedStepsOf, type Staging } from './planned-step.ts';
 import { type CheckedStep, type Pass, StepCheck } from './step-check.ts';
 import { TagBook } from './tag-book.ts';
@@ -33,11 +31,6 @@ export async function checkSteps(
     const hosts = planned.hosts.filter(
       (host) => play.vars === undefined || mistakes.attempt(() => taskVars(play, host, planned.views)),
     );
-    for (const { use, vars } of planned.roles) {
-      const host = hosts.find(({ name }) => vars.has(name));
-      for (const text of host ? jinjaInValues(use, host, vars.get(host.name) ?? {}) : [])
-        unlessAllowed(warn, use)(text, 'jinja-in-text');
-    }
     const expected = new Set(
       planned.roles.flatMap(({ usesFacts, vars }) => (usesFacts ? [...vars.keys()] : [])),
     );

@@ -5,7 +5,7 @@ import { asInputError, messageOf, PlayError } from '../../../util/errors.ts';
 import { groupAdjacent } from '../../../util/group-adjacent.ts';
 import { withoutSecrets } from '../../../util/secrets/redact.ts';
 import type { CheckedInput } from '../check-input.ts';
-import { watchHost } from '../mistakes/watch.ts';
+import { watchHost } from '../vars/watch.ts';
 import type { PlannedStep } from './planned-step.ts';
 import { previewOf } from './preview.ts';
 import type { CheckedStep } from './step-check.ts';

@@ -1,4 +1,5 @@
 // The only code that calls steps without hosts.
+
 import { setImmediate as turn } from 'node:timers/promises';
 import { factBook } from '../../../inventory/facts/book.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
@@ -12,9 +13,10 @@ import type { CodedWarn } from '../../../model/results/warning.ts';
 import type { StepContext } from '../../../model/step.ts';
 import type { Task } from '../../../model/task.ts';
 import { withSecrets } from '../../../util/secrets/slow-secrets.ts';
-import { layOutEarly, type StepCall } from '../mistakes/task-mistakes.ts';
 import { Handoffs, handoffContext } from './handoffs.ts';
 import { hasSideEffects, type PlannedStep } from './planned-step.ts';
+import type { StepCall } from './step-call.ts';
+import { layOutEarly } from './step-call.ts';
 
 interface Rule {
   /** Does not call a step that takes a context. */

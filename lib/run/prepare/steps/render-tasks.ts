@@ -10,6 +10,7 @@ import type { HostScope } from '../../../inventory/vars/template-scope.ts';
 import { overlay } from '../../../inventory/vars/templates.ts';
 import { BUILT_AT } from '../../../model/built-at.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
+import { oddTextsOf } from '../../../model/mistakes/odd-texts.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import type { Task } from '../../../model/task.ts';
 import { isTemplatedTask, type TemplatedTask } from '../../../model/vars/templated-task.ts';
@@ -76,7 +77,7 @@ function rerenderable(task: TemplatedTask, vars: Vars, rendering: Rendering): Ta
 }
 
 function rendered(task: TemplatedTask, vars: Vars, { host, inventory, extra }: Rendering): Task {
-  const { template, title, options, blocks, continuation, follows, odd } = task;
+  const { template, title, options, blocks, continuation, follows } = task;
   const { source, path } = template;
   const about = {
     template_path: source,
@@ -96,7 +97,7 @@ function rendered(task: TemplatedTask, vars: Vars, { host, inventory, extra }: R
       ...task.withText(text),
       title,
       options,
-      odd,
+      ...{ odd: oddTextsOf(task) },
       callSite: task.callSite,
       ...{ [BUILT_AT]: Reflect.get(task, BUILT_AT) },
       ...(blocks && { blocks }),

@@ -1,10 +1,11 @@
 // A mistyped tag in `--skip-tags` would run the task that the operator wants to skip. The tags of a step that needs a run
 // are unknown before it. Such a step gets a further call only if there is evidence of a typo.
+
 import type { CodedWarn } from '../../../model/results/warning.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
-import { lateChecks } from '../mistakes/task-mistakes.ts';
 import type { PlannedRun } from '../plan.ts';
 import { type Purpose, previewOf } from './preview.ts';
+import { lateChecks } from './step-call.ts';
 import type { CheckedStep } from './step-check.ts';
 import type { TagBook } from './tag-book.ts';
 import { checkTags, hasAllTags } from './unknown-tags.ts';

@@ -8,12 +8,11 @@ import { asInputError, errorsIn, filePlace, PlayError } from '../../../util/erro
 import type { Mistakes } from '../../../util/mistakes.ts';
 import { isSecretRefusal } from '../../../util/secrets/deferred-secret.ts';
 import { UnsetValue } from '../../../util/unset-value.ts';
-import type { EarlierTasks } from '../mistakes/earlier-tasks.ts';
-import type { StepCall } from '../mistakes/task-mistakes.ts';
-import { taskMistakes } from '../mistakes/task-mistakes.ts';
 import type { Conflicts } from './conflicts.ts';
+import type { EarlierTasks } from './earlier-tasks.ts';
 import type { PlannedStep } from './planned-step.ts';
 import { type HostPreview, type Preview, type Purpose, previewOf } from './preview.ts';
+import type { StepCall } from './step-call.ts';
 
 /** What the checks of one play's steps share. */
 export interface Pass {
@@ -58,7 +57,7 @@ export class StepCheck {
       onError: (thrown, own, { needsRun }) =>
         needsRun || this.#fail(thrown, own?.host, own?.isAsync || plannedStep.hasContext),
       onPortion: async (call) => {
-        for (const error of (await taskMistakes(call, warn)).values())
+        for (const error of (await this.#pass.inspect(call, warn)).values())
           this.#report(error, !plannedStep.hasContext);
       },
     });

@@ -2,9 +2,9 @@ import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { checkEnvironment, type Environment } from '../../../model/environment.ts';
 import { MISTAKE, originOf } from '../../../model/mistakes/unknown-keys.ts';
 import { inputError } from '../../../util/errors.ts';
-import { watchHost } from '../mistakes/watch.ts';
 import type { PlannedPlay } from '../plan.ts';
 import { taskHost, taskVars } from './play-vars.ts';
+import { watchHost } from './watch.ts';
 
 /**
  * The environment variables of a play on a host; undefined if there are none.

@@ -17,7 +17,7 @@ import { orUndefined } from '../../../util/or-undefined.ts';
 import { isInRun } from '../../../util/run-scope.ts';
 import { isQuantityName } from '../../../util/text/quantity.ts';
 import type { RunOptions } from '../../options.ts';
-import { allowedAnywhere } from '../mistakes/playbook-options.ts';
+import { allowedAnywhere } from '../playbook-options.ts';
 import { typesOf } from './file-types.ts';
 import { playFiles } from './play-files.ts';
 import { allFiles } from './role-files.ts';

@@ -1,21 +1,17 @@
-import type { InventoryHost } from '../../../inventory/inventory.ts';
-import { writtenVar } from '../../../inventory/vars/templates.ts';
-import { notified } from '../../../model/handler.ts';
-import { nestedStrings } from '../../../model/mistakes/nested-values.ts';
-import { ownFiles, printedAsterisks } from '../../../model/mistakes/odd-texts.ts';
-import { isPlainObject, MISTAKE } from '../../../model/mistakes/unknown-keys.ts';
-import type { Task } from '../../../model/task.ts';
-import { filePlace, inputError, type PlayError } from '../../../util/errors.ts';
-import { runSources } from '../../../util/run-sources.ts';
-import {
-  allConversions,
-  type Conversion,
-  currentConversions,
-  MASK,
-} from '../../../util/secrets/conversions.ts';
-import { callerFile } from '../../../util/stack.ts';
+import type { InventoryHost } from '../../inventory/inventory.ts';
+import { writtenVar } from '../../inventory/vars/templates.ts';
+import { notified } from '../../model/handler.ts';
+import { nestedStrings } from '../../model/mistakes/nested-values.ts';
+import { oddTextsOf, ownFiles, printedAsterisks } from '../../model/mistakes/odd-texts.ts';
+import { isPlainObject, MISTAKE } from '../../model/mistakes/unknown-keys.ts';
+import type { Task } from '../../model/task.ts';
+import { filePlace, inputError, type PlayError } from '../../util/errors.ts';
+import { sourceOf } from '../../util/files/source-of.ts';
+import { runSources } from '../../util/run-sources.ts';
+import { allConversions, type Conversion, currentConversions, MASK } from '../../util/secrets/conversions.ts';
+import { callerFile } from '../../util/stack.ts';
 import { hasMask, writtenAsterisks } from './asterisks.ts';
-import { READS, sourceOf } from './odd-texts.ts';
+import { READS } from './odd-texts.ts';
 
 const ADVICE =
   // biome-ignore lint/suspicious/noTemplateCurlyInString: code that the user is to write
@@ -66,7 +62,8 @@ function encodedMask(conversions: readonly Conversion[], host: InventoryHost): P
 function containsMask(task: Task, host: InventoryHost, conversions: readonly Conversion[]): boolean {
   const texts = nestedStrings(sentValues(task), ASTERISKS);
   if (texts.length === 0) return false;
-  const caller = task.odd && callerFile(task.odd.origin);
+  const odd = oddTextsOf(task);
+  const caller = odd && callerFile(odd.origin);
   const files = [
     caller ?? [],
     conversions.map(({ place }) => place.file),

@@ -1,10 +1,11 @@
 // JavaScript counts every text as true, also the text `false`, and no getter can see that a value is tested. So the source of a read must show that it uses a text.
-import type { InventoryHost } from '../../../inventory/inventory.ts';
-import { type CodeRead, type FalseText, falseTextsIn } from '../../../inventory/vars/code-reads.ts';
-import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
-import { writtenVar } from '../../../inventory/vars/templates.ts';
-import { filePlace } from '../../../util/errors.ts';
-import { sourceOf } from './odd-texts.ts';
+
+import type { InventoryHost } from '../../inventory/inventory.ts';
+import { type CodeRead, type FalseText, falseTextsIn } from '../../inventory/vars/code-reads.ts';
+import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
+import { writtenVar } from '../../inventory/vars/templates.ts';
+import { filePlace } from '../../util/errors.ts';
+import { sourceOf } from '../../util/files/source-of.ts';
 import { syntaxOf } from './variable-names.ts';
 
 type Use = readonly [before: string, after: string];

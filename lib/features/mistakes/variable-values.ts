@@ -1,18 +1,18 @@
-import { factBook } from '../../../inventory/facts/book.ts';
-import { pythonLiteral } from '../../../inventory/ini/python-literal.ts';
-import type { Doubt, Vars } from '../../../inventory/inventory.ts';
-import { getters, settled, templatesOf } from '../../../inventory/vars/evaluation.ts';
+import { factBook } from '../../inventory/facts/book.ts';
+import { pythonLiteral } from '../../inventory/ini/python-literal.ts';
+import type { Doubt, Vars } from '../../inventory/inventory.ts';
+import { getters, settled, templatesOf } from '../../inventory/vars/evaluation.ts';
 import {
   numberSource,
   numberWarning,
   octalText,
   TRAILING_ZERO,
-} from '../../../inventory/vars/special-numbers.ts';
-import { hasTemplates } from '../../../inventory/vars/templates.ts';
-import { isPlainObject } from '../../../model/mistakes/unknown-keys.ts';
-import { filePlace, type Place } from '../../../util/errors.ts';
-import { orUndefined } from '../../../util/or-undefined.ts';
-import { isQuantityName } from '../../../util/text/quantity.ts';
+} from '../../inventory/vars/special-numbers.ts';
+import { hasTemplates } from '../../inventory/vars/templates.ts';
+import { isPlainObject } from '../../model/mistakes/unknown-keys.ts';
+import { filePlace, type Place } from '../../util/errors.ts';
+import { orUndefined } from '../../util/or-undefined.ts';
+import { isQuantityName } from '../../util/text/quantity.ts';
 
 /** A template or a specially written number, at any depth of a variable. */
 interface Written {

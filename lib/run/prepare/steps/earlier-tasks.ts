@@ -10,8 +10,8 @@ import { isValidationError } from '../../../model/validate-task.ts';
 import { messageOf, type PlayError } from '../../../util/errors.ts';
 import { warnOfMissingSource } from '../../sources/missing-source.ts';
 import { type ControllerWrite, canAffect, omittedWrites, writeOf } from '../../sources/writes.ts';
-import type { PlannedStep } from '../steps/planned-step.ts';
-import { hasCallback } from '../steps/task-cache.ts';
+import type { PlannedStep } from './planned-step.ts';
+import { hasCallback } from './task-cache.ts';
 
 /** Follows a playbook's tasks before the run, to tell certain errors from errors that an earlier task may still resolve. */
 export class EarlierTasks {

@@ -1,12 +1,12 @@
 // Writes the file with the types of variables that have no schema.
-import { FACTS } from '../../../../inventory/facts/names.ts';
-import type { Inventory } from '../../../../inventory/inventory.ts';
-import { writtenVar } from '../../../../inventory/vars/templates.ts';
-import type { RoleSource } from '../../../../model/vars/role-source.ts';
-import type { Schema } from '../../../../model/vars/schema.ts';
-import { membersOf } from '../../../../model/vars/schema-parts.ts';
-import { typesInFiles, typesOf } from '../file-types.ts';
-import { allFiles } from '../role-files.ts';
+import { FACTS } from '../../inventory/facts/names.ts';
+import type { Inventory } from '../../inventory/inventory.ts';
+import { writtenVar } from '../../inventory/vars/templates.ts';
+import type { RoleSource } from '../../model/vars/role-source.ts';
+import type { Schema } from '../../model/vars/schema.ts';
+import { membersOf } from '../../model/vars/schema-parts.ts';
+import { typesInFiles, typesOf } from '../../run/prepare/vars/file-types.ts';
+import { allFiles } from '../../run/prepare/vars/role-files.ts';
 
 const HEAD = `// Written by "ts-play types" (format 1). Run it again after a change of variables; don't edit this file.\n`;
 const INVENTORY = '// The inventory: ';

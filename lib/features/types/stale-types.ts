@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
-import type { Inventory } from '../../../../inventory/inventory.ts';
-import type { RoleSource } from '../../../../model/vars/role-source.ts';
-import { someOf } from '../../../../util/text/some-of.ts';
+import type { Inventory } from '../../inventory/inventory.ts';
+import type { RoleSource } from '../../model/vars/role-source.ts';
+import { someOf } from '../../util/text/some-of.ts';
 import { inventoryHead, inventoryPartOf, inventoryText, roleText } from './type-text.ts';
 
 /** The text of a file of types, with the line ends that it was written with. */

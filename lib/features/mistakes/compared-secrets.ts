@@ -1,10 +1,10 @@
-import { factBook } from '../../../inventory/facts/book.ts';
-import type { InventoryHost } from '../../../inventory/inventory.ts';
-import { writtenVar } from '../../../inventory/vars/templates.ts';
-import { isDecrypted } from '../../../util/secrets/decrypted-secret.ts';
-import { Secret } from '../../../util/secrets/secret.ts';
-import type { PlannedStep } from '../steps/planned-step.ts';
-import { sourceOf } from './odd-texts.ts';
+import { factBook } from '../../inventory/facts/book.ts';
+import type { InventoryHost } from '../../inventory/inventory.ts';
+import { writtenVar } from '../../inventory/vars/templates.ts';
+import type { PlannedStep } from '../../run/prepare/steps/planned-step.ts';
+import { sourceOf } from '../../util/files/source-of.ts';
+import { isDecrypted } from '../../util/secrets/decrypted-secret.ts';
+import { Secret } from '../../util/secrets/secret.ts';
 
 const VARIABLE = String.raw`(?:(?:\w+\.)?vars(?:\.|\[['"]))?(\w+)(?:['"]\])?`;
 /** `vars.state === 'on'` and `switch (vars.state)`, also with a destructured variable. */

@@ -1,5 +1,5 @@
 // Tells the mask of a secret from asterisks that somebody has written, such as a banner.
-import { MASK } from '../../../util/secrets/conversions.ts';
+import { MASK } from '../../util/secrets/conversions.ts';
 
 /** Adjacent asterisks, with the text on each side up to the end of the nearest word. */
 export interface Asterisks {

@@ -2,16 +2,17 @@
 // returns this word is called again, with null for one unset variable. `??`, `?.` and conditions treat both alike; only a
 // conversion to text puts `null` where `undefined` was. The same method finds the variables behind `null` and `[object Object]`.
 
-import { notified } from '../../../model/handler.ts';
-import { nestedStrings, nestedValues } from '../../../model/mistakes/nested-values.ts';
-import { MISTAKE } from '../../../model/mistakes/unknown-keys.ts';
-import type { Task } from '../../../model/task.ts';
-import { currentStack } from '../../../util/caller.ts';
-import { inputError, type PlayError } from '../../../util/errors.ts';
-import { callerFile, ownPlace, stackLines } from '../../../util/stack.ts';
-import { didYouMean } from '../../../util/text/nearest.ts';
+import { notified } from '../../model/handler.ts';
+import { nestedStrings, nestedValues } from '../../model/mistakes/nested-values.ts';
+import { oddTextsOf } from '../../model/mistakes/odd-texts.ts';
+import { MISTAKE } from '../../model/mistakes/unknown-keys.ts';
+import type { Task } from '../../model/task.ts';
+import type { OnUnset } from '../../run/prepare/vars/watch.ts';
+import { currentStack } from '../../util/caller.ts';
+import { inputError, type PlayError } from '../../util/errors.ts';
+import { callerFile, ownPlace, stackLines } from '../../util/stack.ts';
+import { didYouMean } from '../../util/text/nearest.ts';
 import { remedyFor } from './odd-texts.ts';
-import type { OnUnset } from './watch.ts';
 
 /** Calls the code again. Its result returns the tasks of a host, or throws. */
 export type Replay = (onUnset: OnUnset) => Promise<(host: string) => Promise<readonly Task[]>>;
@@ -61,7 +62,7 @@ export async function findUnsetVars(
 
 /** Whether ts-play's own code has written all odd texts of the tasks. As in the other checks, such a text is no mistake. */
 function isLibraryText(tasks: readonly Task[]): boolean {
-  const origins = tasks.flatMap(({ odd }) => odd?.origin ?? []);
+  const origins = tasks.flatMap((task) => oddTextsOf(task)?.origin ?? []);
   return origins.length > 0 && !origins.some(callerFile);
 }
 
@@ -75,7 +76,7 @@ export async function findOddVar(
   again: (onUnset: OnUnset) => Promise<readonly Task[]>,
   vars: readonly unknown[],
 ): Promise<PlayError | undefined> {
-  const text = tasks.flatMap(({ odd }) => odd?.texts ?? []).join();
+  const text = tasks.flatMap((task) => oddTextsOf(task)?.texts ?? []).join();
   const hasMap = text.includes('[object Object]');
   if (!hasMap && !(/\bnull\b/.test(text) && nestedValues(vars).includes(null))) return undefined;
   const [maps, nulls] = [new Map<string, Read>(), new Map<string, Read>()];

@@ -1,28 +1,10 @@
-import { isSharedOnce } from '../../model/flow/with-result.ts';
-import type { ScriptResult, Task } from '../../model/task.ts';
+import { isSharedOnce, isWithoutOutput } from '../../model/flow/with-result.ts';
+import type { CodedWarn } from '../../model/results/warning.ts';
+import type { Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
+import type { StepCall } from '../../run/prepare/steps/step-call.ts';
 
-/** A copy of the result that adds the name of each property that is read to `reads`. */
-export function watchedResult(result: ScriptResult, reads: Set<string>): ScriptResult {
-  const values: Record<string, unknown> = { ...result };
-  const copy = { ...result };
-  for (const name of Object.keys(values))
-    Object.defineProperty(copy, name, {
-      get() {
-        reads.add(name);
-        return values[name];
-      },
-      set: (value: unknown) => Reflect.set(values, name, value),
-    });
-  return copy;
-}
-
-/** Whether the guard of a command has skipped its script, so that there is no output. */
-export function isWithoutOutput(task: Task, { changed, failed, stdout }: ScriptResult): boolean {
-  return hasTrait(task, 'hasGuard') && !task.always && !changed && !failed && stdout === '';
-}
-
-/** The warnings about the tasks that a `withResult` function has returned. @param reads see {@link watchedResult} */
+/** The warnings about the tasks that a `withResult` function has returned. @param reads the properties of the result that it has read */
 export function resultWarnings(
   source: Task,
   reads: ReadonlySet<string>,
@@ -74,4 +56,17 @@ export function unsharedResult(source: Task, tasks: readonly Task[]): string | u
 function isChanging(task: Task): boolean {
   if (task.say || task.wait) return false;
   return !hasTrait(task, 'isCheck') && !hasTrait(task, 'isFlush') && !hasTrait(task, 'isHandler');
+}
+
+/** Warns about the tasks that a `withResult` function has returned. */
+export function checkFollowUps({ plannedStep, after, tasks: byHost }: StepCall, warn: CodedWarn): void {
+  if (!after) return;
+  const { source, result, reads } = after;
+  const tasks = [...byHost.values()].flat();
+  const empty = isWithoutOutput(source, result) && emptyResult(source, reads, tasks);
+  if (empty) warn(empty, 'empty-result');
+  for (const text of resultWarnings(source, reads, tasks)) warn(text, 'task-result');
+  const unshared = unsharedResult(source, tasks);
+  if (unshared && plannedStep.planned.hosts.filter(plannedStep.includes).length > 1)
+    warn(unshared, 'unshared-result');
 }

@@ -4,7 +4,7 @@ import { type DesiredState, desiredStatesOf } from '../../model/resources/desire
 import { parentsOf } from '../../model/resources/resource.ts';
 import type { Change, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
-import { disagreement } from './resource-book.ts';
+import { disagreement } from '../../run/predict/resource-book.ts';
 
 /** What a finished task required of a resource. */
 interface Earlier {

@@ -1,18 +1,20 @@
 import { dirname, resolve } from 'node:path';
-import type { Doubt } from '../../../inventory/inventory.ts';
-import { type CodeRead, codeReads } from '../../../inventory/vars/code-reads.ts';
-import { noExtraVars } from '../../../inventory/vars/extra-vars.ts';
-import { externalPlayOf } from '../../../model/external.ts';
-import { playbookFiles } from '../../../model/mistakes/odd-texts.ts';
-import type { ParametricPlaybook, Play, Playbook } from '../../../model/play.ts';
-import { strictError, unlessAllowed } from '../../../model/results/strict.ts';
-import type { CodedWarn } from '../../../model/results/warning.ts';
-import { ruleMode } from '../../../model/vars/read-rules.ts';
-import { isLibrary } from '../../../util/stack.ts';
-import type { PlannedRun } from '../plan.ts';
-import { playFiles } from '../vars/play-files.ts';
-import { namesInFiles } from '../vars/role-files.ts';
-import { acceptedNames } from '../vars/vars.ts';
+import type { Doubt } from '../../inventory/inventory.ts';
+import { type CodeRead, codeReads } from '../../inventory/vars/code-reads.ts';
+import { noExtraVars } from '../../inventory/vars/extra-vars.ts';
+import { externalPlayOf } from '../../model/external.ts';
+import { playbookFiles } from '../../model/mistakes/odd-texts.ts';
+import type { ParametricPlaybook, Play, Playbook } from '../../model/play.ts';
+import { strictError, unlessAllowed } from '../../model/results/strict.ts';
+import type { CodedWarn } from '../../model/results/warning.ts';
+import { ruleMode } from '../../model/vars/read-rules.ts';
+import type { PlannedRun } from '../../run/prepare/plan.ts';
+import { allowedAnywhere } from '../../run/prepare/playbook-options.ts';
+import { playFiles } from '../../run/prepare/vars/play-files.ts';
+import { namesInFiles } from '../../run/prepare/vars/role-files.ts';
+import { acceptedNames } from '../../run/prepare/vars/vars.ts';
+import { sourceOf } from '../../util/files/source-of.ts';
+import { isLibrary } from '../../util/stack.ts';
 import {
   comparedTrueTexts,
   describeFalseText,
@@ -20,8 +22,6 @@ import {
   namedFalseTexts,
   testedFalseTexts,
 } from './false-texts.ts';
-import { sourceOf } from './odd-texts.ts';
-import { allowedAnywhere } from './playbook-options.ts';
 import { checkExtraNames, checkOmittedNames, VariableUsage } from './variable-names.ts';
 import { valueDoubts } from './variable-values.ts';
 

@@ -1,22 +1,21 @@
-import { readFileSync, statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { factBook } from '../../../inventory/facts/book.ts';
-import type { InventoryHost, Vars } from '../../../inventory/inventory.ts';
-import { readableVars, withoutTemplates } from '../../../inventory/vars/templates.ts';
-import type { CheckedVars } from '../../../model/host-view.ts';
-import { nestedStrings } from '../../../model/mistakes/nested-values.ts';
-import { JINJA, NO_TEXT, ownFiles, printedWords } from '../../../model/mistakes/odd-texts.ts';
-import { isPlainObject, MISTAKE } from '../../../model/mistakes/unknown-keys.ts';
-import type { RoleUse } from '../../../model/role.ts';
-import type { Task } from '../../../model/task.ts';
-import { hasTrait } from '../../../model/type-traits.ts';
-import { filePlace, inputError, type PlayError } from '../../../util/errors.ts';
-import { LIMITS } from '../../../util/limits.ts';
-import { perRun } from '../../../util/run-scope.ts';
-import { runSources } from '../../../util/run-sources.ts';
-import { callerFile, ownPlace } from '../../../util/stack.ts';
-import { type Literal, scan } from '../../../util/text/literals.ts';
-import { isNear, isTypo } from '../vars/typos.ts';
+import { factBook } from '../../inventory/facts/book.ts';
+import type { InventoryHost, Vars } from '../../inventory/inventory.ts';
+import { readableVars, withoutTemplates } from '../../inventory/vars/templates.ts';
+import type { CheckedVars } from '../../model/host-view.ts';
+import { nestedStrings } from '../../model/mistakes/nested-values.ts';
+import { JINJA, NO_TEXT, oddTextsOf, ownFiles, printedWords } from '../../model/mistakes/odd-texts.ts';
+import { isPlainObject, MISTAKE } from '../../model/mistakes/unknown-keys.ts';
+import type { RoleUse } from '../../model/role.ts';
+import type { Task } from '../../model/task.ts';
+import { hasTrait } from '../../model/type-traits.ts';
+import { isNear, isTypo } from '../../run/prepare/vars/typos.ts';
+import { filePlace, inputError, type PlayError } from '../../util/errors.ts';
+import { sourceOf } from '../../util/files/source-of.ts';
+import { perRun } from '../../util/run-scope.ts';
+import { runSources } from '../../util/run-sources.ts';
+import { callerFile, ownPlace } from '../../util/stack.ts';
+import { type Literal, scan } from '../../util/text/literals.ts';
 
 const MAGIC =
   /^(?:inventory_hostname(?:_short)?|ansible_\w+|hostvars|group_names|groups|item|playbook_dir|role_path)$/;
@@ -34,7 +33,6 @@ const ASSIGNS = /\b(?:let|var)\s|\.(?:set|push|assign)\(|(?:\.\w+|\]) (?:\?\?)?=
 /** So many characters beside a word identify its place in a text. */
 const CONTEXT = 8;
 
-const sources = perRun(() => new Map<string, string>());
 const scans = perRun(() => new Map<string, Code>());
 
 /** The user's files, with and without the content of their strings. */
@@ -58,7 +56,8 @@ export function evaluateTexts(
   vars: CheckedVars,
   warn: (text: string) => void,
 ): PlayError | undefined {
-  for (const { odd, type } of tasks) {
+  for (const task of tasks) {
+    const [odd, { type }] = [oddTextsOf(task), task];
     const text = odd?.texts.join('\n') ?? '';
     const file = odd && (/\{[{%]/.test(text) || text.search(NO_TEXT) >= 0) && callerFile(odd.origin);
     if (!odd || !file) continue;
@@ -96,7 +95,8 @@ export function undefinedTexts(
 ): readonly string[] {
   const hasWord = (text: string) => text.includes('undefined');
   return tasks.flatMap((task) => {
-    const { odd, type, say } = task;
+    const { type, say } = task;
+    const odd = oddTextsOf(task);
     const file = !say && odd?.texts.some(hasWord) && callerFile(odd.origin);
     if (!odd || !file) return [];
     const own = codeOf(file);
@@ -235,17 +235,5 @@ function codeOf(caller: string): Code {
       return [[before.slice(-2 * CONTEXT), after.slice(0, CONTEXT)]];
     });
     return { code, literals, holes };
-  });
-}
-
-/** The text of a local file. Empty if it is too large or unreadable; a task that needs the file reports that. */
-export function sourceOf(file: string): string {
-  return sources().getOrInsertComputed(file, () => {
-    try {
-      const stats = statSync(file);
-      return stats.isFile() && stats.size <= LIMITS.editedFile ? readFileSync(file, 'utf8') : '';
-    } catch {
-      return '';
-    }
   });
 }

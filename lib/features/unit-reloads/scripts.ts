@@ -3,10 +3,9 @@
 import type { ApplyOptions } from '../../host/session-options.ts';
 import { handlerTask, notifies } from '../../model/handler.ts';
 import type { Resource, ResourceKinds } from '../../model/resources/resource.ts';
-import { strictFailure } from '../../model/results/strict.ts';
+import type { HostStep } from '../../run/converge/step.ts';
+import type { Entry } from '../../run/converge/task-list.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
-import type { HostStep } from './step.ts';
-import type { Entry } from './task-list.ts';
 
 /** A path in a directory of the unit search path. `home` is set for the units of one user. */
 const UNIT_PATH =
@@ -18,7 +17,11 @@ const FAILED = 'reload failed: ';
  * Reloads systemd at the end of a payload that changes unit files. The host does that by itself, so the reload also happens if a
  * later task fails or the controller is lost. A self-contained role chooses the time of its reloads.
  */
-export function unitReload(entries: readonly Entry[], step: HostStep): ApplyOptions['atExit'] {
+export function unitReload(
+  entries: readonly Entry[],
+  step: HostStep,
+  onError: (text: string) => void,
+): ApplyOptions['atExit'] {
   const reloads = (step.isSelfContained ? [] : entries).flatMap((entry) =>
     (entry.task.resources ?? []).flatMap((resource) => {
       const found = canChangeUnit(resource) && UNIT_PATH.exec(resource.id)?.groups;
@@ -46,16 +49,9 @@ ${pending.mark(first.task, 'reload', step.playbook)}
 fi`,
     ),
     onNotice(text) {
-      if (text.startsWith(FAILED)) step.list.reloadError = text.slice(FAILED.length);
+      if (text.startsWith(FAILED)) onError(text.slice(FAILED.length));
     },
   };
-}
-
-/** Call it at the end of a step. @throws PlayError `failed` if systemd still has the old version of a unit */
-export function requireReloaded({ list: { reloadError }, isFatal }: HostStep): void {
-  const code = 'daemon-reload-failed';
-  if (reloadError !== undefined && isFatal(code))
-    throw strictFailure(`systemd could not be reloaded after a unit file changed (${reloadError})`, code);
 }
 
 /** False for a task that only creates a directory or sets attributes. */
