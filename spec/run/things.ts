@@ -8,6 +8,7 @@ import { withHandlers } from '../../lib/model/handler.ts';
 import type { Task, TaskType } from '../../lib/model/task.ts';
 import { converge } from '../../lib/run/converge/converge.ts';
 import type { TaskOutcome } from '../../lib/run/converge/outcome.ts';
+import { EXCLUDED } from '../../lib/run/converge/outcome.ts';
 import { SharedSteps } from '../../lib/run/converge/shared-steps.ts';
 import { combineHooks } from '../../lib/run/converge/step-hooks.ts';
 import { TaskList } from '../../lib/run/converge/task-list.ts';
@@ -162,12 +163,11 @@ export async function convergeOn(
       all,
       {
         host: setup.name ?? 'h',
-        shell: () => session,
-        changes: () => session.changes,
+        hosts: { shell: () => session, changes: () => session.changes },
         check,
         shared: sharedOf.getOrInsertComputed(turns, () => new SharedSteps()),
         pendingChanges: () => pendingChanges,
-        selected,
+        whySkipped: (task) => (selected(task) ? undefined : EXCLUDED),
         isFatal: () => true,
         warn: (text) => void warnings.push(text),
         progressOf: ({ title }) => ({

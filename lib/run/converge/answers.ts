@@ -3,7 +3,7 @@ import type { Applied, ApplyOptions } from '../../host/session-options.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { sequenceCandidates } from './groups/members.ts';
-import type { ConvergeOptions } from './options.ts';
+import type { StepHosts } from './options.ts';
 import type { Entry, TaskList } from './task-list.ts';
 
 /** How many tasks are probed together after a change. It is low because the next task may change something too. */
@@ -19,13 +19,13 @@ export class Answers {
   /** How often {@link Answers.dropAfterChange} was called. */
   drops = 0;
   readonly #list: TaskList;
-  readonly #hosts: ConvergeOptions;
+  readonly #hosts: StepHosts;
   /** Each answer with the host's change counter when it was read. It is valid until the counter increases. */
   readonly #known = new Map<Entry, { readonly answer: Answer; readonly changes: number }>();
   /** How many tasks the next round trip leaves out. Inserted tasks are therefore probed in addition. */
   #unprobed = 0;
 
-  constructor(list: TaskList, hosts: ConvergeOptions) {
+  constructor(list: TaskList, hosts: StepHosts) {
     this.#list = list;
     this.#hosts = hosts;
   }

@@ -37,24 +37,21 @@ export async function converge(
     };
     return { ...progress, done };
   };
-  const list = new TaskList(tasks, { ...options, progressOf });
+  const selected = (task: Task) => options.isApproved || options.whySkipped(task) === undefined;
+  const list = new TaskList(tasks, { ...options, selected, progressOf });
   const step: HostStep = {
     ...options,
+    ...options.hosts,
+    selected,
     progressOf,
     list,
-    answers: new Answers(list, options),
+    answers: new Answers(list, options.hosts),
     markers: new StepMarkers(list, options.shared.order, { ...options, prelude: hooks.prelude }),
     prediction: new Prediction(options.pendingChanges, options.isSelfContained),
     hooks,
     isNested: outer !== undefined,
     hasRescue: outer?.hasRescue ?? false,
-    nest: (inner, own) =>
-      converge(
-        inner,
-        { ...options, whyStop: undefined, ...(own.isApproved && { selected: () => true }), ...own },
-        hooks,
-        step,
-      ),
+    nest: (inner, own) => converge(inner, { ...options, whyStop: undefined, ...own }, hooks, step),
     run: (entry) => runTask(entry, step),
   };
   try {

@@ -10,13 +10,18 @@ import type { HostSources } from '../sources/host-sources.ts';
 import type { Progress } from './progress.ts';
 import type { SharedSteps } from './shared-steps.ts';
 
-export interface ConvergeOptions {
-  /** The shell of the host itself, or of the host that a task's `on` names. */
+/** The hosts that a step's tasks reach. `on` is undefined for its own host. */
+export interface StepHosts {
   shell(on: string | undefined): Shell;
   /** Whether the host has no login yet, so that only its own tasks may use its shell. */
   isLoginDeferred?(): boolean;
   /** Counter of all changes on that host in this run. */
   changes(on: string | undefined): number;
+}
+
+/** What one host's step needs of its run. */
+export interface ConvergeOptions {
+  readonly hosts: StepHosts;
   readonly host: string;
   /** The name of the playbook, if it has one. */
   readonly playbook?: MarkingPlaybook | undefined;
@@ -27,14 +32,10 @@ export interface ConvergeOptions {
   pendingChanges(on: string | undefined): PendingChanges;
   /** Whether the tasks are from a self-contained role. */
   readonly isSelfContained?: boolean;
-  /** False for a task that the tags exclude, or that is omitted. */
-  readonly selected: (task: Task) => boolean;
-  /** Why a task is omitted, if it is not because of tags. */
-  readonly whyOmitted?: (task: Task) => string | undefined;
-  /** Whether the run shows the texts of changes. */
-  readonly hasDiffs?: boolean;
-  /** The host on which a task runs. */
-  readonly hostOf?: (task: Task) => CallHost;
+  /** Why a task is not selected; undefined if it is. */
+  whySkipped(task: Task): string | undefined;
+  /** What the script of a call needs to know: whether the run shows diffs, and the host on which the task runs. */
+  readonly callContext?: (task: Task) => { readonly hasDiffs: boolean; readonly host: CallHost };
   readonly originOf?: (task: Task, all: readonly Task[]) => TaskOrigin;
   /** Why no further task may start, because of another host. If there is a reason, the step stops. */
   readonly whyStop?: (() => string | undefined) | undefined;

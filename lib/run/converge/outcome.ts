@@ -22,6 +22,9 @@ export type TaskOutcome = Outcome & { readonly durationMs: number };
 
 export const OK: Outcome = { status: 'ok', changes: [] };
 
+/** The reason of a task that the tags do not select. */
+export const EXCLUDED = 'excluded by --tags or --skip-tags';
+
 export function skipped(reason: string): Outcome {
   return { status: 'skipped', changes: [], reason };
 }

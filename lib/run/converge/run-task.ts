@@ -14,7 +14,7 @@ import { inProcess } from './kinds/in-process.ts';
 import { message } from './kinds/message.ts';
 import { state } from './kinds/state.ts';
 import { wait } from './kinds/wait.ts';
-import { OK, type Outcome, skipped, type TaskOutcome } from './outcome.ts';
+import { EXCLUDED, OK, type Outcome, skipped, type TaskOutcome } from './outcome.ts';
 import { pendingBefore } from './pending-handlers.ts';
 import { recordWrite, withCurrentSources } from './sources.ts';
 import type { HostStep, Runner } from './step.ts';
@@ -31,8 +31,7 @@ const RUNNERS: Runners = { state, action, call, wait, download, message, handler
 /** Runs a task of any kind, with the options that all tasks have. */
 export async function runTask(entry: Entry, step: HostStep): Promise<TaskOutcome> {
   const { task } = entry;
-  if (!entry.isSelected)
-    return { ...skipped(step.whyOmitted?.(task) ?? 'excluded by --tags or --skip-tags'), durationMs: 0 };
+  if (!entry.isSelected) return { ...skipped(step.whySkipped(task) ?? EXCLUDED), durationMs: 0 };
   const started = performance.now();
   let hasRun = false;
   const work = async () => {

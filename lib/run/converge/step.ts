@@ -6,7 +6,7 @@ import type { Script } from '../../util/sh.ts';
 import type { BasisOf } from '../predict/basis.ts';
 import type { Prediction } from '../predict/prediction.ts';
 import type { Answers } from './answers.ts';
-import type { ConvergeOptions } from './options.ts';
+import type { ConvergeOptions, StepHosts } from './options.ts';
 import type { Outcome, TaskOutcome } from './outcome.ts';
 import type { StepMarkers } from './step-markers.ts';
 import type { Entry, TaskList } from './task-list.ts';
@@ -36,7 +36,8 @@ export interface Nesting {
 }
 
 /** One step on one host, while it runs. */
-export interface HostStep extends ConvergeOptions, ListSettings, Nesting {
+export interface HostStep extends ConvergeOptions, StepHosts, ListSettings, Nesting {
+  readonly selected: (task: Task) => boolean;
   readonly list: TaskList;
   readonly answers: Answers;
   readonly markers: StepMarkers;
@@ -55,7 +56,7 @@ export interface HostStep extends ConvergeOptions, ListSettings, Nesting {
   /** True after a joint script has stopped: the next one would stop, too. */
   hasJointFailed?: boolean;
   /** Runs a list of tasks within the current task. @returns false if one failed */
-  nest(tasks: readonly Task[], nesting: Nesting & Partial<ConvergeOptions>): Promise<boolean>;
+  nest(tasks: readonly Task[], nesting: Nesting): Promise<boolean>;
   /** Runs a task, and does not report its result. */
   run(entry: Entry): Promise<TaskOutcome>;
 }

@@ -12,6 +12,10 @@ import type { Outcome, TaskOutcome } from './outcome.ts';
 
 const MAX_GROUP_TASKS = 100;
 
+interface ListOptions extends Pick<ConvergeOptions, 'progressOf' | 'sources'> {
+  selected(task: Task): boolean;
+}
+
 /** A task in a host's list, with everything that its step knows about it. */
 export interface Entry<Name extends Kind['name'] = Kind['name']> extends Member {
   readonly kind: Kind & { readonly name: Name };
@@ -51,9 +55,9 @@ export class TaskList {
   /** Set when the connection to the host is lost. */
   lost: PlayError | undefined;
   #entries: readonly Entry[];
-  readonly #options: Pick<ConvergeOptions, 'selected' | 'progressOf' | 'sources'>;
+  readonly #options: ListOptions;
 
-  constructor(tasks: readonly Task[], options: Pick<ConvergeOptions, 'selected' | 'progressOf' | 'sources'>) {
+  constructor(tasks: readonly Task[], options: ListOptions) {
     this.#options = options;
     this.#entries = this.#entriesOf(tasks);
   }

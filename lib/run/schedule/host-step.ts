@@ -48,7 +48,7 @@ export async function runHostStep(
       isStopped ||= reason !== undefined;
       return reason;
     },
-    ...selectionOptions(step, selection, report.warn),
+    ...selectionOptions(step),
     ...report,
   };
   const ok = await features.step(step, () => converge(tasks, options, combineHooks(hooks)));

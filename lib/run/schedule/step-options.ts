@@ -1,42 +1,46 @@
 // What `converge` needs to know about the run, by subject.
 
 import { basename } from 'node:path';
+import type { CallHost } from '../../model/call.ts';
 import { isRescue } from '../../model/flow/block.ts';
 import { behindBarrier } from '../../model/flow/once.ts';
-import type { CodedWarn } from '../../model/results/warning.ts';
 import { isFatal } from '../../model/results/warning-codes.ts';
 import type { Task } from '../../model/task.ts';
 import type { TaskOrigin } from '../../model/task-origin.ts';
 import { decryptedValue } from '../../util/secrets/decrypted-secret.ts';
 import type { ConvergeOptions } from '../converge/options.ts';
+import { EXCLUDED } from '../converge/outcome.ts';
 import type { PlannedStep } from '../prepare/steps/planned-step.ts';
 import { continuationsOf } from './continuations.ts';
 import { markingPlaybook } from './hosts/orphaned-handlers.ts';
 import type { Running } from './running.ts';
-import type { StepOnHost, StepSelection } from './step-selection.ts';
+import type { StepOnHost } from './step-selection.ts';
 
 /** The host, the mode of the run, and the state that the hosts share. */
-export function hostOptions({ host, laid: { plannedStep }, shells, batch }: StepOnHost) {
+export function hostOptions({ host, laid: { plannedStep }, shells, batch, selection }: StepOnHost) {
   const { planned, running } = batch;
   const { options } = running;
   const name = options.playbookName ?? running.playbook.name;
   return {
     playbook: name === undefined ? undefined : markingPlaybook(name, running),
     host: host.name,
-    isLoginDeferred: () => running.pool.isDeferred(host.name),
-    changes: (on) => running.pool.changes(on ?? host.name),
+    hosts: {
+      shell: (on) => selection.shell(on),
+      isLoginDeferred: () => running.pool.isDeferred(host.name),
+      changes: (on) => running.pool.changes(on ?? host.name),
+    },
     check: options.check ?? false,
     shared: running.shared,
     pendingChanges: (on) => running.pendingChanges(on ?? host.name),
     isSelfContained: plannedStep.isSelfContained ?? false,
-    hasDiffs: options.diff ?? false,
-    hostOf: (task) => {
+    callContext(task) {
       const target = shells.targetOf(host.name, task).host;
-      return {
+      const own: CallHost = {
         isController: !options.inventory.hosts.has(target.name),
         login: running.connections.route(target).user,
         variable: (name) => decryptedValue(planned.views.scope(target, planned.play).vars[name]),
       };
+      return { hasDiffs: options.diff ?? false, host: own };
     },
     originOf: (task, all) => originOf(task, all, host.name, plannedStep, running),
     isFatal: (code) => isFatal(code, plannedStep),
@@ -44,11 +48,8 @@ export function hostOptions({ host, laid: { plannedStep }, shells, batch }: Step
   } satisfies Partial<ConvergeOptions>;
 }
 
-/** Which tasks run, and where. */
-export function selectionOptions(step: StepOnHost, selection: StepSelection, warn: CodedWarn) {
-  const { host, laid, shells, batch } = step;
-  const { sources } = selection;
-  const shell: ConvergeOptions['shell'] = (on) => selection.shell(on);
+/** Which tasks run, and which follow them. */
+export function selectionOptions({ host, laid, shells, batch, selection, warn }: StepOnHost) {
   const tasksAfter = continuationsOf(
     laid,
     host,
@@ -58,10 +59,9 @@ export function selectionOptions(step: StepOnHost, selection: StepSelection, war
     batch.running.hooks.inspect,
   );
   return {
-    shell,
-    sources,
-    selected: selection.has,
-    whyOmitted: (task) => laid.whyOmitted(host.name, task),
+    sources: selection.sources,
+    whySkipped: (task) =>
+      laid.whyOmitted(host.name, task) ?? (laid.plannedStep.selected(task) ? undefined : EXCLUDED),
     async after(task, result, known) {
       const more = await tasksAfter(behindBarrier(task), result, known);
       await selection.follow(task, result, more, known);

@@ -5,7 +5,7 @@ import { isInProcessPlay, isInProcessTask } from '../../model/in-process.ts';
 import type { TaskRef } from '../../model/results/events.ts';
 import type { CodedWarn } from '../../model/results/warning.ts';
 import type { ScriptResult, Task } from '../../model/task.ts';
-import type { ConvergeOptions } from '../converge/options.ts';
+import type { StepHosts } from '../converge/options.ts';
 import type { TaskHooks } from '../converge/step.ts';
 import { HostSources } from '../sources/host-sources.ts';
 import type { StepBuilds } from '../sources/step-builds.ts';
@@ -38,7 +38,7 @@ export class StepSelection {
   readonly tasks: readonly Task[];
   readonly selected: Task[] = [];
   readonly sources: HostSources;
-  shell: ConvergeOptions['shell'] = noShell;
+  shell: StepHosts['shell'] = noShell;
   readonly #step: Place;
   /** Tasks that follow from a change. They don't recur on a converged host, so they conflict with no other task. */
   readonly #transient = new Set<Task>();

@@ -59,20 +59,16 @@ export async function checkCalls(calls: Calls, step: HostStep, needs: Needs = []
   throw unansweredCall(reply, first.task);
 }
 
-function scriptOf(
-  calls: Calls,
-  { hasDiffs = false, hostOf }: HostStep,
-  isCheck: boolean,
-  needs: Needs,
-): Script {
+function scriptOf(calls: Calls, { callContext }: HostStep, isCheck: boolean, needs: Needs): Script {
   const [{ task, kind }] = calls;
   const items = calls.map((entry) => entry.kind.call.item);
   return kind.call.script(items, {
     isCheck,
-    hasDiffs,
+    hasDiffs: false,
     seconds: SEQUENCE_SECONDS,
     needs,
-    host: hostOf?.(task),
+    host: undefined,
+    ...callContext?.(task),
   });
 }
 
