@@ -43,6 +43,6 @@ describe('the lint of the engine @ci', () => {
       '/refused/.exec(messageOf(thrown))',
     ];
     const right = ["error.code === 'locked'", "path.startsWith('/etc')", "message.type.startsWith('a')"];
-    assert.deepEqual(rejected('lib/undo', [...right, ...wrong]), wrong);
+    assert.deepEqual(rejected('lib/features/undo', [...right, ...wrong]), wrong);
   });
 });

@@ -57,7 +57,6 @@ export function parseRecords(files: RecordFiles): ReadonlyMap<string, PrunedReco
 
 /** Whether a resource lets somebody in: an account, also of a custom type with `lock`, a key, a membership, a sudo rule or an open port. */
 export function isAccess({ type, want }: Pick<Item, 'type' | 'want'>): boolean {
-  // biome-ignore lint/plugin: It is the type of a removal, and each custom task type has `script`.
   if (['user', 'key', 'member', 'firewall'].includes(type)) return want['state'] !== 'closed';
   if ('lock' in want) return true;
   return !['directory', 'emptied'].includes(String(want['kind'])) && ACCESS_FILES.test(String(want['path']));

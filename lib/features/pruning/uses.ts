@@ -22,7 +22,6 @@ export function usesOf(tasks: readonly Task[]): ReadonlyMap<string, readonly Use
         ...desiredStates.flatMap(({ kind, id, state }) =>
           kind === 'file' && state['exists'] !== false ? id : [],
         ),
-        // biome-ignore lint/plugin: It is the type of a removal, and each custom task type has `script`.
         ...(items ?? []).flatMap(({ type, want }) => (type === 'path' ? String(want['path']) : [])),
       ];
       return [

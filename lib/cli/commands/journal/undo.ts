@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError } from 'commander';
-import type { UndoOptions, UndoOptions, UndoProposal, UndoProposal } from '../../../features/undo/restore/options.ts';
+import type { UndoOptions, UndoProposal } from '../../../features/undo/restore/options.ts';
 import { withoutLiveView } from '../../../report/live/suspension.ts';
 import { printable } from '../../../report/text/printable.ts';
 import { openUndoing } from '../../../request/undo.ts';
