@@ -13,11 +13,13 @@ const MAIN_NAMES =
 const EXAMPLE = /(?<!`): `.*`\.$/;
 /** The sections of the module `ts-play`. An export is in the first section that matches its source file below lib/. */
 const PURPOSES = Object.entries({
-  'Plays, roles and steps': /^model\/(flow\/|play|operation|step|config)|^tasks\/commands\//,
+  'Plays, roles and steps':
+    /^model\/(flow\/|play|operation|step|config)|^tasks\/commands\/|^features\/pruning\//,
   'Facts and handlers': /^facts\/|^model\/fact|^tasks\/(?!support\/|.*(replace|transaction)\.ts)/,
   'Secrets and Ansible Vault': /^util\/secrets\/|^vault\//,
   'Inventories and variables': /^inventory\/|^adhoc\//,
-  'Validation and errors': /^(run|lint)\/|^model\/keys|^util\/(errors|mistakes|text\/nearest)/,
+  'Validation and errors':
+    /^(run|lint)\/|^features\/run\.ts|^model\/keys|^util\/(errors|mistakes|text\/nearest)/,
   'Shell code and custom task types': /^(tasks|model)\/|^util\/sh/,
   Connections: /^connection\//,
   Utilities: /./,
