@@ -1,4 +1,3 @@
-import { noExtraVars, withExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { externalPlayOf } from '../../model/external.ts';
 import { withCode } from '../../model/results/warning.ts';
 import type { Feature } from '../../run/feature.ts';
@@ -20,9 +19,7 @@ export const ansible: Feature = {
     );
     // What Ansible has found in its playbooks may stop the run.
     reportLateWarnings(warnings.add);
-    const { vars } = options.extraVars ?? noExtraVars;
-    const own = inventory === options.inventory ? inventory : withExtraVars(inventory, vars);
-    return next({ ...input, playbook, options: { ...options, inventory: own } });
+    return next({ ...input, playbook, options: { ...options, inventory } });
   },
   run(running, next) {
     resumeHandlers(running);

@@ -1,6 +1,6 @@
 import type { Vars } from '../../inventory/inventory.ts';
 import { maskLoadedValues } from '../../inventory/vars/decrypted-strings.ts';
-import { noExtraVars } from '../../inventory/vars/extra-vars.ts';
+import { noExtraVars, withExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { withoutTemplates } from '../../inventory/vars/templates.ts';
 import { renewed } from '../../model/flow/renewal.ts';
 import type { ParametricPlaybook, Playbook } from '../../model/play.ts';
@@ -85,8 +85,14 @@ export async function prepareWith(
   };
   const checked = await features.prepare(input, async (final) => {
     final.mistakes.attempt(() => refuseUnknownExtraVars(requested, final.playbook, given.inventory, extra));
-    await loadUsedSecrets(final.playbook, final.options);
-    return checkInput(final, features);
+    // An inventory that only another program has read stays as it is.
+    const { inventory } = final.options;
+    const options = {
+      ...final.options,
+      inventory: inventory === given.inventory ? withExtraVars(inventory, extra.vars) : inventory,
+    };
+    await loadUsedSecrets(final.playbook, options);
+    return checkInput({ ...final, options }, features);
   });
   const { playbook, options } = checked;
   if (options.check && playbook.plays.some(workOf))
