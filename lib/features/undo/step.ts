@@ -76,20 +76,18 @@ export function undoHooks(place: StepOnHost): TaskHooks {
     approve(entry, { apply }, step) {
       const recording = recordings.get(step);
       if (!recording || !apply) return true;
-      const announce = () => {
-        entry.record = recording.records.placeOf(entry.task);
-        return true;
-      };
+      entry.record = () => recording.records.placeOf(entry.task);
       // Such a change closes the connection that a rollback needs.
       const sent = recording.records.hasGuards ? orUndefined(apply) : undefined;
       return (sent?.restartSeconds ?? sent?.resetsConnection)
-        ? requireLogins(recording).then(announce)
-        : announce();
+        ? requireLogins(recording).then(() => true)
+        : true;
     },
     payload(options, { entry, entries, changes }, step) {
       const records = recordings.get(step)?.records;
       // A call is recorded after it has run, and only if it has changed something.
-      if (entry.task.call && changes[0]) entry.record = records?.placeOf(changes[0].task);
+      const [first] = changes;
+      if (entry.task.call && first) entry.record = () => records?.placeOf(first.task);
       return records?.around(changes, options, entries.length > 0 ? prunerOf(place) : undefined) ?? options;
     },
   };

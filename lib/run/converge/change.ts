@@ -1,12 +1,13 @@
 // What all kinds with a probe and a script have in common.
 
+import { isDeepStrictEqual } from 'node:util';
 import type { Shell } from '../../host/session.ts';
 import type { Reply } from '../../model/fact.ts';
 import { isReverted } from '../../model/flow/reverted.ts';
 import { isRepeatable } from '../../model/resources/reversible.ts';
 import { excerptOf, explainFailure } from '../../model/script-failure.ts';
 import { HIDDEN_OUTPUT, maskOutput } from '../../model/secret-output.ts';
-import type { Apply, Assessment, Task } from '../../model/task.ts';
+import type { Apply, Assessment, Change, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import type { PlayError } from '../../util/errors.ts';
 import type { Script } from '../../util/sh.ts';
@@ -84,23 +85,30 @@ function dependsOnProbe(entry: Entry, step: HostStep): boolean {
   return !entry.group?.hasReached(entry) && !entry.assessments?.length;
 }
 
-async function change(entry: Entry, step: HostStep, finish?: Finish, found?: Assessment): Promise<Outcome> {
+/** @param approved the changes that were approved before the probe became outdated */
+async function change(
+  entry: Entry,
+  step: HostStep,
+  finish?: Finish,
+  found?: Assessment,
+  approved?: readonly Change[],
+): Promise<Outcome> {
   const { task } = entry;
-  if (found === undefined || (dependsOnProbe(entry, step) && step.answers.isStale(entry))) {
+  const isStale = () => dependsOnProbe(entry, step) && step.answers.isStale(entry);
+  if (found === undefined || isStale()) {
     const current = await reassess(entry, step);
     checkAssessment(entry, current, step);
-    return change(entry, step, finish, current);
+    return change(entry, step, finish, current, approved);
   }
   const assessment = await withConsequences(task, found, step.shell(task.options.on), false);
   const { changes } = assessment;
   if (changes.length === 0) return OK;
   const { failure, hasChanged = () => true } = task.judge ?? {};
-  const refusal = await whyRefused(
-    entry,
-    hasChanged === false ? { ...assessment, changes: [] } : assessment,
-    step,
-  );
+  const proposed = hasChanged === false ? { ...assessment, changes: [] } : assessment;
+  const refusal = !isDeepStrictEqual(changes, approved) && (await whyRefused(entry, proposed, step));
   if (refusal) return refusal;
+  // Another host's task may have begun a change meanwhile. From here on, nothing waits until this one has begun.
+  if (isStale()) return change(entry, step, finish, undefined, changes);
   const { reply, apply: sent } = await runScript(entry, assessment, step);
   if (reply === 'outdated') return change(entry, step, finish);
   entry.reply = reply;
@@ -131,7 +139,7 @@ async function runScript(
   step: HostStep,
 ): Promise<{ readonly reply: Reply | 'outdated'; readonly apply: Apply }> {
   const { task, progress } = entry;
-  progress.applying(entry.record);
+  progress.applying(entry.record?.());
   if (assessment.notifies !== false) notifyHandlers(task, step.list);
   const apply = assessment.apply();
   step.hooks.change(entry, apply, step);

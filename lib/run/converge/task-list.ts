@@ -30,8 +30,8 @@ export interface Entry<Name extends Kind['name'] = Kind['name']> extends Member 
   result?: ScriptResult | undefined;
   /** Set by a feature: returns the receipt for the next script of a task that must not run twice. */
   receipt?: () => Receipt | undefined;
-  /** Set by a feature: where its next change is recorded, for the event that announces it. */
-  record?: RecordPlace | undefined;
+  /** Set by a feature: returns where its change is recorded, for the event that announces it. */
+  record?: (() => RecordPlace | undefined) | undefined;
   /** For a call: its answer in check mode, if that arrived with an earlier call's. */
   checked?: string | undefined;
   /** For an edit that shares a write with other edits: its assessments before and after its change, which replace its probes. */

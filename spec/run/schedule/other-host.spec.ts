@@ -132,6 +132,22 @@ describe('a predicted change on another host', () => {
 });
 
 describe('a task on another host, in a run', () => {
+  it('is probed again if that host began the same change while the operator was asked', async () => {
+    const site = new Site();
+    const tasks = ({ name }: { readonly name: string }) => [
+      thing({ name: 'x', value: 'new' }, name === 'h1' ? { on: 'h2' } : {}),
+    ];
+    const asked: string[] = [];
+    const confirm = async ({ host }: { readonly host: string }) => {
+      asked.push(host);
+      await new Promise((resolve) => setTimeout(resolve, 20));
+      return true;
+    };
+    const result = await site.run([{ hosts: 'h1,h2', tasks }], { confirm });
+    assert.deepEqual(result.tasks.map(({ status }) => status).sort(), ['changed', 'ok']);
+    assert.deepEqual([site.host('h2').applied.length, asked.sort()], [1, ['h1', 'h2']]);
+  });
+
   it('is probed again if a task of that host changed something meanwhile', async () => {
     const site = new Site();
     const tasks = ({ name }: { readonly name: string }) =>

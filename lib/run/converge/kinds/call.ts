@@ -109,13 +109,13 @@ async function settle(entry: CallEntry, group: TaskGroup, step: HostStep): Promi
   const script = lines(sh`:`, ...idle.map(({ task }) => step.markers.withdraw(task)));
   const plain: ApplyOptions = { title: entry.task.title, apply: { script } };
   const changes = [...group.applied].map(sentOf);
-  entry.record = undefined;
   const options =
     changes.length > 0 ? step.hooks.payload(plain, { entry, entries: [], changes }, step) : plain;
   if (idle.length === 0 && options.recording === undefined) return;
-  if (entry.record) {
+  const place = changes.length > 0 && entry.record?.();
+  if (place) {
     entry.progress.applied();
-    entry.progress.applying(entry.record);
+    entry.progress.applying(place);
   }
   // The results of the calls hold in any case. If the host is lost, its next task finds that.
   const reply = await step.answers.send(entry, options, entry.index + 1).then((sent) => sent.reply, reasonOf);
