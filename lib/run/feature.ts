@@ -52,14 +52,15 @@ export type Features = ReturnType<typeof combineFeatures>;
 
 /** The first feature is the outermost: it begins first, and ends last. */
 export function combineFeatures(all: readonly Feature[]) {
+  const omitting = all.filter((each) => each.omit);
   return {
-    prepare: compose(all.map((each) => each.prepare)),
-    run: compose(all.map((each) => each.run)),
-    play: compose(all.map((each) => each.play)),
-    gate: compose(all.map((each) => each.gate)),
-    batch: compose(all.map((each) => each.batch)),
-    steps: compose(all.map((each) => each.steps)),
-    step: compose(all.map((each) => each.step)),
+    prepare: compose(all, 'prepare'),
+    run: compose(all, 'run'),
+    play: compose(all, 'play'),
+    gate: compose(all, 'gate'),
+    batch: compose(all, 'batch'),
+    steps: compose(all, 'steps'),
+    step: compose(all, 'step'),
     async inspect(call: StepCall, warn: CodedWarn): Promise<ReadonlyMap<string, PlayError>> {
       const errors = new Map<string, PlayError>();
       for (const each of all)
@@ -67,8 +68,9 @@ export function combineFeatures(all: readonly Feature[]) {
           errors.getOrInsert(host, error);
       return errors;
     },
-    omit: (...given: Parameters<NonNullable<Feature['omit']>>): readonly WhyOmitted[] =>
-      all.flatMap((each) => each.omit?.(...given) ?? []),
+    omit(...given: Parameters<NonNullable<Feature['omit']>>): readonly WhyOmitted[] {
+      return omitting.flatMap((each) => each.omit?.(...given) ?? []);
+    },
     session: (host: string, running: Running): readonly SessionHooks[] =>
       all.flatMap((each) => each.session?.(host, running) ?? []),
     async close(running: Running, isComplete: boolean | 'part'): Promise<void> {

@@ -3,17 +3,31 @@ export type Wrapper<Args extends readonly unknown[], Result> = (
   ...given: [...Args, next: (...others: Args | []) => Promise<Result>]
 ) => Promise<Result>;
 
-/** One wrapper for all of these. The first is the outermost. It adds no turn of the event loop. */
-export function compose<Args extends readonly unknown[], Result>(
-  wrappers: readonly (Wrapper<Args, Result> | undefined)[],
-): (...given: [...Args, work: (...args: Args) => Promise<Result>]) => Promise<Result> {
-  const all = wrappers.filter((wrapper) => wrapper !== undefined);
-  return (...given) => {
-    const work = given.at(-1) as (...args: Args) => Promise<Result>;
-    const from = (index: number, args: Args): Promise<Result> => {
-      const next = (...others: Args | []) => from(index + 1, others.length > 0 ? (others as Args) : args);
-      return all[index]?.(...args, next) ?? work(...args);
-    };
-    return from(0, given.slice(0, -1) as unknown as Args);
+/** A wrapper as its caller sees it: `work` gets the arguments that the last wrapper has passed on. */
+type Composed<Own> = Own extends (...given: [...infer Args, never]) => infer Result
+  ? (...given: [...Args, work: (...args: Args) => Result]) => Result
+  : never;
+
+type Callable = (...given: unknown[]) => unknown;
+
+/** One wrapper for the wrappers that have this name. The first is the outermost. It adds no turn of the event loop. */
+export function compose<Owner, Name extends keyof Owner>(
+  owners: readonly Owner[],
+  name: Name,
+): Composed<NonNullable<Owner[Name]>> {
+  const composed: Callable = (...given) => {
+    const work = given.at(-1) as Callable;
+    const from =
+      (start: number, known: unknown[]): Callable =>
+      (...others) => {
+        const args = others.length > 0 ? others : known;
+        for (let at = start; at < owners.length; at += 1) {
+          const wrapper = owners[at]?.[name] as Callable | undefined;
+          if (wrapper) return wrapper(...args, from(at + 1, args));
+        }
+        return work(...args);
+      };
+    return from(0, given.slice(0, -1))();
   };
+  return composed as unknown as Composed<NonNullable<Owner[Name]>>;
 }

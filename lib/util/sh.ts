@@ -106,7 +106,8 @@ export class Script {
 
   /** Scripts one after the other, each on its own line: `&&` would hide a failure from `set -e`. */
   static lines(scripts: readonly Script[]): Script {
-    const all = scripts.flatMap((script, i) => (i === 0 ? script[parts] : ['\n', ...script[parts]]));
+    const all: ScriptPart[] = [];
+    for (const [i, script] of scripts.entries()) all.push(...(i === 0 ? [] : ['\n']), ...script[parts]);
     const literals = lineBreaks[scripts.length] ?? [...scripts.map((_, i) => (i === 0 ? '' : '\n')), ''];
     lineBreaks[scripts.length] = literals;
     return new Script(all, { literals, values: scripts }, scripts.some(Script.#toQuoteAgain));
@@ -258,7 +259,9 @@ export function sh(literals: TemplateStringsArray, ...values: Interpolated[]): S
 
 /** Joins scripts line by line; `undefined` and `false` are left out. */
 export function lines(...scripts: (Script | undefined | false)[]): Script {
-  return Script.lines(scripts.filter((script): script is Script => script instanceof Script));
+  const all: Script[] = [];
+  for (const script of scripts) if (script && script instanceof Script) all.push(script);
+  return Script.lines(all);
 }
 
 /** A value as one word of POSIX sh. */

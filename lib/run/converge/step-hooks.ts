@@ -5,11 +5,11 @@ import type { StepHooks, TaskHooks } from './step.ts';
 /** Earlier hooks are called first, and wrap the later ones. */
 export function combineHooks(all: readonly TaskHooks[]): StepHooks {
   return {
-    list: compose(all.map((each) => each.list)),
-    entry: compose(all.map((each) => each.entry)),
-    task: compose(all.map((each) => each.task)),
-    turn: compose(all.map((each) => each.turn)),
-    followUp: compose(all.map((each) => each.followUp)),
+    list: compose(all, 'list'),
+    entry: compose(all, 'entry'),
+    task: compose(all, 'task'),
+    turn: compose(all, 'turn'),
+    followUp: compose(all, 'followUp'),
     check(...given) {
       for (const each of all) each.check?.(...given);
     },
