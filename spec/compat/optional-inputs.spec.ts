@@ -94,7 +94,7 @@ describe('the inputs of the public API, with exactOptionalPropertyTypes @ci', fu
       'archive(1).sha256',
       'download(1).sha256',
       // A method of a callback.
-      'run(2).confirm.isCertain',
+      'prepare(2).confirm.isCertain',
     ]);
   });
 

@@ -11,7 +11,7 @@ function rejected(directory: string, expressions: readonly string[]): readonly s
   try {
     for (const path of ['biome.json', 'lib/dev'])
       cpSync(join(packageRoot, path), join(root, path), { recursive: true });
-    mkdirSync(join(root, directory));
+    mkdirSync(join(root, directory), { recursive: true });
     writeFileSync(join(root, directory, 'a.ts'), expressions.join(';\n'));
     const args = ['lint', '--vcs-enabled=false', '--reporter=github', directory];
     const biome = join(packageRoot, 'node_modules/.bin/biome');
