@@ -58,7 +58,11 @@ export class Script {
   }
 
   /** @internal Use the {@link sh} tag. `values` and `holes` differ from the source after inner scripts were written out. */
-  static fromTemplate(source: Source, values = source.values, holes = holesOf(source.literals)): Script {
+  static fromTemplate(
+    source: Source,
+    values = source.values,
+    holes = parsed.get(source.literals) ?? holesOf(source.literals),
+  ): Script {
     const { literals } = holes;
     let known: readonly string[] | undefined;
     const outlines = () => (known ??= values.map(outlineOf));
@@ -73,6 +77,17 @@ export class Script {
         continue;
       }
       const isObject = typeof value === 'object';
+      // The most common value: code of this copy of the library that needs no other quotes.
+      if (
+        isObject &&
+        value !== null &&
+        #source in value &&
+        !value.#hasQuotes &&
+        value.#source?.literals.length !== 0
+      ) {
+        all.push(...value.#parts);
+        continue;
+      }
       const isScript = isObject && value instanceof Script;
       const isCode = isScript && #source in value && value.#source?.literals.length !== 0;
       const secrets = isObject && !isCode ? secretsOf(value) : [];
@@ -107,10 +122,15 @@ export class Script {
   /** Scripts one after the other, each on its own line: `&&` would hide a failure from `set -e`. */
   static lines(scripts: readonly Script[]): Script {
     const all: ScriptPart[] = [];
-    for (const [i, script] of scripts.entries()) all.push(...(i === 0 ? [] : ['\n']), ...script[parts]);
+    let hasQuotes = false;
+    for (const [i, script] of scripts.entries()) {
+      if (i > 0) all.push('\n');
+      all.push(...(#parts in script ? script.#parts : (script as Script)[parts]));
+      hasQuotes ||= #parts in script && script.#hasQuotes && script.#source !== undefined;
+    }
     const literals = lineBreaks[scripts.length] ?? [...scripts.map((_, i) => (i === 0 ? '' : '\n')), ''];
     lineBreaks[scripts.length] = literals;
-    return new Script(all, { literals, values: scripts }, scripts.some(Script.#toQuoteAgain));
+    return new Script(all, { literals, values: scripts }, hasQuotes);
   }
 
   /** @internal A script with further code, in order. The indexes refer to the text of {@link Script.toString}. */
