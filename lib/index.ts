@@ -24,6 +24,7 @@ export {
   stat,
 } from './facts/files.ts';
 export { hostFacts } from './facts/host-facts.ts';
+export type { ListedPlay } from './features/listing.ts';
 export { type Pruned, pruned, unpruned } from './features/pruning/pruned.ts';
 export { type Prepared, prepare } from './features/run.ts';
 export {
@@ -60,8 +61,14 @@ export {
   type JointItem,
   type JointProbe,
   type Probe,
-  type Reply,
 } from './model/fact.ts';
+export type {
+  DiskFacts,
+  HostFacts,
+  InterfaceFacts,
+  NetworkFacts,
+  OsFacts,
+} from './model/fact-types.ts';
 export { type Block, block } from './model/flow/block.ts';
 export type { BranchPart } from './model/flow/branch.ts';
 export type { Login } from './model/flow/confirmation.ts';
@@ -72,9 +79,7 @@ export type { Retry } from './model/flow/retry.ts';
 export { reverted } from './model/flow/reverted.ts';
 export type { HostQuery, TaskFunction, TaskList } from './model/flow/task-list.ts';
 export { withResult } from './model/flow/with-result.ts';
-export type { CheckedVars, HostView, RoleHost, RoleSettings } from './model/host-view.ts';
-export { type Keys, keysOf } from './model/keys.ts';
-export { newPath } from './model/new-path.ts';
+export type { HostView, RoleHost, RoleSettings } from './model/host-view.ts';
 export {
   defineOperation,
   type NoVars,
@@ -122,7 +127,6 @@ export type {
 } from './model/results/events.ts';
 export type { Finding, Severity, Spot } from './model/results/finding.ts';
 export type { RunRequest } from './model/results/run-request.ts';
-export type { AllowedCode } from './model/results/warning-codes.ts';
 export {
   defineRole,
   type LintContext,
@@ -135,6 +139,8 @@ export {
   type RoleUse,
   type ValidateContext,
 } from './model/role.ts';
+export type { VarsFiles } from './model/role-source.ts';
+export type { SchemaOf } from './model/role-types.ts';
 export {
   type Layout,
   nameOfStep,
@@ -165,18 +171,7 @@ export {
   type Wait,
   type WrittenTaskOptions,
 } from './model/task.ts';
-export type {
-  DiskFacts,
-  HostFacts,
-  InterfaceFacts,
-  NetworkFacts,
-  OsFacts,
-} from './model/vars/fact-types.ts';
-export type { VarsFiles } from './model/vars/role-source.ts';
-export type { SchemaOf } from './model/vars/role-types.ts';
-export type { GivenParams, GivenVars, Schema, SettingOf, VarsOf, VarsSchema } from './model/vars/schema.ts';
 export type { Connect, RunOptions, Selection } from './run/options.ts';
-export type { ListedPlay } from './run/prepare/steps/listing.ts';
 export type { TaskResult } from './run/result.ts';
 export type { RunResult } from './run/run.ts';
 export type { ResultSummary } from './run/summary.ts';
@@ -188,6 +183,7 @@ export * from './tasks/index.ts';
 export { packageTransaction } from './tasks/packages/package-transaction.ts';
 export type { UnitScope } from './tasks/services/user-manager.ts';
 export { type DownloadOptions, downloadTo } from './tasks/support/download.ts';
+export { newPath } from './tasks/support/new-path.ts';
 export {
   type ErrorCode,
   formatError,
@@ -204,11 +200,23 @@ export { DeferredSecret, type SecretSource } from './util/secrets/deferred-secre
 export { secretEnv, secretJoin, secretJson, secretYaml } from './util/secrets/formats.ts';
 export { Secret, secret } from './util/secrets/secret.ts';
 export { type Interpolated, lines, type Script, sh } from './util/sh.ts';
+export type { Reply } from './util/shell/reply.ts';
 export { type ChangedText, unifiedDiff } from './util/text/diff.ts';
 export { didYouMean, nearest } from './util/text/nearest.ts';
 export { formatSize } from './util/text/size.ts';
 export type { WithUndefined } from './util/with-undefined.ts';
 export { workingDirectory } from './util/working-directory.ts';
+export { type Keys, keysOf } from './validation/arguments/keys.ts';
+export type { AllowedCode } from './validation/rules/warning-codes.ts';
+export type {
+  CheckedVars,
+  GivenParams,
+  GivenVars,
+  Schema,
+  SettingOf,
+  VarsOf,
+  VarsSchema,
+} from './validation/schema/schema.ts';
 export { type ControllerFile, readControllerFile } from './vault/controller-file.ts';
 export { useVaultPasswords } from './vault/current.ts';
 export { commandSecret, environmentSecret, fileSecret } from './vault/homes.ts';

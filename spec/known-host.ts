@@ -2,7 +2,7 @@ import type { InventoryHost, Vars } from '../lib/inventory/inventory.ts';
 import { type ExtraVars, noExtraVars } from '../lib/inventory/vars/extra-vars.ts';
 import type { HostView } from '../lib/model/host-view.ts';
 import type { RoleUse } from '../lib/model/role.ts';
-import { HostViews } from '../lib/run/prepare/vars/host-views.ts';
+import { HostViews } from '../lib/variables/host-views.ts';
 
 /** A host as roles see it, with variables from the inventory and from the playbook. */
 export function knownHost(

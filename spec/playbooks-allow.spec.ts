@@ -7,7 +7,7 @@ import { parseExtraVars } from '../lib/inventory/vars/extra-vars.ts';
 import { loadPlaybook } from '../lib/load/load-playbook.ts';
 import { defaultCacheDir } from '../lib/run/options.ts';
 import { makePlaybook } from '../lib/run/prepare/make.ts';
-import { removedVarsOf } from '../lib/run/prepare/vars/removed-vars.ts';
+import { removedVarsOf } from '../lib/variables/removed-vars.ts';
 import { REMOVED_VARIABLES } from '../roles/domain/removed-variables.ts';
 import { PARTIAL_CLUSTER } from '../roles/domain/self-contained-steps.ts';
 import { shipped } from '../roles/program/main.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { Ajv } from 'ajv';
 import { valueSchema } from '../lib/cli/schema/value-schema.ts';
 import { inventorySchema } from '../lib/inventory/yaml/schema.ts';
-import type { VarsSchema } from '../lib/model/vars/schema.ts';
+import type { VarsSchema } from '../lib/validation/schema/schema.ts';
 import { shippedModules } from '../roles/program/shipped.ts';
 
 /** A role has variables, and an operation parameters. */

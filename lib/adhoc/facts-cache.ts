@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { InventoryHost } from '../inventory/inventory.ts';
 import { withoutTemplates } from '../inventory/vars/templates.ts';
-import type { HostFacts } from '../model/vars/fact-types.ts';
+import type { HostFacts } from '../model/fact-types.ts';
 import { storeInCache } from '../util/files/cache-files.ts';
 import { orUndefined } from '../util/or-undefined.ts';
 import { sha256Of } from '../util/sha256.ts';

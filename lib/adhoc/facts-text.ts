@@ -1,4 +1,4 @@
-import type { HostFacts } from '../model/vars/fact-types.ts';
+import type { HostFacts } from '../model/fact-types.ts';
 import { aligned } from '../util/text/aligned.ts';
 import { formatSize } from '../util/text/size.ts';
 

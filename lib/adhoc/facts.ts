@@ -1,5 +1,5 @@
 import { hostFacts } from '../facts/host-facts.ts';
-import type { HostFacts } from '../model/vars/fact-types.ts';
+import type { HostFacts } from '../model/fact-types.ts';
 import type { HostWork } from '../run/prepare/work.ts';
 import { failedError } from '../util/errors.ts';
 import type { FactsCache } from './facts-cache.ts';

@@ -2,8 +2,8 @@
 
 import type { UndoOptions } from '../features/undo/restore/options.ts';
 import { undoPlays } from '../features/undo/restore/playbook.ts';
+import type { HostFacts } from '../model/fact-types.ts';
 import type { Playbook } from '../model/play.ts';
-import type { HostFacts } from '../model/vars/fact-types.ts';
 import { defaultCacheDir } from '../run/options.ts';
 import { quote, Script } from '../util/sh.ts';
 import { commandScript } from './command-script.ts';

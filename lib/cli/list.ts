@@ -1,5 +1,5 @@
+import type { ListedPlay } from '../features/listing.ts';
 import type { PreparedRun } from '../run/prepare/check-input.ts';
-import type { ListedPlay } from '../run/prepare/steps/listing.ts';
 import { declaredTags, hasAllTags } from '../run/prepare/steps/unknown-tags.ts';
 import { plural } from '../util/text/plural.ts';
 

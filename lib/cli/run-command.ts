@@ -1,5 +1,6 @@
 import { loadExternalPlays } from '../extras/ansible/index.ts';
 import { loadTemporalRun } from '../extras/temporal/index.ts';
+import { listPlays } from '../features/listing.ts';
 import { prepareRun } from '../features/run.ts';
 import type { Job } from '../job/job.ts';
 import { isAnsiblePlaybook } from '../load/find-playbook.ts';
@@ -7,7 +8,6 @@ import { EXIT } from '../model/results/exit-code.ts';
 import { warningText } from '../report/text/text.ts';
 import { type Opening, openJob } from '../request/job.ts';
 import { makePlaybook } from '../run/prepare/make.ts';
-import { listPlays } from '../run/prepare/steps/listing.ts';
 import { ansibleTerminal, ansibleVerbosity } from '../util/ansible-program.ts';
 import { PlayError } from '../util/errors.ts';
 import { maskedMessage, withoutSecrets } from '../util/secrets/redact.ts';

@@ -52,8 +52,8 @@ export async function supportTable(root) {
 
 /** The tables in docs/reference/warnings.md. @param {string} root */
 export async function warningTables(root) {
-  /** @type {typeof import('../model/results/warning-codes.ts')} */
-  const { isStrictCode, WARNING_CODES } = await importCompiled(root, 'lib/model/results/warning-codes.js');
+  /** @type {typeof import('../validation/rules/warning-codes.ts')} */
+  const { isStrictCode, WARNING_CODES } = await importCompiled(root, 'lib/validation/rules/warning-codes.js');
   const rules = [];
   const others = [];
   for (const [code, row] of Object.entries(WARNING_CODES)) {

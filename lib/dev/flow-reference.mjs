@@ -25,7 +25,7 @@ export function playReference(root) {
 
 /** @param {string} root */
 export function factReference(root) {
-  const facts = new Declarations(join(root, 'lib/model/vars/fact-types.ts'));
+  const facts = new Declarations(join(root, 'lib/model/fact-types.ts'));
   return [
     '## facts',
     'A function of tasks gets these values as `facts`: `tasks: ({ facts }) => [ … ]`. Sizes are in bytes, and a field with `?` may be undefined. [Roles and steps](../guide/roles.md#facts) explains other facts.',

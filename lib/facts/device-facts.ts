@@ -1,4 +1,4 @@
-import type { DiskFacts, NetworkFacts } from '../model/vars/fact-types.ts';
+import type { DiskFacts, NetworkFacts } from '../model/fact-types.ts';
 
 /** File systems that have no disk. */
 const VIRTUAL = new Set(['tmpfs', 'devtmpfs', 'ramfs', 'squashfs', 'efivarfs', 'iso9660', 'fuse.lxcfs']);

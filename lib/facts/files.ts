@@ -1,9 +1,10 @@
 // Facts about files, like Ansible's `stat` and `find`.
 import { constants } from 'node:fs';
-import { checkShape } from '../model/arguments/check.ts';
-import type { Fact, Reply } from '../model/fact.ts';
+import type { Fact } from '../model/fact.ts';
 import { lines, sh } from '../util/sh.ts';
 import type { ObjectShape, Shape } from '../util/shapes/shape.ts';
+import type { Reply } from '../util/shell/reply.ts';
+import { checkShape } from '../validation/arguments/check.ts';
 
 /** An existing file, directory or symbolic link on a host. */
 export interface FileInfo {

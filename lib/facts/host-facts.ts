@@ -1,6 +1,7 @@
-import { defineFact, type Reply } from '../model/fact.ts';
-import type { HostFacts, OsFacts } from '../model/vars/fact-types.ts';
+import { defineFact } from '../model/fact.ts';
+import type { HostFacts, OsFacts } from '../model/fact-types.ts';
 import { sh } from '../util/sh.ts';
+import type { Reply } from '../util/shell/reply.ts';
 import { diskFacts, networkFacts } from './device-facts.ts';
 
 /** Each part begins with a line `@NAME`. Optional programs may be missing: then their part is empty. */

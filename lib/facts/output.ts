@@ -1,4 +1,4 @@
-import type { HostFacts } from '../model/vars/fact-types.ts';
+import type { HostFacts } from '../model/fact-types.ts';
 
 /** What a host has answered. */
 export interface Output {

@@ -1,18 +1,18 @@
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
-import { asRun } from '../run/as-run.ts';
 import type { Offered, RunOptions } from '../run/options.ts';
 import type { PreparedRun } from '../run/prepare/check-input.ts';
 import { prepareWith } from '../run/prepare/prepare.ts';
-import type { ListedPlay } from '../run/prepare/steps/listing.ts';
-import { listPlays } from '../run/prepare/steps/listing.ts';
 import type { Purpose } from '../run/prepare/steps/preview.ts';
 import type { RunResult } from '../run/result.ts';
 import { executeWith } from '../run/run.ts';
+import { asRun } from '../util/as-run.ts';
 import { interruptible } from '../util/interrupt.ts';
 import { checkOptions } from '../util/shapes/check-options.ts';
 import { OPTION_SHAPES } from '../util/shapes/option-shapes.ts';
 import type { WithUndefined } from '../util/with-undefined.ts';
 import { featuresWith } from './index.ts';
+import type { ListedPlay } from './listing.ts';
+import { listPlays } from './listing.ts';
 
 // The entry points of the engine, with all features.
 

@@ -1,4 +1,4 @@
-import type { Reply } from '../model/fact.ts';
+import type { Reply } from '../util/shell/reply.ts';
 
 /** Counts the changes of a run on all hosts. An answer from before the last change may be out of date. */
 export interface Epoch {

@@ -1,7 +1,7 @@
-import type { Reply } from '../model/fact.ts';
+import type { FrameReader, OnLine } from '../connection/shell/frame.ts';
 import { type Script, sh } from '../util/sh.ts';
+import type { Reply } from '../util/shell/reply.ts';
 import type { Part } from './payload.ts';
-import type { FrameReader, OnLine } from './shell/frame.ts';
 
 /** What a reply is about: a task's probe before its change, the change, or the probe after it. */
 export type Phase = 'found' | 'apply' | 'left';

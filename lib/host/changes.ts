@@ -1,8 +1,8 @@
 import { isLoss } from '../connection/renewable.ts';
-import type { Reply } from '../model/fact.ts';
 import { attempts } from '../util/attempts.ts';
 import type { PlayError } from '../util/errors.ts';
 import { lines, sh } from '../util/sh.ts';
+import type { Reply } from '../util/shell/reply.ts';
 import { readCaveats } from './caveats.ts';
 import { isLog } from './lease/apply-log.ts';
 import {
@@ -19,7 +19,7 @@ import { withReceipt } from './lease/receipt.ts';
 import { refuseLeaseOf } from './lease/stamps.ts';
 import type { Part } from './payload.ts';
 import type { HostPayloads, PayloadOptions } from './payloads.ts';
-import type { PayloadResult } from './shell/shell.ts';
+import type { PayloadResult } from './shell.ts';
 
 /** How long one script waits on the host for other runs, in seconds. It is repeated until they have ended. */
 const WAIT_SECONDS = 30;

@@ -4,6 +4,8 @@ import { mkdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
+import { runAs, scriptCommand } from '../connection/become/become.ts';
+import type { BecomeUser } from '../connection/become/become-user.ts';
 import type { CommandOptions, Connection } from '../connection/connection.ts';
 import { isLoss } from '../connection/renewable.ts';
 import type { Transfer } from '../model/results/events.ts';
@@ -11,9 +13,7 @@ import type { Upload } from '../model/task.ts';
 import { onAbort } from '../util/abort.ts';
 import { failedError, type PlayError } from '../util/errors.ts';
 import { type Script, sh } from '../util/sh.ts';
-import { runAs, scriptCommand } from './become/become.ts';
-import type { BecomeUser } from './become/become-user.ts';
-import { interrupted } from './shell/shell.ts';
+import { interrupted } from './shell.ts';
 import { receiveScript } from './uploads.ts';
 
 /** For how many seconds a command may make no progress. */

@@ -1,17 +1,17 @@
+import { callAs, defineAs, defineSudoOnTerminal } from '../connection/become/as-user.ts';
+import type { FrameReader } from '../connection/shell/frame.ts';
+import { checkNeeds } from '../connection/shell/needs.ts';
+import type { Repetition } from '../connection/shell/repetition.ts';
+import { END_AS_USER, limited } from '../connection/shell/time-limit.ts';
 import { checkingPipes } from '../model/user-pipes.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
-import { callAs, defineAs, defineSudoOnTerminal } from './become/as-user.ts';
 import { defineBoot } from './boot.ts';
 import { claimPayload, endPayload, relayed } from './lease/apply-log.ts';
 import { type ApplyRecord, type Author, markShell, recordedShell } from './lease/apply-record.ts';
 import { guard, nameChange, requireLease } from './lease/guard.ts';
 import { writeReceipt } from './lease/receipt.ts';
 import { readStamps } from './lease/stamps.ts';
-import type { FrameReader } from './shell/frame.ts';
-import { checkNeeds } from './shell/needs.ts';
-import type { Repetition } from './shell/repetition.ts';
-import { END_AS_USER, limited } from './shell/time-limit.ts';
 
 /** One script of a payload, and the user to run it as, if that differs from the payload's user. */
 export interface Part {

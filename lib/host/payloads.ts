@@ -1,21 +1,21 @@
 import PQueue from 'p-queue';
+import { runScript } from '../connection/become/become.ts';
 import { isLoss } from '../connection/renewable.ts';
-import type { Reply } from '../model/fact.ts';
+import { endGroup } from '../connection/shell/end-group.ts';
+import { FrameReader, type OnLine } from '../connection/shell/frame.ts';
+import { unsupported } from '../connection/shell/needs.ts';
 import { orAborted } from '../util/abort.ts';
 import { Cause } from '../util/cause.ts';
 import { failedError, type PlayError, unreachableError } from '../util/errors.ts';
 import type { Redactor } from '../util/secrets/redact.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import type { Script } from '../util/sh.ts';
-import { runScript } from './become/become.ts';
+import type { Reply } from '../util/shell/reply.ts';
 import { type Logged, leaveLog } from './lease/apply-log.ts';
 import type { ApplyRecord } from './lease/apply-record.ts';
 import { follow } from './lease/follow.ts';
 import { Lease, type LeaseOptions } from './lease/lease.ts';
 import type { Part } from './payload.ts';
-import { endGroup } from './shell/end-group.ts';
-import { FrameReader, type OnLine } from './shell/frame.ts';
-import { unsupported } from './shell/needs.ts';
 import {
   type HostShell,
   interrupted,
@@ -23,7 +23,7 @@ import {
   resultOf,
   type Sent,
   type ShellOptions,
-} from './shell/shell.ts';
+} from './shell.ts';
 
 /** For how many seconds beyond its time limit the result of a payload is awaited after a lost connection. */
 const FOLLOW_SECONDS = 300;

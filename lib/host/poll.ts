@@ -1,9 +1,9 @@
 import { PassThrough } from 'node:stream';
+import { FIRST_ATTEMPT, Repetition } from '../connection/shell/repetition.ts';
 import type { Probe } from '../model/fact.ts';
 import { onAbort } from '../util/abort.ts';
 import type { HostPayloads, OnScript } from './payloads.ts';
 import { type Answer, cutIn } from './probe-set.ts';
-import { FIRST_ATTEMPT, Repetition } from './shell/repetition.ts';
 
 /** When a host repeats a probe. Times are in seconds. */
 export interface PollOptions {

@@ -1,6 +1,7 @@
-import type { Probe, Reply } from '../model/fact.ts';
+import type { Probe } from '../model/fact.ts';
+import type { Reply } from '../util/shell/reply.ts';
 import type { Part } from './payload.ts';
-import type { PayloadResult } from './shell/shell.ts';
+import type { PayloadResult } from './shell.ts';
 
 /** Why a script did not finish: its time limit, or the end of its shell. */
 export type Cut = 'timeout' | 'died';

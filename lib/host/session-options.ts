@@ -1,7 +1,7 @@
-import type { Reply } from '../model/fact.ts';
 import type { Listener, Transfer } from '../model/results/events.ts';
 import type { Apply } from '../model/task.ts';
 import type { Script } from '../util/sh.ts';
+import type { Reply } from '../util/shell/reply.ts';
 import type { Epoch } from './answer-cache.ts';
 import type { ChangeSequence } from './change-sequence.ts';
 import type { ChangesOptions } from './changes.ts';

@@ -1,4 +1,4 @@
-import { BECOME_METHODS } from '../host/become/become-user.ts';
+import { BECOME_METHODS } from '../connection/become/become-user.ts';
 import type { InventoryData, InventoryFunction, Row, WithRows } from '../inventory/define-inventory.ts';
 import type { Inventory } from '../inventory/inventory.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';

@@ -1,9 +1,9 @@
 import { statSync } from 'node:fs';
-import { ownFiles } from '../model/mistakes/odd-texts.ts';
 import type { RunDocument } from '../report/documents.ts';
 import { inputError } from '../util/errors.ts';
 import { runSources } from '../util/run-sources.ts';
 import { absolutePath, processPath } from '../util/working-directory.ts';
+import { ownFiles } from '../validation/mistakes/odd-texts.ts';
 import type { Job } from './job.ts';
 
 /** Rejects a plan or a report that would overwrite an input or another output of the run. @throws PlayError `input` */

@@ -1,14 +1,14 @@
 import { prepareRun } from '../features/run.ts';
 import { limitHosts } from '../inventory/patterns/patterns.ts';
-import type { CheckedVars } from '../model/host-view.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import { type Finding, type Spot, settled } from '../model/results/finding.ts';
 import type { LintContext, LintUse, RoleUse } from '../model/role.ts';
-import { asRun } from '../run/as-run.ts';
 import type { RunOptions } from '../run/options.ts';
 import { hostsOf, type PlannedPlay } from '../run/prepare/plan.ts';
+import { asRun } from '../util/as-run.ts';
 import { inputError, messageOf } from '../util/errors.ts';
 import type { WithUndefined } from '../util/with-undefined.ts';
+import type { CheckedVars } from '../validation/schema/schema.ts';
 
 /** A subset of the options of a run. */
 export type LintOptions = Pick<

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { rolesWithFiles } from '../model/vars/role-source.ts';
+import { rolesWithFiles } from '../model/role-source.ts';
 import { defaultCacheDir } from '../run/options.ts';
 import { refuseBundled } from '../util/package.ts';
 import { tsconfigFor } from '../util/tsconfig/read.ts';

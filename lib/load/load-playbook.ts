@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { loadYamlPlaceholder } from '../extras/ansible/index.ts';
-import { ownFiles, playbookFiles, sourceWarnings } from '../model/mistakes/odd-texts.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import { defaultCacheDir } from '../run/options.ts';
 import type { AnsibleCommand } from '../util/ansible-program.ts';
 import { inputError } from '../util/errors.ts';
 import { packageRoot } from '../util/package.ts';
 import { playbookEvaluation } from '../util/playbook-evaluation.ts';
+import { ownFiles, playbookFiles, sourceWarnings } from '../validation/mistakes/odd-texts.ts';
 import { findPlaybook, isAnsiblePlaybook, isCollectionPlaybook, shippedPlaybook } from './find-playbook.ts';
 import { importCode } from './import-code.ts';
 import { withTypes } from './load-code.ts';

@@ -1,7 +1,7 @@
 // The type check has the types of roles as their files are now, so a run does not depend on `ts-play types` for them.
 import { dirname, join } from 'node:path';
 import { findTypesFile } from '../features/types/types-file.ts';
-import { type RoleSource, rolesWithFiles } from '../model/vars/role-source.ts';
+import { type RoleSource, rolesWithFiles } from '../model/role-source.ts';
 import { cachedFile } from '../util/files/cache-files.ts';
 import { sha256Of } from '../util/sha256.ts';
 

@@ -1,6 +1,7 @@
 // A call is a task without a probe: a program on the host does the work, and says whether that was a change.
+
 import type { Script } from '../util/sh.ts';
-import type { Reply } from './fact.ts';
+import type { Reply } from '../util/shell/reply.ts';
 
 /**
  * @internal The part of a task in a script for many. That script runs its items in order, ends after the first failure unless it

@@ -1,19 +1,18 @@
 import { withoutWaiting } from '../util/secrets/slow-secrets.ts';
 import { collectingUnsetReads } from '../util/secrets/unset-reads.ts';
 import { callerFolder, callSite } from '../util/stack.ts';
-import type { Checked } from './arguments/check.ts';
-import { containsPlainSecrets, recordRevealedSecrets } from './arguments/plain-secrets.ts';
-import { checkTaskArguments, checkTaskOptions } from './arguments/task-arguments.ts';
+import type { Checked } from '../validation/arguments/check.ts';
+import { containsPlainSecrets, recordRevealedSecrets } from '../validation/arguments/plain-secrets.ts';
+import { oddTexts } from '../validation/mistakes/odd-texts.ts';
+import { withRules } from '../validation/rules/warning.ts';
 import { type FactRule, parseQueried } from './fact-failure.ts';
 import { deferralFields } from './flow/deferral.ts';
 import { BUILT_IN_REMOVAL, REMOVAL } from './flow/pruning.ts';
 import { NO_RUN, renewable, renewed, wouldWait } from './flow/renewal.ts';
 import { localPath } from './local-path.ts';
-import { oddTexts } from './mistakes/odd-texts.ts';
 import { askingFor, checkPrograms } from './programs.ts';
 import { predicted as predictedOf } from './resources/predicted.ts';
 import { WHOLE_STATE, wholeState, wholeStateId } from './resources/whole-state.ts';
-import { withRules } from './results/warning.ts';
 import type {
   Assessment,
   BuiltInType,
@@ -24,6 +23,7 @@ import type {
   TaskOptions,
   TaskType,
 } from './task.ts';
+import { checkTaskArguments, checkTaskOptions } from './task-arguments.ts';
 import { CUSTOM_TYPE } from './type-traits.ts';
 import { placeholderType } from './unread-source.ts';
 import { type Validated, validateTask } from './validate-task.ts';

@@ -6,9 +6,9 @@ import type { Secret } from '../util/secrets/secret.ts';
 import { type Script, sh } from '../util/sh.ts';
 import type { ObjectShape } from '../util/shapes/shape.ts';
 import { ownPlace } from '../util/stack.ts';
-import { checkShape } from './arguments/check.ts';
-import { type CheckContext, isPlainObject, MISTAKE } from './mistakes/unknown-keys.ts';
-import { type MarkRule, unmarked } from './results/warning.ts';
+import { checkShape } from '../validation/arguments/check.ts';
+import { type CheckContext, isPlainObject, MISTAKE } from '../validation/mistakes/unknown-keys.ts';
+import { type MarkRule, unmarked } from '../validation/rules/warning.ts';
 
 /** Environment variables by name. A variable whose value is `undefined` or `null` is left out. */
 export type Environment = Readonly<Record<string, string | number | boolean | Secret | null | undefined>>;

@@ -2,8 +2,9 @@
 
 import { Script } from '../util/sh.ts';
 import { FAILED_PART } from '../util/shell/pipe-checks.ts';
+import type { Reply } from '../util/shell/reply.ts';
 import { callerFile } from '../util/stack.ts';
-import type { Fact, Probe, Reply } from './fact.ts';
+import type { Fact, Probe } from './fact.ts';
 import { excerptOf } from './script-failure.ts';
 import { HIDDEN_OUTPUT } from './secret-output.ts';
 import { hasFailedPipe } from './user-pipes.ts';

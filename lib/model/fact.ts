@@ -1,13 +1,6 @@
 import type { Script } from '../util/sh.ts';
+import type { Reply } from '../util/shell/reply.ts';
 import { maskOutput, type WithSecrets, withHiddenErrors, withSecretStrings } from './secret-output.ts';
-
-/** The result of one script on a host. Text is UTF-8; the final newline of each stream is removed. */
-export interface Reply {
-  /** Exit code; 0 is success. */
-  readonly code: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
 
 /** A script that reads something from a host, and the user that runs it. */
 export interface Probe {

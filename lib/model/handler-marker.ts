@@ -1,8 +1,9 @@
 // A marker is a file `ROLE--HANDLER@2.SCRIPT.STEP` with one line for each task that has notified the handler. 2 is the version
 // of this form. Earlier releases wrote an empty file `ROLE--HANDLER`, which counts for every handler of that name.
+
 import { inventoryOption } from '../util/inventory-option.ts';
 import { lines, quote, type Script, sh } from '../util/sh.ts';
-import type { Reply } from './fact.ts';
+import type { Reply } from '../util/shell/reply.ts';
 import { inMarkerFolders, MARKERS, makeMarkerFolder } from './host-state.ts';
 
 /** The most characters of role and handler in a file name, which may have 255 in all. */

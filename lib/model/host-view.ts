@@ -1,6 +1,6 @@
 import type { Vars } from '../inventory/inventory.ts';
-import type { RoleSource } from './vars/role-source.ts';
-import type { SettingOf, VarsSchema } from './vars/schema.ts';
+import type { CheckedVars, SettingOf, VarsSchema } from '../validation/schema/schema.ts';
+import type { RoleSource } from './role-source.ts';
 
 /** A host of the inventory. */
 export interface HostView {
@@ -80,6 +80,3 @@ export function hostDefaults(
 export interface RoleHost<V> extends HostView {
   readonly vars: V;
 }
-
-/** Variables that passed the schema check. {@link Role} has their exact type. */
-export type CheckedVars = Readonly<Record<string, unknown>>;

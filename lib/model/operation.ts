@@ -4,12 +4,14 @@ import { Mistakes } from '../util/mistakes.ts';
 import { OPTION_SHAPES } from '../util/shapes/option-shapes.ts';
 import { didYouMean } from '../util/text/nearest.ts';
 import type { WithUndefined } from '../util/with-undefined.ts';
+import { keysOfShapes } from '../validation/arguments/keys.ts';
+import { checkKeys } from '../validation/mistakes/unknown-keys.ts';
+import { checkAllow } from '../validation/rules/strict.ts';
+import type { GivenParams, VarsOf, VarsSchema } from '../validation/schema/schema.ts';
+import { checkValues } from '../validation/schema/values.ts';
 import { shippedMark } from './built-at.ts';
 import type { Gate } from './flow/gate.ts';
 import type { HostView } from './host-view.ts';
-import { keysOfShapes } from './keys.ts';
-import { checkKeys } from './mistakes/unknown-keys.ts';
-import { checkAllow } from './results/strict.ts';
 import {
   asRoleUse,
   checkUseOptions,
@@ -19,8 +21,6 @@ import {
   type ValidateContext,
 } from './role.ts';
 import type { Step, WrittenStep } from './step.ts';
-import type { GivenParams, VarsOf, VarsSchema } from './vars/schema.ts';
-import { checkValues } from './vars/values.ts';
 
 /** An operation has no variables; it has parameters instead. */
 export type NoVars = Readonly<Record<never, never>>;

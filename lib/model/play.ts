@@ -3,19 +3,19 @@ import type { Inventory, Vars } from '../inventory/inventory.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import type { PositiveInteger } from '../util/shapes/scalars.ts';
 import type { WithUndefined } from '../util/with-undefined.ts';
+import { withOrigin } from '../validation/mistakes/unknown-keys.ts';
+import type { AllowOption } from '../validation/rules/strict.ts';
+import type { CheckedVars, VarsOf, VarsSchema } from '../validation/schema/schema.ts';
 import type { Environment } from './environment.ts';
+import type { HostFacts } from './fact-types.ts';
 import type { BranchPart } from './flow/branch.ts';
 import type { Gate } from './flow/gate.ts';
 import type { OptionalTasks, TaskFunction, TaskList } from './flow/task-list.ts';
-import type { CheckedVars, RoleHost } from './host-view.ts';
-import { withOrigin } from './mistakes/unknown-keys.ts';
-import type { AllowOption } from './results/strict.ts';
+import type { RoleHost } from './host-view.ts';
 import type { RoleUse } from './role.ts';
+import type { VarsFiles } from './role-source.ts';
+import type { HostVars } from './role-types.ts';
 import type { Task } from './task.ts';
-import type { HostFacts } from './vars/fact-types.ts';
-import type { VarsFiles } from './vars/role-source.ts';
-import type { HostVars } from './vars/role-types.ts';
-import type { VarsOf, VarsSchema } from './vars/schema.ts';
 
 /**
  * A host, as a play's own tasks see it. `vars` has all variables from the inventory and `-e`, or only those that the play's

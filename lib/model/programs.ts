@@ -1,6 +1,7 @@
 // The programs that a task needs on its host. Its own probe asks for them, so that costs no round trip.
+
 import { lines, type Script, sh } from '../util/sh.ts';
-import type { Reply } from './fact.ts';
+import type { Reply } from '../util/shell/reply.ts';
 
 /** A program that a task type uses, and that a host may lack. */
 export interface Program {

@@ -5,25 +5,25 @@ import { isMap } from '../util/is-map.ts';
 import { OPTION_SHAPES } from '../util/shapes/option-shapes.ts';
 import { pickFields } from '../util/shapes/shape.ts';
 import type { WithUndefined } from '../util/with-undefined.ts';
-import { checkShape } from './arguments/check.ts';
+import { checkShape } from '../validation/arguments/check.ts';
+import { keysOfShapes } from '../validation/arguments/keys.ts';
+import { checkKeys } from '../validation/mistakes/unknown-keys.ts';
+import { type AllowOption, checkAllow } from '../validation/rules/strict.ts';
+import { roleSchema } from '../validation/schema/role-schema.ts';
+import type { CheckedVars, GivenVars, VarsOf, VarsSchema } from '../validation/schema/schema.ts';
+import { isStandardSchema, refuseIssues, type StandardSchema } from '../validation/schema/standard-schema.ts';
 import { shippedMark } from './built-at.ts';
 import type { External } from './external.ts';
+import type { HostFacts } from './fact-types.ts';
 import type { BranchPart } from './flow/branch.ts';
 import type { Gate } from './flow/gate.ts';
 import type { OptionalTasks, TaskFunction, TaskList } from './flow/task-list.ts';
-import type { CheckedVars, DefaultsContext, HostView, RoleHost, RoleSettings } from './host-view.ts';
-import { keysOfShapes } from './keys.ts';
+import type { DefaultsContext, HostView, RoleHost, RoleSettings } from './host-view.ts';
 import { inRoleFolder } from './local-path.ts';
-import { checkKeys } from './mistakes/unknown-keys.ts';
 import type { Finding, Spot } from './results/finding.ts';
-import { type AllowOption, checkAllow } from './results/strict.ts';
+import { locate, type RoleSource, rolesWithFiles, type VarsFiles } from './role-source.ts';
+import type { HostVars, NoSchema, RoleSchema } from './role-types.ts';
 import type { Step, StepContext, WrittenStep } from './step.ts';
-import type { HostFacts } from './vars/fact-types.ts';
-import { roleSchema } from './vars/role-schema.ts';
-import { locate, type RoleSource, rolesWithFiles, type VarsFiles } from './vars/role-source.ts';
-import type { HostVars, NoSchema, RoleSchema } from './vars/role-types.ts';
-import type { GivenVars, VarsOf, VarsSchema } from './vars/schema.ts';
-import { isStandardSchema, refuseIssues, type StandardSchema } from './vars/standard-schema.ts';
 
 /** What a role's `validate` can see. No host has been contacted yet. */
 export interface ValidateContext extends Pick<StepContext<unknown>, 'playHosts' | 'group'> {

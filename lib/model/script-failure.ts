@@ -1,5 +1,5 @@
 import type { Trouble } from '../util/errors.ts';
-import type { Reply } from './fact.ts';
+import type { Reply } from '../util/shell/reply.ts';
 
 /** The status that `replaceFile` prints if `validate` fails. The exit code can't tell, because it is the validator's. */
 const REJECTED = /the new content of .+ failed its check: the file was not changed$/m;

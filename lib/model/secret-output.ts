@@ -1,7 +1,7 @@
 // The output of a task or a fact with `secret: true`.
 import { isDistinctive } from '../util/secrets/origin.ts';
 import { announce, Secret } from '../util/secrets/secret.ts';
-import { mapParts } from './vars/schema-parts.ts';
+import { mapParts } from '../validation/schema/schema-parts.ts';
 
 /** A value with a `Secret` in place of each string, at any depth. */
 export type WithSecrets<T> = T extends string

@@ -1,13 +1,13 @@
 import { isPromise } from 'node:util/types';
 import { callerPlace } from '../util/caller.ts';
 import { inputError } from '../util/errors.ts';
+import type { AllowOption } from '../validation/rules/strict.ts';
 import type { Fact } from './fact.ts';
 import type { HandoffContext } from './flow/handoff.ts';
 import type { OptionalTasks, TaskFunction, TaskList } from './flow/task-list.ts';
 import type { HostView, RoleHost } from './host-view.ts';
-import type { AllowOption } from './results/strict.ts';
+import type { HostVars } from './role-types.ts';
 import type { Pending, Task } from './task.ts';
-import type { HostVars } from './vars/role-types.ts';
 
 /** What a step can see and do before it returns tasks. */
 export interface StepContext<V, Hosts = readonly HostView[]> extends HandoffContext {

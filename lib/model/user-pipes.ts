@@ -4,9 +4,9 @@ import type { Traced } from '../util/caller.ts';
 import { Script } from '../util/sh.ts';
 import { sharedValue } from '../util/shared.ts';
 import { FAILED_PART, PIPE, pipeChecks } from '../util/shell/pipe-checks.ts';
+import type { Reply } from '../util/shell/reply.ts';
 import { callerFile } from '../util/stack.ts';
 import { isBundled, isLibraryFile } from '../util/user-caller.ts';
-import type { Reply } from './fact.ts';
 import { excerptOf } from './script-failure.ts';
 
 /** Whether the pipelines of a script are checked, whoever has written it. */

@@ -8,7 +8,7 @@ import { openPlaybook } from '../load/load-playbook.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RecordedRun, RunStart } from '../model/results/recorded-run.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
-import { asRun } from '../run/as-run.ts';
+import { asRun } from '../util/as-run.ts';
 import { inputError } from '../util/errors.ts';
 import { interruptible } from '../util/interrupt.ts';
 import { withoutUndefined } from '../util/with-undefined.ts';

@@ -6,10 +6,10 @@ import { readRun } from '../journal/read.ts';
 import { readResults } from '../journal/shared-results.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
-import { strictError } from '../model/results/strict.ts';
 import type { OmitOptions } from '../run/options.ts';
 import { inputError } from '../util/errors.ts';
 import { absolutePath } from '../util/working-directory.ts';
+import { strictError } from '../validation/rules/strict.ts';
 
 /**
  * What an earlier run finished, for the option `--resume`.

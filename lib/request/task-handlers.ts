@@ -10,11 +10,11 @@ import { parseQueried } from '../model/fact-failure.ts';
 import { block } from '../model/flow/block.ts';
 import { handlerTasks } from '../model/flow/task-handler.ts';
 import type { Task } from '../model/task.ts';
-import { isTemplatedTask } from '../model/vars/templated-task.ts';
+import { isTemplatedTask } from '../model/templated-task.ts';
+import { playEnvironment } from '../run/prepare/play-environment.ts';
 import { type PlannedStep, plannedStepsOf } from '../run/prepare/steps/planned-step.ts';
 import { previewOf } from '../run/prepare/steps/preview.ts';
 import { TagBook } from '../run/prepare/steps/tag-book.ts';
-import { playEnvironment } from '../run/prepare/vars/play-environment.ts';
 import { processPath } from '../util/working-directory.ts';
 
 /** By host and name. A handler is certain if its step needs nothing from the hosts. */

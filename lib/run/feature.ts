@@ -1,9 +1,9 @@
 import type { Gate } from '../model/flow/gate.ts';
-import type { CodedWarn } from '../model/results/warning.ts';
 import type { Task } from '../model/task.ts';
 import type { Wrapper } from '../util/compose.ts';
 import { compose } from '../util/compose.ts';
 import type { PlayError } from '../util/errors.ts';
+import type { CodedWarn } from '../validation/rules/warning.ts';
 import type { CheckedInput, RunInput } from './prepare/check-input.ts';
 import type { PlannedPlay } from './prepare/plan.ts';
 import type { WhyOmitted } from './prepare/steps/omissions.ts';

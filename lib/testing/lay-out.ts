@@ -10,18 +10,18 @@ import { pick } from '../job/options.ts';
 import { loadInput, type RunInput } from '../job/run.ts';
 import { flatTasks, type HostQuery } from '../model/flow/task-list.ts';
 import { orNoTasks } from '../model/step.ts';
+import { isTemplatedTask } from '../model/templated-task.ts';
 import { hasTrait } from '../model/type-traits.ts';
-import { isTemplatedTask } from '../model/vars/templated-task.ts';
 import { namedHost } from '../run/prepare/hosts-of.ts';
 import { hostsOf, plan } from '../run/prepare/plan.ts';
 import { Handoffs, handoffContext } from '../run/prepare/steps/handoffs.ts';
 import { renderTasks } from '../run/prepare/steps/render-tasks.ts';
-import { declaredVars } from '../run/prepare/vars/file-vars.ts';
-import { withHostFacts } from '../run/prepare/vars/play-vars.ts';
-import { withTypedTexts } from '../run/prepare/vars/text-types.ts';
+import { withTypedTexts } from '../run/prepare/text-types.ts';
 import type { FileWant } from '../tasks/files/file.ts';
 import { sourceFile } from '../tasks/files/support/source-file.ts';
 import { reveal } from '../util/secrets/secret.ts';
+import { declaredVars } from '../variables/file-vars.ts';
+import { withHostFacts } from '../variables/play-vars.ts';
 
 /** The answer to a fact: stdout, a whole reply, or `null` for a host that can't answer. */
 export type FactAnswer = string | Partial<Reply> | null;

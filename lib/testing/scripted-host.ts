@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import type { CommandOptions, Connection, Exit } from '../connection/connection.ts';
-import { unmarked } from '../host/shell/channel-marks.ts';
+import { unmarked } from '../connection/shell/channel-marks.ts';
 import { unreachableError } from '../util/errors.ts';
 import type { WithUndefined } from '../util/with-undefined.ts';
 import { readPayload, type SentBatch, type SentPart } from './sent-payload.ts';

@@ -7,7 +7,7 @@ import { factsWork } from '../../lib/adhoc/facts.ts';
 import { factsCache } from '../../lib/adhoc/facts-cache.ts';
 import { connectLocal } from '../../lib/connection/local.ts';
 import { parseInventory } from '../../lib/inventory/load.ts';
-import type { HostFacts } from '../../lib/model/vars/fact-types.ts';
+import type { HostFacts } from '../../lib/model/fact-types.ts';
 import { runWork } from './site.ts';
 
 describe('saved facts @ci', () => {

@@ -3,10 +3,10 @@ import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { COMMANDS } from '../../lib/cli/commands.ts';
 import { topics } from '../../lib/cli/reference/topics.ts';
-import { WARNING_CODES } from '../../lib/model/results/warning-codes.ts';
 import { FORKS } from '../../lib/run/schedule/play-hosts.ts';
 import type * as tasks from '../../lib/tasks/index.ts';
 import { packageRoot } from '../../lib/util/package.ts';
+import { WARNING_CODES } from '../../lib/validation/rules/warning-codes.ts';
 import { Workplace } from './command.ts';
 
 describe('help @ci', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { Ajv } from 'ajv';
 import { valueSchema } from '../../lib/cli/schema/value-schema.ts';
-import type { Schema } from '../../lib/model/vars/schema.ts';
+import type { Schema } from '../../lib/validation/schema/schema.ts';
 
 describe("an editor's schema of a variable @ci", () => {
   const cases: readonly (readonly [schema: object, valid: unknown, invalid: unknown])[] = [

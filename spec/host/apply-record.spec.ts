@@ -12,6 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { FrameReader } from '../../lib/connection/shell/frame.ts';
 import { newLog } from '../../lib/host/lease/apply-log.ts';
 import {
   type ApplyRecord,
@@ -25,7 +26,6 @@ import {
 import { stillUnderway } from '../../lib/host/lease/busy.ts';
 import { REFUSED } from '../../lib/host/lease/guard.ts';
 import { payloadLine, payloadScript } from '../../lib/host/payload.ts';
-import { FrameReader } from '../../lib/host/shell/frame.ts';
 import { formatError } from '../../lib/util/errors.ts';
 import { type Script, sh } from '../../lib/util/sh.ts';
 import { inEveryShell, shells } from '../support/sandbox.ts';

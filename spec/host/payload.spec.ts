@@ -4,11 +4,11 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import { FrameReader } from '../../lib/connection/shell/frame.ts';
 import { type Part, payloadLine, payloadScript } from '../../lib/host/payload.ts';
-import { FrameReader } from '../../lib/host/shell/frame.ts';
-import type { Reply } from '../../lib/model/fact.ts';
 import { secret } from '../../lib/util/secrets/secret.ts';
 import { type Script, sh } from '../../lib/util/sh.ts';
+import type { Reply } from '../../lib/util/shell/reply.ts';
 import { HOSTILE, shells } from '../support/sandbox.ts';
 import { ends } from './processes.ts';
 

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
+import { FrameReader } from '../../lib/connection/shell/frame.ts';
 import { ProbeSet } from '../../lib/host/probe-set.ts';
-import { FrameReader } from '../../lib/host/shell/frame.ts';
-import type { PayloadResult } from '../../lib/host/shell/shell.ts';
+import type { PayloadResult } from '../../lib/host/shell.ts';
 import { defineTask } from '../../lib/model/define-task.ts';
-import type { JointProbe, Probe, Reply } from '../../lib/model/fact.ts';
+import type { JointProbe, Probe } from '../../lib/model/fact.ts';
 import { secret } from '../../lib/util/secrets/secret.ts';
 import { lines, sh } from '../../lib/util/sh.ts';
+import type { Reply } from '../../lib/util/shell/reply.ts';
 import { convergeOn, ThingHost, thing, thingType, thingValue } from '../run/things.ts';
 
 /** Reads many things with one script. With a line too few or too many, the answer is invalid for all of them. */

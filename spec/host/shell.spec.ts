@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '../../lib/connection/connection.ts';
 import { connectLocal } from '../../lib/connection/local.ts';
 import type { Part } from '../../lib/host/payload.ts';
-import { HostShell } from '../../lib/host/shell/shell.ts';
+import { HostShell } from '../../lib/host/shell.ts';
 import { connectMemory } from '../../lib/testing/memory.ts';
 import { ScriptedHost } from '../../lib/testing/scripted-host.ts';
 import { PlayError } from '../../lib/util/errors.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { HostFacts } from '../../lib/model/vars/fact-types.ts';
+import type { HostFacts } from '../../lib/model/fact-types.ts';
 import { labWithoutBrokers, scriptsEnded } from './support/cluster.ts';
 import { INVENTORY, LAB, lab, on, play, troubles, tsPlay } from './support/lab.ts';
 import { assertKilled, assertUnchanged, changedTasks } from './support/outcomes.ts';

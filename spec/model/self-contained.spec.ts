@@ -11,7 +11,7 @@ import {
   sh,
 } from '../../lib/index.ts';
 import { packageRoot } from '../../lib/util/package.ts';
-import { eachWorld } from '../undo/world.ts';
+import { eachWorld } from '../features/undo/world.ts';
 
 describe('the option selfContained', () => {
   const world = eachWorld();

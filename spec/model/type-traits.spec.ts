@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { command, defineTask, sh, type Task } from '../../lib/index.ts';
 import { isRepeatable } from '../../lib/model/resources/reversible.ts';
 import { hasTrait } from '../../lib/model/type-traits.ts';
-import { eachWorld } from '../undo/world.ts';
+import { eachWorld } from '../features/undo/world.ts';
 
 function custom(name: string, options = {}): Task {
   return defineTask<object, null>({

@@ -1,5 +1,7 @@
 // Reads the user's inventory, and runs shell code on its hosts.
 import assert from 'node:assert/strict';
+import { runAs } from '../../lib/connection/become/become.ts';
+import type { BecomeUser } from '../../lib/connection/become/become-user.ts';
 import { NAMES } from '../../lib/connection/known-vars.ts';
 import { Connections } from '../../lib/connection/registry.ts';
 import { resolveHop } from '../../lib/connection/ssh/hop.ts';
@@ -7,8 +9,6 @@ import { sshRun } from '../../lib/connection/ssh/run-context.ts';
 import { givenOptions, readSshVars } from '../../lib/connection/ssh/vars.ts';
 import { opensshConnection } from '../../lib/connection/types/openssh.ts';
 import { sshConnection } from '../../lib/connection/types/ssh.ts';
-import { runAs } from '../../lib/host/become/become.ts';
-import type { BecomeUser } from '../../lib/host/become/become-user.ts';
 import { type Connection, type InventoryHost, loadInventory, VarReader } from '../../lib/index.ts';
 import { becomeUser } from '../../lib/run/prepare/become.ts';
 import { capture } from '../../lib/testing/contract.ts';

@@ -16,7 +16,7 @@ import {
   secret,
   sh,
 } from '../../lib/index.ts';
-import { isAllowedCode, WARNING_CODES } from '../../lib/model/results/warning-codes.ts';
+import { isAllowedCode, WARNING_CODES } from '../../lib/validation/rules/warning-codes.ts';
 import { Site } from './site.ts';
 import { thing } from './things.ts';
 

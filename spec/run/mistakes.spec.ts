@@ -7,7 +7,6 @@ import type { Gate } from '../../lib/model/flow/gate.ts';
 import { withResult } from '../../lib/model/flow/with-result.ts';
 import { playSteps } from '../../lib/model/operation.ts';
 import type { Play } from '../../lib/model/play.ts';
-import type { AllowedCode } from '../../lib/model/results/warning-codes.ts';
 import { defineRole, type RoleOptions } from '../../lib/model/role.ts';
 import type { Task } from '../../lib/model/task.ts';
 import { template } from '../../lib/tasks/files/template.ts';
@@ -15,6 +14,7 @@ import { file, http, action as script } from '../../lib/tasks/index.ts';
 import { inputError } from '../../lib/util/errors.ts';
 import { type Secret, secret } from '../../lib/util/secrets/secret.ts';
 import { sh } from '../../lib/util/sh.ts';
+import type { AllowedCode } from '../../lib/validation/rules/warning-codes.ts';
 import { names, Site } from './site.ts';
 import { action, thing, thingValue } from './things.ts';
 

@@ -14,8 +14,8 @@ import {
   type RunOptions,
   sh,
 } from '../../lib/index.ts';
-import { isStrictCode, WARNING_CODES } from '../../lib/model/results/warning-codes.ts';
 import { expiryProbe } from '../../lib/tasks/accounts/expiry.ts';
+import { isStrictCode, WARNING_CODES } from '../../lib/validation/rules/warning-codes.ts';
 import { Site } from './site.ts';
 import { thing, thingType } from './things.ts';
 

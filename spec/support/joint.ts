@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { Reply } from '../../lib/model/fact.ts';
 import type { Task } from '../../lib/model/task.ts';
+import type { Reply } from '../../lib/util/shell/reply.ts';
 import type { Sandbox } from './sandbox.ts';
 
 /** Runs the joint probe of several tasks of one type. @returns undefined when the answer is invalid */

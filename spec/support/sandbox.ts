@@ -14,9 +14,9 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import type { Reply } from '../../lib/model/fact.ts';
 import { type Change, type Pending, type Task, uploadedPath } from '../../lib/model/task.ts';
 import { quote, type Script } from '../../lib/util/sh.ts';
+import type { Reply } from '../../lib/util/shell/reply.ts';
 import { leftOut } from './left-out.ts';
 
 /** A POSIX shell found on this machine. */

@@ -10,7 +10,7 @@ import {
   sh,
   type Task,
 } from '../../lib/index.ts';
-import { eachWorld } from '../undo/world.ts';
+import { eachWorld } from '../features/undo/world.ts';
 
 describe('a task that has to guess @ci', () => {
   const world = eachWorld();

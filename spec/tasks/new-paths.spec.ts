@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { archive, directory, download, file, git, link, type Task, touch, tree } from '../../lib/index.ts';
+import { eachWorld, rewriting } from '../features/undo/world.ts';
 import { makeRemote } from '../support/git-remote.ts';
-import { eachWorld, rewriting } from '../undo/world.ts';
 
 /** Notes the paths that the real one would label. */
 const RESTORECON = `#!/bin/sh

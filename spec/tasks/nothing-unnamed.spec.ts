@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { archive, directory, file, line, type Task } from '../../lib/index.ts';
 import { describeChange } from '../../lib/run/converge/outcome.ts';
+import { eachWorld } from '../features/undo/world.ts';
 import { runHere, statuses } from '../support/local-contract.ts';
-import { eachWorld } from '../undo/world.ts';
 
 describe('a task on a whole directory', () => {
   const world = eachWorld();

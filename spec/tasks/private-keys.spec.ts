@@ -18,7 +18,7 @@ import {
   textBlock,
   tree,
 } from '../../lib/index.ts';
-import { eachWorld, rewriting } from '../undo/world.ts';
+import { eachWorld, rewriting } from '../features/undo/world.ts';
 
 const pem = (label: string): string =>
   `-----BEGIN ${label}-----\n${randomBytes(48).toString('base64')}\n-----END ${label}-----\n`;

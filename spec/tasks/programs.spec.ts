@@ -17,8 +17,8 @@ import {
   waitForPort,
 } from '../../lib/index.ts';
 import { checkPrograms } from '../../lib/model/programs.ts';
+import { eachWorld, rewriting } from '../features/undo/world.ts';
 import { makeRemote } from '../support/git-remote.ts';
-import { eachWorld, rewriting } from '../undo/world.ts';
 
 const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 const BASE =

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { writeBytes } from '../../lib/util/files/file-bytes.ts';
-import { eachWorld, IS_ROOT } from '../undo/world.ts';
+import { eachWorld, IS_ROOT } from '../features/undo/world.ts';
 
 const NOBODY = 65534;
 

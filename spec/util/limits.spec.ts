@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MAX_DEPTH } from '../../lib/connection/ssh/config/config-file.ts';
 import { BOUNDS as UNDO } from '../../lib/features/undo/store/store.ts';
-import { MAX_OUTPUT } from '../../lib/host/shell/shell.ts';
+import { MAX_OUTPUT } from '../../lib/host/shell.ts';
 import { MAX_HOSTS } from '../../lib/inventory/sources/ranges.ts';
 import { CONTENT_LIMIT, DIFF_LIMIT } from '../../lib/tasks/files/support/content.ts';
 import { MAX_ENTRIES } from '../../lib/tasks/transfers/tree/source.ts';

@@ -20,7 +20,7 @@ import {
 } from '../../lib/index.ts';
 import { hider } from '../../lib/job/hidden.ts';
 import { maskedDiff } from '../../lib/util/secrets/masked-diff.ts';
-import { eachWorld } from '../undo/world.ts';
+import { eachWorld } from '../features/undo/world.ts';
 
 const vault = { passwords: ['example'] };
 const VARS =

@@ -13,7 +13,7 @@ import {
   template,
 } from '../../lib/index.ts';
 import { isCredential } from '../../lib/util/secrets/credential-names.ts';
-import { eachWorld } from '../undo/world.ts';
+import { eachWorld } from '../features/undo/world.ts';
 
 const PASSWORD = 'Zq81xkPw0aTt';
 

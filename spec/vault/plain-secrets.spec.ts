@@ -15,7 +15,7 @@ import {
   template,
 } from '../../lib/index.ts';
 import { Workplace } from '../cli/command.ts';
-import { eachWorld } from '../undo/world.ts';
+import { eachWorld } from '../features/undo/world.ts';
 
 // Like an installed JavaScript playbook, it has another copy of the library than the command line.
 const PLAYBOOK = `import { action, file, line, link, secret, sh } from '${new URL('../../dist/bundle/index.js', import.meta.url).href}';

@@ -4,9 +4,9 @@ import type { LoadedPlaybook } from '../../load/load-playbook.ts';
 import { openInventory } from '../../load/open-inventory.ts';
 import { isRoleUse } from '../../model/role.ts';
 import { settle } from '../../request/sources.ts';
-import { tagsOf } from '../../run/prepare/steps/tags-of.ts';
 import { EMPTY, loadGiven, playsOf } from '../project/plays.ts';
 import { roleVarsOf } from '../project/role-vars.ts';
+import { tagsOf } from './tags-of.ts';
 
 /** The inventory that is used for suggestions if the command line has none yet. */
 const USUAL = ['inventory.yml', 'inventory.yaml', 'hosts.yml'];

@@ -7,9 +7,9 @@ import {
 import { extraVarPlace, withExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { writtenVar } from '../../inventory/vars/templates.ts';
 import type { Sources } from '../../job/open.ts';
-import { withSecrets } from '../../model/vars/values.ts';
 import { findOrigin } from '../../util/secrets/plain-values.ts';
 import { Secret } from '../../util/secrets/secret.ts';
+import { withSecrets } from '../../validation/schema/values.ts';
 import type { VarSchema } from '../project/role-vars.ts';
 import type { SetValue } from './explain.ts';
 import { noPlaybookValues, type PlaybookValues } from './playbook-values.ts';

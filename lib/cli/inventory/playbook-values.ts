@@ -5,10 +5,10 @@ import { type HostView, hostDefaults } from '../../model/host-view.ts';
 import { isRoleUse, type RoleUse } from '../../model/role.ts';
 import { playHosts } from '../../run/prepare/hosts-of.ts';
 import { makePlaybook } from '../../run/prepare/make.ts';
-import { HostViews } from '../../run/prepare/vars/host-views.ts';
-import { roleFiles } from '../../run/prepare/vars/role-files.ts';
 import type { Place } from '../../util/errors.ts';
 import { findPlace, shownPath } from '../../util/files/source-places.ts';
+import { HostViews } from '../../variables/host-views.ts';
+import { roleFiles } from '../../variables/role-files.ts';
 import type { SetValue } from './explain.ts';
 
 /** What the roles of a playbook add to the variables of hosts. */

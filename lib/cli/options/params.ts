@@ -1,8 +1,8 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { Value } from '../../inventory/inventory.ts';
 import type { ParametricPlaybook } from '../../model/play.ts';
-import { fromText } from '../../model/vars/from-text.ts';
-import type { Schema, VarsSchema } from '../../model/vars/schema.ts';
+import { fromText } from '../../validation/schema/from-text.ts';
+import type { Schema, VarsSchema } from '../../validation/schema/schema.ts';
 import { several } from './run-flags.ts';
 
 type Param = VarsSchema['properties'][string];

@@ -1,7 +1,7 @@
 // Converts the table of a run's options to flags of the command line.
 
 import { InvalidArgumentError, Option } from 'commander';
-import { BECOME_METHODS } from '../../host/become/become-user.ts';
+import { BECOME_METHODS } from '../../connection/become/become-user.ts';
 import { OPTIONS } from '../../run/option-table.ts';
 import { OPTION_SHAPES } from '../../util/shapes/option-shapes.ts';
 import type { Shape } from '../../util/shapes/shape.ts';

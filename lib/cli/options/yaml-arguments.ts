@@ -1,7 +1,7 @@
 // With a YAML playbook, the command line also accepts everything that `ansible-playbook` accepts.
 import { parseArgs } from 'node:util';
 import { type Command, Option } from 'commander';
-import { BECOME_METHODS } from '../../host/become/become-user.ts';
+import { BECOME_METHODS } from '../../connection/become/become-user.ts';
 import { isAnsiblePlaybook } from '../../load/find-playbook.ts';
 import { inputError } from '../../util/errors.ts';
 import { writeErr } from '../process/terminal.ts';

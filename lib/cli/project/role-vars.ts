@@ -4,9 +4,9 @@ import type { LoadedPlaybook } from '../../load/load-playbook.ts';
 import { loader } from '../../load/loader.ts';
 import type { RoleSettings } from '../../model/host-view.ts';
 import { isRoleUse } from '../../model/role.ts';
-import type { VarsSchema } from '../../model/vars/schema.ts';
 import { defaultCacheDir } from '../../run/options.ts';
-import { namesInFiles } from '../../run/prepare/vars/role-files.ts';
+import type { VarsSchema } from '../../validation/schema/schema.ts';
+import { namesInFiles } from '../../variables/role-files.ts';
 import { playsOf } from './plays.ts';
 
 /** The variables of a role, or of a play's own tasks: then the prefix is empty. */

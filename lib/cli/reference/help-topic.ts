@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
-import { keyRemedy, moduleRemedy } from '../../model/mistakes/ansible-names.ts';
 import { inputError } from '../../util/errors.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
+import { keyRemedy, moduleRemedy } from '../../validation/mistakes/ansible-names.ts';
 import { COMMANDS } from '../commands.ts';
 import type { Shipped } from '../shipped.ts';
 import { rejectUnknownCommand } from '../unknown-command.ts';

@@ -1,5 +1,5 @@
-import type { Schema } from '../../model/vars/schema.ts';
-import { membersOf, partOf } from '../../model/vars/schema-parts.ts';
+import type { Schema } from '../../validation/schema/schema.ts';
+import { membersOf, partOf } from '../../validation/schema/schema-parts.ts';
 
 /** A part of a JSON Schema (draft 7), with the additions of editors. */
 export interface JsonSchema {

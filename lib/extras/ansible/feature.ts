@@ -1,7 +1,7 @@
 import { externalPlayOf } from '../../model/external.ts';
-import { withCode } from '../../model/results/warning.ts';
 import type { Feature } from '../../run/feature.ts';
 import { reportLateWarnings } from '../../util/late-warnings.ts';
+import { withCode } from '../../validation/rules/warning.ts';
 import type { RunnablePlay } from './run/jobs.ts';
 import { refuseLostHandlers, resumeHandlers } from './run/pending-handlers.ts';
 

@@ -1,7 +1,7 @@
 import { checkContext, type Given, type RequestContext } from '../../job/check-request.ts';
 import { perform, performOpened, type RequestResult } from '../../job/perform.ts';
 import type { RunRequest } from '../../model/results/run-request.ts';
-import { asRun } from '../../run/as-run.ts';
+import { asRun } from '../../util/as-run.ts';
 import { inputError } from '../../util/errors.ts';
 import { interruptible } from '../../util/interrupt.ts';
 import type { ShapeOf } from '../../util/shapes/check-options.ts';

@@ -4,7 +4,6 @@
 import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { InventoryHost } from '../../inventory/inventory.ts';
-import type { AllowOption } from '../../model/results/strict.ts';
 import type { Task } from '../../model/task.ts';
 import type { PreparedRun } from '../../run/prepare/check-input.ts';
 import { type PlannedStep, plannedStepsOf } from '../../run/prepare/steps/planned-step.ts';
@@ -15,6 +14,7 @@ import { withoutSecrets } from '../../util/secrets/redact.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { Script } from '../../util/sh.ts';
 import { workingDirectory } from '../../util/working-directory.ts';
+import type { AllowOption } from '../../validation/rules/strict.ts';
 import { digest } from './fingerprint.ts';
 import { pack, unpack } from './sealed.ts';
 

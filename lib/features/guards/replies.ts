@@ -1,13 +1,14 @@
 // Decides whether the reply of an `unless` guard is an answer, or shows that the guard is broken.
-import { argumentsOf } from '../../model/arguments/arguments-of.ts';
-import type { Reply } from '../../model/fact.ts';
+
+import { argumentsOf } from '../../model/arguments-of.ts';
 import { cannotRun, failureText } from '../../model/fact-failure.ts';
-import { declaredCodes } from '../../model/guard.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { failed } from '../../run/converge/failures.ts';
 import type { HostStep } from '../../run/converge/step.ts';
 import type { Entry } from '../../run/converge/task-list.ts';
+import { declaredCodes } from '../../tasks/commands/guard-probe.ts';
 import { canHideFailure, isSingleCommand } from '../../util/shell/pipelines.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 
 /** @throws PlayError `failed` if the task's guard is broken */
 export function checkGuard(entry: Entry, { answers }: HostStep): void {

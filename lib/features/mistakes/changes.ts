@@ -1,5 +1,4 @@
 import type { Resource } from '../../model/resources/resource.ts';
-import { strictFailure } from '../../model/results/strict.ts';
 import type { Assessment, Change, Task } from '../../model/task.ts';
 import { CUSTOM_TYPE } from '../../model/type-traits.ts';
 import type { HostStep, TaskHooks } from '../../run/converge/step.ts';
@@ -8,6 +7,7 @@ import type { StepOnHost } from '../../run/schedule/step-selection.ts';
 import { failedError } from '../../util/errors.ts';
 import { quotingWarningsOf } from '../../util/late-warnings.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
+import { strictFailure } from '../../validation/rules/strict.ts';
 import { checkHbaText } from './hba-typos.ts';
 import { TaskHistory } from './task-history.ts';
 

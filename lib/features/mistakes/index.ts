@@ -1,11 +1,11 @@
-import { sourceWarnings } from '../../model/mistakes/odd-texts.ts';
 import type { Play } from '../../model/play.ts';
-import { unlessAllowed } from '../../model/results/strict.ts';
-import type { CodedWarn } from '../../model/results/warning.ts';
 import type { Feature } from '../../run/feature.ts';
 import type { PlannedPlay } from '../../run/prepare/plan.ts';
 import { allowedAnywhere } from '../../run/prepare/playbook-options.ts';
 import { isUsersWork } from '../../run/schedule/step-selection.ts';
+import { sourceWarnings } from '../../validation/mistakes/odd-texts.ts';
+import { unlessAllowed } from '../../validation/rules/strict.ts';
+import type { CodedWarn } from '../../validation/rules/warning.ts';
 import { changeChecks, orderChecks } from './changes.ts';
 import { jinjaInValues } from './odd-texts.ts';
 import { checkFollowUps } from './results.ts';

@@ -1,15 +1,15 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { writtenVar } from '../../inventory/vars/templates.ts';
 import { notified } from '../../model/handler.ts';
-import { nestedStrings } from '../../model/mistakes/nested-values.ts';
-import { oddTextsOf, ownFiles, printedAsterisks } from '../../model/mistakes/odd-texts.ts';
-import { isPlainObject, MISTAKE } from '../../model/mistakes/unknown-keys.ts';
 import type { Task } from '../../model/task.ts';
 import { filePlace, inputError, type PlayError } from '../../util/errors.ts';
 import { sourceOf } from '../../util/files/source-of.ts';
 import { runSources } from '../../util/run-sources.ts';
 import { allConversions, type Conversion, currentConversions, MASK } from '../../util/secrets/conversions.ts';
 import { callerFile } from '../../util/stack.ts';
+import { nestedStrings } from '../../validation/mistakes/nested-values.ts';
+import { oddTextsOf, ownFiles, printedAsterisks } from '../../validation/mistakes/odd-texts.ts';
+import { isPlainObject, MISTAKE } from '../../validation/mistakes/unknown-keys.ts';
 import { hasMask, writtenAsterisks } from './asterisks.ts';
 import { READS } from './odd-texts.ts';
 

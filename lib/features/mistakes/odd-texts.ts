@@ -2,20 +2,20 @@ import { isDeepStrictEqual } from 'node:util';
 import { factBook } from '../../inventory/facts/book.ts';
 import type { InventoryHost, Vars } from '../../inventory/inventory.ts';
 import { readableVars, withoutTemplates } from '../../inventory/vars/templates.ts';
-import type { CheckedVars } from '../../model/host-view.ts';
-import { nestedStrings } from '../../model/mistakes/nested-values.ts';
-import { JINJA, NO_TEXT, oddTextsOf, ownFiles, printedWords } from '../../model/mistakes/odd-texts.ts';
-import { isPlainObject, MISTAKE } from '../../model/mistakes/unknown-keys.ts';
 import type { RoleUse } from '../../model/role.ts';
 import type { Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
-import { isNear, isTypo } from '../../run/prepare/vars/typos.ts';
 import { filePlace, inputError, type PlayError } from '../../util/errors.ts';
 import { sourceOf } from '../../util/files/source-of.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { runSources } from '../../util/run-sources.ts';
 import { callerFile, ownPlace } from '../../util/stack.ts';
 import { type Literal, scan } from '../../util/text/literals.ts';
+import { nestedStrings } from '../../validation/mistakes/nested-values.ts';
+import { JINJA, NO_TEXT, oddTextsOf, ownFiles, printedWords } from '../../validation/mistakes/odd-texts.ts';
+import { isPlainObject, MISTAKE } from '../../validation/mistakes/unknown-keys.ts';
+import type { CheckedVars } from '../../validation/schema/schema.ts';
+import { isNear, isTypo } from '../../variables/typos.ts';
 
 const MAGIC =
   /^(?:inventory_hostname(?:_short)?|ansible_\w+|hostvars|group_names|groups|item|playbook_dir|role_path)$/;

@@ -1,8 +1,8 @@
 import { isSharedOnce, isWithoutOutput } from '../../model/flow/with-result.ts';
-import type { CodedWarn } from '../../model/results/warning.ts';
 import type { Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import type { StepCall } from '../../run/prepare/steps/step-call.ts';
+import type { CodedWarn } from '../../validation/rules/warning.ts';
 
 /** The warnings about the tasks that a `withResult` function has returned. @param reads the properties of the result that it has read */
 export function resultWarnings(

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { argumentsOf } from '../../model/arguments/arguments-of.ts';
+import { argumentsOf } from '../../model/arguments-of.ts';
 import { type DesiredState, desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { parentsOf } from '../../model/resources/resource.ts';
 import type { Change, Task } from '../../model/task.ts';

@@ -1,7 +1,8 @@
 // The follow-up tasks of `withResult` exist only after its task has run, so `--tags` cannot select them by their own tags.
+
+import { areTagsSelected } from '../../model/tags.ts';
 import type { Task } from '../../model/task.ts';
 import type { PlannedStep } from '../../run/prepare/steps/planned-step.ts';
-import { areTagsSelected } from '../../run/prepare/steps/tags.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { someOf } from '../../util/text/some-of.ts';
 

@@ -3,15 +3,15 @@
 // conversion to text puts `null` where `undefined` was. The same method finds the variables behind `null` and `[object Object]`.
 
 import { notified } from '../../model/handler.ts';
-import { nestedStrings, nestedValues } from '../../model/mistakes/nested-values.ts';
-import { oddTextsOf } from '../../model/mistakes/odd-texts.ts';
-import { MISTAKE } from '../../model/mistakes/unknown-keys.ts';
 import type { Task } from '../../model/task.ts';
-import type { OnUnset } from '../../run/prepare/vars/watch.ts';
 import { currentStack } from '../../util/caller.ts';
 import { inputError, type PlayError } from '../../util/errors.ts';
 import { callerFile, ownPlace, stackLines } from '../../util/stack.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
+import { nestedStrings, nestedValues } from '../../validation/mistakes/nested-values.ts';
+import { oddTextsOf } from '../../validation/mistakes/odd-texts.ts';
+import { MISTAKE } from '../../validation/mistakes/unknown-keys.ts';
+import type { OnUnset } from '../../variables/watch.ts';
 import { remedyFor } from './odd-texts.ts';
 
 /** Calls the code again. Its result returns the tasks of a host, or throws. */

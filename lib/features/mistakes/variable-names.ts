@@ -5,16 +5,16 @@ import { join, relative } from 'node:path';
 import type { Inventory } from '../../inventory/inventory.ts';
 import { extraVarPlace, noExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { writtenVar } from '../../inventory/vars/templates.ts';
-import { nestedValues } from '../../model/mistakes/nested-values.ts';
-import type { CodedWarn } from '../../model/results/warning.ts';
 import type { RunOptions } from '../../run/options.ts';
-import { RESERVED } from '../../run/prepare/vars/text-types.ts';
-import { isNear, isTypo } from '../../run/prepare/vars/typos.ts';
 import { sourceOf } from '../../util/files/source-of.ts';
 import { runSources } from '../../util/run-sources.ts';
 import { scan } from '../../util/text/literals.ts';
 import { didYouMean, isAnagram } from '../../util/text/nearest.ts';
 import { processPath } from '../../util/working-directory.ts';
+import { nestedValues } from '../../validation/mistakes/nested-values.ts';
+import type { CodedWarn } from '../../validation/rules/warning.ts';
+import { RESERVED } from '../../variables/play-vars.ts';
+import { isNear, isTypo } from '../../variables/typos.ts';
 
 const READ = /\b(?:vars|inventoryVars)\.(\w+)/g;
 /** Code that can read a variable without naming it. */

@@ -9,10 +9,10 @@ import {
   TRAILING_ZERO,
 } from '../../inventory/vars/special-numbers.ts';
 import { hasTemplates } from '../../inventory/vars/templates.ts';
-import { isPlainObject } from '../../model/mistakes/unknown-keys.ts';
 import { filePlace, type Place } from '../../util/errors.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { isQuantityName } from '../../util/text/quantity.ts';
+import { isPlainObject } from '../../validation/mistakes/unknown-keys.ts';
 
 /** A template or a specially written number, at any depth of a variable. */
 interface Written {

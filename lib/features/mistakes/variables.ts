@@ -3,18 +3,18 @@ import type { Doubt } from '../../inventory/inventory.ts';
 import { type CodeRead, codeReads } from '../../inventory/vars/code-reads.ts';
 import { noExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { externalPlayOf } from '../../model/external.ts';
-import { playbookFiles } from '../../model/mistakes/odd-texts.ts';
 import type { ParametricPlaybook, Play, Playbook } from '../../model/play.ts';
-import { strictError, unlessAllowed } from '../../model/results/strict.ts';
-import type { CodedWarn } from '../../model/results/warning.ts';
-import { ruleMode } from '../../model/vars/read-rules.ts';
 import type { PlannedRun } from '../../run/prepare/plan.ts';
 import { allowedAnywhere } from '../../run/prepare/playbook-options.ts';
-import { playFiles } from '../../run/prepare/vars/play-files.ts';
-import { namesInFiles } from '../../run/prepare/vars/role-files.ts';
-import { acceptedNames } from '../../run/prepare/vars/vars.ts';
 import { sourceOf } from '../../util/files/source-of.ts';
 import { isLibrary } from '../../util/stack.ts';
+import { playbookFiles } from '../../validation/mistakes/odd-texts.ts';
+import { ruleMode } from '../../validation/rules/read-rules.ts';
+import { strictError, unlessAllowed } from '../../validation/rules/strict.ts';
+import type { CodedWarn } from '../../validation/rules/warning.ts';
+import { playFiles } from '../../variables/play-files.ts';
+import { namesInFiles } from '../../variables/role-files.ts';
+import { acceptedNames } from '../../variables/vars.ts';
 import {
   comparedTrueTexts,
   describeFalseText,

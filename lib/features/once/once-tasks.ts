@@ -2,7 +2,6 @@ import { behindBarrier, isOnceBarrier, type OnceBarrier } from '../../model/flow
 import { continuationTitle, isSharedOnce } from '../../model/flow/with-result.ts';
 import { isHandlerTask } from '../../model/handler.ts';
 import { FINISHED_ONCE, PERFORMED_ONCE } from '../../model/results/events.ts';
-import { strictFailure } from '../../model/results/strict.ts';
 import { maskOutput } from '../../model/secret-output.ts';
 import type { ScriptResult, Task } from '../../model/task.ts';
 import { failed } from '../../run/converge/failures.ts';
@@ -15,6 +14,7 @@ import { stepKey } from '../../run/schedule/once-records.ts';
 import type { StepOnHost } from '../../run/schedule/step-selection.ts';
 import { PlayError } from '../../util/errors.ts';
 import { someOf } from '../../util/text/some-of.ts';
+import { strictFailure } from '../../validation/rules/strict.ts';
 import { earlierRuns, keepsOrder } from '../resume/earlier-runs.ts';
 import { FINISHED, isDoneOnce } from '../resume/finished.ts';
 import { isRequiredOnce, OnceKeys } from './keys.ts';

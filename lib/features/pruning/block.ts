@@ -1,11 +1,12 @@
-import type { Fact, Probe, Reply } from '../../model/fact.ts';
+import type { Fact, Probe } from '../../model/fact.ts';
 import { innermostPruned } from '../../model/flow/pruning.ts';
 import { notified } from '../../model/handler.ts';
 import type { Status } from '../../model/results/events.ts';
-import type { WarningCode } from '../../model/results/warning-codes.ts';
 import type { Assessment, Handler, Task } from '../../model/task.ts';
 import type { BlockOrigin } from '../../run/schedule/hosts/playbook-origin.ts';
 import type { Script } from '../../util/sh.ts';
+import type { Reply } from '../../util/shell/reply.ts';
+import type { WarningCode } from '../../validation/rules/warning-codes.ts';
 
 // What a `pruned` block and its step know of each other.
 

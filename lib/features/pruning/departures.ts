@@ -1,6 +1,6 @@
 // Decides what happens to the resources that have left a block.
 
-import { argumentsOf } from '../../model/arguments/arguments-of.ts';
+import { argumentsOf } from '../../model/arguments-of.ts';
 import type { Task } from '../../model/task.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import type { PruneContext } from './block.ts';

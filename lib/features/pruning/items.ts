@@ -1,8 +1,7 @@
 // What each task creates.
 
-import { argumentsOf } from '../../model/arguments/arguments-of.ts';
+import { argumentsOf } from '../../model/arguments-of.ts';
 import { BUILT_IN_REMOVAL, REMOVAL } from '../../model/flow/pruning.ts';
-import { MISTAKE } from '../../model/mistakes/unknown-keys.ts';
 import type { Removable } from '../../model/resources/removable.ts';
 import { nameOf } from '../../model/resources/resource.ts';
 import { isReadOnly } from '../../model/resources/reversible.ts';
@@ -14,6 +13,7 @@ import { orUndefined } from '../../util/or-undefined.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
 import { sha256Of } from '../../util/sha256.ts';
 import { ownPlace } from '../../util/stack.ts';
+import { MISTAKE } from '../../validation/mistakes/unknown-keys.ts';
 
 /** One removable resource of a task, with hashes as its names. */
 export type Item = Required<Removable>;

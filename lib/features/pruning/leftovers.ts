@@ -3,7 +3,6 @@
 import type { Notices } from '../../host/payloads.ts';
 import { continuationTitle } from '../../model/flow/with-result.ts';
 import type { Listener } from '../../model/results/events.ts';
-import type { WarningCode } from '../../model/results/warning-codes.ts';
 import type { Task } from '../../model/task.ts';
 import { eventError } from '../../run/emit.ts';
 import { runState } from '../../run/feature.ts';
@@ -15,6 +14,7 @@ import { failedError } from '../../util/errors.ts';
 import { inventoryOption } from '../../util/inventory-option.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { lines, quote, sh } from '../../util/sh.ts';
+import type { WarningCode } from '../../validation/rules/warning-codes.ts';
 import type { Kept, Postponed } from './block.ts';
 import { prunedBlockOf } from './block.ts';
 import { ORIGIN, ROOT_RECORDS, setRecords } from './location.ts';

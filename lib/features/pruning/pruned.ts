@@ -1,4 +1,3 @@
-import { checkShape } from '../../model/arguments/check.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { isUnmade } from '../../model/flow/renewal.ts';
 import { asHandler } from '../../model/flow/task-handler.ts';
@@ -10,6 +9,7 @@ import { sha256Of } from '../../util/sha256.ts';
 import type { NonNegativeInteger } from '../../util/shapes/scalars.ts';
 import type { ObjectShape } from '../../util/shapes/shape.ts';
 import type { WithUndefined } from '../../util/with-undefined.ts';
+import { checkShape } from '../../validation/arguments/check.ts';
 import type { PrunedBlock } from './block.ts';
 import { prunedBlockOf } from './block.ts';
 import { requireRemovable } from './items.ts';

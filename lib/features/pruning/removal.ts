@@ -1,4 +1,4 @@
-import { argumentsOf } from '../../model/arguments/arguments-of.ts';
+import { argumentsOf } from '../../model/arguments-of.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { storedOptions } from '../../model/stored-handler.ts';
 import type { Handler, Task, WrittenTaskOptions } from '../../model/task.ts';

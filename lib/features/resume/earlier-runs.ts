@@ -2,12 +2,12 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { Progress } from '../../journal/progress.ts';
 import type { Play } from '../../model/play.ts';
-import type { CodedWarn } from '../../model/results/warning.ts';
-import { withDeclaration } from '../../model/results/warning-codes.ts';
 import type { ScriptResult } from '../../model/task.ts';
 import type { RunOptions } from '../../run/options.ts';
 import { inputError } from '../../util/errors.ts';
 import { someOf } from '../../util/text/some-of.ts';
+import type { CodedWarn } from '../../validation/rules/warning.ts';
+import { withDeclaration } from '../../validation/rules/warning-codes.ts';
 
 const EARLIER = Symbol('earlier runs');
 const RULE = 'failed-host-later';

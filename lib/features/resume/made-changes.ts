@@ -1,14 +1,14 @@
 import { identifyChange, needsKey } from '../../model/change-identity.ts';
 import { isRescue } from '../../model/flow/block.ts';
 import type { TaskRef } from '../../model/results/events.ts';
-import { type AllowOption, strictFailure } from '../../model/results/strict.ts';
-import { isFatal } from '../../model/results/warning-codes.ts';
 import type { Apply, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import type { Shells } from '../../run/schedule/hosts/shells.ts';
 import type { Running } from '../../run/schedule/running.ts';
 import { asPlayError } from '../../util/errors.ts';
 import { someOf } from '../../util/text/some-of.ts';
+import { type AllowOption, strictFailure } from '../../validation/rules/strict.ts';
+import { isFatal } from '../../validation/rules/warning-codes.ts';
 import { earlierRuns } from './earlier-runs.ts';
 
 type RoleOnHost = Pick<TaskRef, 'play' | 'role' | 'host'>;

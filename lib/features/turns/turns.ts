@@ -1,12 +1,12 @@
 import PQueue from 'p-queue';
 import { isHandlerTask } from '../../model/handler.ts';
 import type { Turn } from '../../model/handler-turns.ts';
-import { strictFailure } from '../../model/results/strict.ts';
 import type { Task } from '../../model/task.ts';
 import { failed } from '../../run/converge/failures.ts';
 import type { Outcome } from '../../run/converge/outcome.ts';
 import type { HostStep, TaskHooks } from '../../run/converge/step.ts';
 import type { Entry } from '../../run/converge/task-list.ts';
+import { strictFailure } from '../../validation/rules/strict.ts';
 
 /** The handlers with `oneAtATime` that failed in earlier runs. */
 export interface EarlierTurns {

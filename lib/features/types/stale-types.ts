@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import type { Inventory } from '../../inventory/inventory.ts';
-import type { RoleSource } from '../../model/vars/role-source.ts';
+import type { RoleSource } from '../../model/role-source.ts';
 import { someOf } from '../../util/text/some-of.ts';
 import { inventoryHead, inventoryPartOf, inventoryText, roleText } from './type-text.ts';
 

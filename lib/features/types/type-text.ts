@@ -2,11 +2,11 @@
 import { FACTS } from '../../inventory/facts/names.ts';
 import type { Inventory } from '../../inventory/inventory.ts';
 import { writtenVar } from '../../inventory/vars/templates.ts';
-import type { RoleSource } from '../../model/vars/role-source.ts';
-import type { Schema } from '../../model/vars/schema.ts';
-import { membersOf } from '../../model/vars/schema-parts.ts';
-import { typesInFiles, typesOf } from '../../run/prepare/vars/file-types.ts';
-import { allFiles } from '../../run/prepare/vars/role-files.ts';
+import type { RoleSource } from '../../model/role-source.ts';
+import type { Schema } from '../../validation/schema/schema.ts';
+import { membersOf } from '../../validation/schema/schema-parts.ts';
+import { typesInFiles, typesOf } from '../../variables/file-types.ts';
+import { allFiles } from '../../variables/role-files.ts';
 
 const HEAD = `// Written by "ts-play types" (format 1). Run it again after a change of variables; don't edit this file.\n`;
 const INVENTORY = '// The inventory: ';

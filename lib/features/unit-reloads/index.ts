@@ -1,6 +1,6 @@
-import { strictFailure } from '../../model/results/strict.ts';
 import type { HostStep } from '../../run/converge/step.ts';
 import type { Feature } from '../../run/feature.ts';
+import { strictFailure } from '../../validation/rules/strict.ts';
 import { unitReload } from './scripts.ts';
 
 /** Reloads systemd after a unit file has changed, and fails the step if systemd still has the old version. */

@@ -2,7 +2,7 @@
 
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { argumentsOf } from '../../model/arguments/arguments-of.ts';
+import { argumentsOf } from '../../model/arguments-of.ts';
 import { exportsOf } from '../../model/environment.ts';
 import { desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { HIDDEN_OUTPUT } from '../../model/secret-output.ts';

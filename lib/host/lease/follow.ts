@@ -1,8 +1,8 @@
+import { runAs, scriptCommand } from '../../connection/become/become.ts';
+import type { BecomeUser } from '../../connection/become/become-user.ts';
 import type { Connection } from '../../connection/connection.ts';
+import type { FrameReader } from '../../connection/shell/frame.ts';
 import { attempts } from '../../util/attempts.ts';
-import { runAs, scriptCommand } from '../become/become.ts';
-import type { BecomeUser } from '../become/become-user.ts';
-import type { FrameReader } from '../shell/frame.ts';
 import { FOLLOW, followScript, type Logged } from './apply-log.ts';
 
 /** A payload that changes something, and what is needed to find it again after the connection was lost. */

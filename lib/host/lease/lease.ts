@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { runScript } from '../../connection/become/become.ts';
+import type { BecomeUser } from '../../connection/become/become-user.ts';
 import type { Connection } from '../../connection/connection.ts';
 import { isLoss } from '../../connection/renewable.ts';
+import type { FrameReader } from '../../connection/shell/frame.ts';
 import type { PlayError } from '../../util/errors.ts';
 import { lines, sh } from '../../util/sh.ts';
-import { runScript } from '../become/become.ts';
-import type { BecomeUser } from '../become/become-user.ts';
 import type { Part } from '../payload.ts';
-import type { FrameReader } from '../shell/frame.ts';
-import { HostShell, type PayloadResult, type ShellOptions } from '../shell/shell.ts';
+import { HostShell, type PayloadResult, type ShellOptions } from '../shell.ts';
 import { emptyLogs, endConnection, removeLogs } from './apply-log.ts';
 import { type ApplyRecord, type Author, makeRecord } from './apply-record.ts';
 import { REFUSED, SINCE, TAKEN } from './guard.ts';

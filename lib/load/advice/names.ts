@@ -1,12 +1,12 @@
 // Advice for names and keys that don't exist or are missing.
 
 import * as library from '../../index.ts';
-import { OPTIONS } from '../../model/arguments/task-arguments.ts';
-import { forKey, forModule } from '../../model/mistakes/ansible-names.ts';
+import { OPTIONS } from '../../model/task-arguments.ts';
 import { SHAPES } from '../../tasks/support/argument-shapes.ts';
 import { adviceFor } from '../../util/shapes/check-options.ts';
 import { OPTION_SHAPES } from '../../util/shapes/option-shapes.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
+import { forKey, forModule } from '../../validation/mistakes/ansible-names.ts';
 import { settingNames } from '../settings.ts';
 import type { Complaint, Rule } from './advice.ts';
 

@@ -1,9 +1,9 @@
 import { OPTION_SHAPES } from '../../util/shapes/option-shapes.ts';
 import { type ObjectShape, pickFields } from '../../util/shapes/shape.ts';
 import type { WithUndefined } from '../../util/with-undefined.ts';
-import { checkShape } from '../arguments/check.ts';
+import { checkShape } from '../../validation/arguments/check.ts';
+import { oddTexts, oddTextsOf } from '../../validation/mistakes/odd-texts.ts';
 import { checkEnvironment, type Environment } from '../environment.ts';
-import { oddTexts, oddTextsOf } from '../mistakes/odd-texts.ts';
 import type { BlockPart, Task } from '../task.ts';
 import { removeGuards } from './guards.ts';
 import { flatTasks, type TaskList } from './task-list.ts';

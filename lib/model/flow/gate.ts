@@ -1,6 +1,6 @@
+import type { AllowOption } from '../../validation/rules/strict.ts';
+import type { StrictCode } from '../../validation/rules/warning-codes.ts';
 import type { HostView } from '../host-view.ts';
-import type { AllowOption } from '../results/strict.ts';
-import type { StrictCode } from '../results/warning-codes.ts';
 import type { StepContext } from '../step.ts';
 import type { HandoffContext } from './handoff.ts';
 

@@ -1,5 +1,5 @@
 import type { NonNegativeNumber, PositiveInteger } from '../../util/shapes/scalars.ts';
-import type { Reply } from '../fact.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 
 /** How often to try a task. */
 export interface Retry {

@@ -1,5 +1,5 @@
 import { type Script, sh } from '../../util/sh.ts';
-import type { Reply } from '../fact.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 
 const LINE = 'ts-play-reverted';
 

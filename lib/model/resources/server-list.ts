@@ -1,5 +1,5 @@
 import type { Script } from '../../util/sh.ts';
-import type { Reply } from '../fact.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 
 /** What a server knows about the resources of one `pruned` block. */
 export interface ServerListState {

@@ -1,9 +1,9 @@
 import type { Answer } from '../../host/probe-set.ts';
 import type { Fact } from '../../model/fact.ts';
-import { strictFailure } from '../../model/results/strict.ts';
-import { isStrictCode } from '../../model/results/warning-codes.ts';
 import type { Assessment, Predicted } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
+import { strictFailure } from '../../validation/rules/strict.ts';
+import { isStrictCode } from '../../validation/rules/warning-codes.ts';
 import { resourcesBeside } from '../predict/resource-book.ts';
 import { refuseWithoutUser, unanswered } from './failures.ts';
 import type { HostStep } from './step.ts';

@@ -2,7 +2,6 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Shell } from '../../host/session.ts';
-import type { Reply } from '../../model/fact.ts';
 import { isReverted } from '../../model/flow/reverted.ts';
 import { isRepeatable } from '../../model/resources/reversible.ts';
 import { excerptOf, explainFailure } from '../../model/script-failure.ts';
@@ -11,6 +10,7 @@ import type { Apply, Assessment, Change, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import type { PlayError } from '../../util/errors.ts';
 import type { Script } from '../../util/sh.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import { foresee } from '../predict/foresee.ts';
 import { whyRefused } from './approval.ts';
 import { assess, checkAssessment, reassess } from './assess.ts';

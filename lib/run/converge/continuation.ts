@@ -1,9 +1,9 @@
-import type { Reply } from '../../model/fact.ts';
 import { behindBarrier } from '../../model/flow/once.ts';
 import { continuationTitle } from '../../model/flow/with-result.ts';
 import type { ScriptResult, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { asPlayError } from '../../util/errors.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import { failInBlock } from './blocks.ts';
 import { failed } from './failures.ts';
 import type { Outcome, TaskOutcome } from './outcome.ts';

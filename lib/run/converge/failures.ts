@@ -1,13 +1,13 @@
-import { becomeError } from '../../host/become/become-error.ts';
+import { becomeError } from '../../connection/become/become-error.ts';
+import { isRefusal } from '../../connection/shell/frame.ts';
 import type { Cut } from '../../host/probe-set.ts';
-import { isRefusal } from '../../host/shell/frame.ts';
-import type { Reply } from '../../model/fact.ts';
 import { notFoundIn } from '../../model/programs.ts';
 import { explainFailure } from '../../model/script-failure.ts';
 import { HIDDEN_OUTPUT, withHiddenErrors } from '../../model/secret-output.ts';
 import type { Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { asPlayError, causeOf, failedError as failed, PlayError } from '../../util/errors.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import type { Outcome } from './outcome.ts';
 
 /** The default timeout of a task, in seconds. */

@@ -1,10 +1,10 @@
 import type { Shell } from '../../host/session.ts';
 import type { CallHost } from '../../model/call.ts';
 import type { MarkingPlaybook } from '../../model/handler-notes.ts';
-import type { CodedWarn } from '../../model/results/warning.ts';
-import type { StrictCode } from '../../model/results/warning-codes.ts';
 import type { ScriptResult, Task } from '../../model/task.ts';
 import type { TaskOrigin } from '../../model/task-origin.ts';
+import type { CodedWarn } from '../../validation/rules/warning.ts';
+import type { StrictCode } from '../../validation/rules/warning-codes.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
 import type { HostSources } from '../sources/host-sources.ts';
 import type { Progress } from './progress.ts';

@@ -1,7 +1,7 @@
-import type { Reply } from '../../model/fact.ts';
 import type { Basis, Status } from '../../model/results/events.ts';
 import type { Change } from '../../model/task.ts';
 import type { Place, PlayError } from '../../util/errors.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 
 /** The result of one task. */
 export interface Outcome {

@@ -1,6 +1,6 @@
 // A `check` that passes while a handler is pending may have tested the old process, so it is repeated after the handlers.
 
-import { argumentsOf } from '../../model/arguments/arguments-of.ts';
+import { argumentsOf } from '../../model/arguments-of.ts';
 import type { Task } from '../../model/task.ts';
 import { PlayError } from '../../util/errors.ts';
 import { orUndefined } from '../../util/or-undefined.ts';

@@ -1,11 +1,11 @@
-import type { Reply } from '../../model/fact.ts';
 import { type HandlerTask, isHandlerTask, notified, notifies } from '../../model/handler.ts';
 import { handlersCommand, type Marker, readMarkers } from '../../model/handler-marker.ts';
 import type { MarkingPlaybook } from '../../model/handler-notes.ts';
-import type { CodedWarn } from '../../model/results/warning.ts';
 import type { Assessment, Task } from '../../model/task.ts';
 import { randomHex } from '../../util/random-hex.ts';
 import { lines, type Script } from '../../util/sh.ts';
+import type { Reply } from '../../util/shell/reply.ts';
+import type { CodedWarn } from '../../validation/rules/warning.ts';
 import type { StepBuilds } from '../sources/step-builds.ts';
 
 interface List {

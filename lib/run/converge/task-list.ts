@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Receipt } from '../../host/lease/receipt.ts';
-import type { Reply } from '../../model/fact.ts';
 import { byHandlerOrder, notifies } from '../../model/handler.ts';
 import { type Kind, kindOf } from '../../model/kinds/kind.ts';
 import type { RecordPlace } from '../../model/resources/undo.ts';
 import type { Assessment, ScriptResult, Task } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import type { Member } from './groups/task-group.ts';
 import type { ConvergeOptions } from './options.ts';
 import type { Outcome, TaskOutcome } from './outcome.ts';

@@ -1,5 +1,5 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
-import { argumentsOf } from '../../model/arguments/arguments-of.ts';
+import { argumentsOf } from '../../model/arguments-of.ts';
 import { isRescue } from '../../model/flow/block.ts';
 import { type DesiredState, desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { parentsOf, type Resource } from '../../model/resources/resource.ts';

@@ -1,10 +1,9 @@
 // What a task would send, for the reviewer of a plan.
 
 import { inspect } from 'node:util';
-import { argumentsOf } from '../../model/arguments/arguments-of.ts';
+import { argumentsOf } from '../../model/arguments-of.ts';
 import { isRescue } from '../../model/flow/block.ts';
 import { isHandlerTask, tasksOfHandler } from '../../model/handler.ts';
-import { isPlainObject } from '../../model/mistakes/unknown-keys.ts';
 import type { Assessment, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
@@ -14,6 +13,7 @@ import { Script, sh } from '../../util/sh.ts';
 import { summarized } from '../../util/shell/summary.ts';
 import { callerFile } from '../../util/stack.ts';
 import { MAX_LINES } from '../../util/text/diff.ts';
+import { isPlainObject } from '../../validation/mistakes/unknown-keys.ts';
 import { applyOf } from './basis.ts';
 
 interface Setting {

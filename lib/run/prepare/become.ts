@@ -1,7 +1,7 @@
+import { BECOME_METHODS, type BecomeMethod, type BecomeUser } from '../../connection/become/become-user.ts';
 import { evaluateBecomeNames, NAMES } from '../../connection/known-vars.ts';
 import type { Connections } from '../../connection/registry.ts';
 import { VarReader } from '../../connection/var-reader.ts';
-import { BECOME_METHODS, type BecomeMethod, type BecomeUser } from '../../host/become/become-user.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { Play } from '../../model/play.ts';
 import { inputError } from '../../util/errors.ts';

@@ -1,6 +1,6 @@
 import type { RoleUse } from '../../model/role.ts';
-import { isSetByTask } from './vars/external-vars.ts';
-import { namesOf } from './vars/vars.ts';
+import { isSetByTask } from '../../variables/external-vars.ts';
+import { namesOf } from '../../variables/vars.ts';
 
 /**
  * Checks the roles of one play that another program runs.

@@ -1,16 +1,15 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type ExtraVars, extraVarPlace, noExtraVars } from '../../inventory/vars/extra-vars.ts';
-import type { CheckedVars } from '../../model/host-view.ts';
 import type { ParametricPlaybook, Playbook } from '../../model/play.ts';
-import { varsForCode } from '../../model/vars/decrypted-vars.ts';
-import type { VarsSchema } from '../../model/vars/schema.ts';
-import { checkValues, type ValueProblem } from '../../model/vars/values.ts';
 import { asInputError, inputError, type PlayError } from '../../util/errors.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 import { playbookEvaluation } from '../../util/playbook-evaluation.ts';
+import { varsForCode } from '../../validation/schema/decrypted-vars.ts';
+import type { CheckedVars, VarsSchema } from '../../validation/schema/schema.ts';
+import { checkValues, type ValueProblem } from '../../validation/schema/values.ts';
+import { extraVar, hostVar } from '../../variables/vars.ts';
 import type { RunOptions } from '../options.ts';
 import { describeRun } from './parent-run.ts';
-import { extraVar, hostVar } from './vars/vars.ts';
 
 /**
  * The playbook and the options for its run. A playbook with parameters is created from them first.

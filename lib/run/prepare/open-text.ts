@@ -1,11 +1,11 @@
 import type { Inventory } from '../../inventory/inventory.ts';
 import { loadedOrigin } from '../../inventory/vars/decrypted-strings.ts';
 import { writtenVar } from '../../inventory/vars/templates.ts';
-import { playbookFiles } from '../../model/mistakes/odd-texts.ts';
 import { sourceOf } from '../../util/files/source-of.ts';
 import { mapUrlPasswords } from '../../util/secrets/credential-names.ts';
 import { SECRET_NAME } from '../../util/secrets/origin.ts';
 import { Secret } from '../../util/secrets/secret.ts';
+import { playbookFiles } from '../../validation/mistakes/odd-texts.ts';
 
 /** The playbook's code, the names of hosts and groups, and the values of variables that are neither secret nor encrypted. */
 export function openText(playbook: object, { hosts, groups }: Inventory): string {

@@ -1,9 +1,9 @@
 import { noExtraVars } from '../../inventory/vars/extra-vars.ts';
 import type { RunRequest } from '../../model/results/run-request.ts';
-import { mapParts } from '../../model/vars/schema-parts.ts';
 import { Secret, secretsIn } from '../../util/secrets/secret.ts';
 import { loadSecrets } from '../../util/secrets/slow-secrets.ts';
 import { workingDirectory } from '../../util/working-directory.ts';
+import { mapParts } from '../../validation/schema/schema-parts.ts';
 import { readablePasswords } from '../../vault/current.ts';
 import type { RunOptions } from '../options.ts';
 

@@ -1,9 +1,9 @@
 import type { Inventory } from '../../inventory/inventory.ts';
 import { partsOf } from '../../inventory/parts.ts';
 import type { Play, Playbook } from '../../model/play.ts';
-import { missingValues } from '../../model/vars/values.ts';
 import { causeOf, PlayError } from '../../util/errors.ts';
 import type { Mistakes } from '../../util/mistakes.ts';
+import { missingValues } from '../../validation/schema/values.ts';
 
 /** Returns a function that matches a pattern of the playbook, or notes its mistake. A group that many plays miss is one mistake. */
 export function patternErrors(

@@ -1,16 +1,16 @@
-import { checkShape } from '../../model/arguments/check.ts';
-import { parseBoolean } from '../../model/arguments/convert.ts';
-import { argumentCode, originOf } from '../../model/mistakes/unknown-keys.ts';
 import type { Play, Playbook } from '../../model/play.ts';
-import { type AllowOption, unlessAllowed } from '../../model/results/strict.ts';
-import type { CodedWarn } from '../../model/results/warning.ts';
 import { asRoleUse, isRoleUse } from '../../model/role.ts';
 import { asPlayError } from '../../util/errors.ts';
 import { isMap } from '../../util/is-map.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 import { OPTION_SHAPES } from '../../util/shapes/option-shapes.ts';
 import type { ObjectShape } from '../../util/shapes/shape.ts';
-import { withAbsoluteVarsFiles } from './vars/play-files.ts';
+import { checkShape } from '../../validation/arguments/check.ts';
+import { parseBoolean } from '../../validation/arguments/convert.ts';
+import { argumentCode, originOf } from '../../validation/mistakes/unknown-keys.ts';
+import { type AllowOption, unlessAllowed } from '../../validation/rules/strict.ts';
+import type { CodedWarn } from '../../validation/rules/warning.ts';
+import { withAbsoluteVarsFiles } from '../../variables/play-files.ts';
 
 // The additional keys belong to WorkPlay, InProcessPlay, ExternalPlaybook and PlaybookMade.
 const PLAY: ObjectShape = {

@@ -2,12 +2,12 @@
 
 import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
 import { isInProcessTask } from '../../model/in-process.ts';
-import { MISTAKE } from '../../model/mistakes/unknown-keys.ts';
 import type { Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { inputError } from '../../util/errors.ts';
 import { isLinuxController } from '../../util/linux-controller.ts';
 import { revealValue } from '../../util/secrets/secret.ts';
+import { MISTAKE } from '../../validation/mistakes/unknown-keys.ts';
 import type { RunOptions } from '../options.ts';
 import { CONTROLLER } from './hosts-of.ts';
 

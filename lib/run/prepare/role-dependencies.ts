@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { RoleUse } from '../../model/role.ts';
-import { externalDefinitions } from './vars/external-vars.ts';
-import { readFile } from './vars/role-files.ts';
+import { externalDefinitions } from '../../variables/external-vars.ts';
+import { readFile } from '../../variables/role-files.ts';
 
 /**
  * Describes each unconditional dependency of a typed role that the playbook does not run.

@@ -1,7 +1,7 @@
 import type { RunEvent } from '../../model/results/events.ts';
-import { strictError } from '../../model/results/strict.ts';
-import { isStrictCode, type WarningCode } from '../../model/results/warning-codes.ts';
 import { Mistakes } from '../../util/mistakes.ts';
+import { strictError } from '../../validation/rules/strict.ts';
+import { isStrictCode, type WarningCode } from '../../validation/rules/warning-codes.ts';
 
 /** Collects warnings before a run begins. The same warning for several hosts is shown once. */
 export class Warnings {

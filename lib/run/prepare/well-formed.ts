@@ -1,7 +1,6 @@
 import { isPromise } from 'node:util/types';
 import { isUnmade } from '../../model/flow/renewal.ts';
 import { flatTasks, isNoTask, type TaskList } from '../../model/flow/task-list.ts';
-import type { CheckedVars } from '../../model/host-view.ts';
 import type { Playbook } from '../../model/play.ts';
 import { isRoleUse } from '../../model/role.ts';
 import type { Layout } from '../../model/step.ts';
@@ -10,6 +9,7 @@ import { versionOfOtherCopy } from '../../util/brand.ts';
 import { failedError, inputError, type PlayError } from '../../util/errors.ts';
 import { version } from '../../util/package.ts';
 import { Script } from '../../util/sh.ts';
+import type { CheckedVars } from '../../validation/schema/schema.ts';
 
 const LIST =
   'a list has calls such as file({ … }), other lists, and false for no task: (host) => [Boolean(name) && file({ … })]';

@@ -2,7 +2,7 @@
 import type { GateMoment } from '../../model/flow/gate.ts';
 import type { Play } from '../../model/play.ts';
 import type { Listener } from '../../model/results/events.ts';
-import { isFatal, withDeclaration } from '../../model/results/warning-codes.ts';
+import { isFatal, withDeclaration } from '../../validation/rules/warning-codes.ts';
 
 /** What the rules need of a planned play. */
 export interface BatchedPlay<Host> {

@@ -1,14 +1,14 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { flatTasks } from '../../model/flow/task-list.ts';
 import { isWithoutOutput } from '../../model/flow/with-result.ts';
-import type { CheckedVars } from '../../model/host-view.ts';
-import { notePrinted } from '../../model/mistakes/odd-texts.ts';
-import type { CodedWarn } from '../../model/results/warning.ts';
 import { withSecretStrings } from '../../model/secret-output.ts';
 import type { Layout } from '../../model/step.ts';
 import type { ScriptResult, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { recordPrintedOutput } from '../../util/secrets/printed-output.ts';
+import { notePrinted } from '../../validation/mistakes/odd-texts.ts';
+import type { CodedWarn } from '../../validation/rules/warning.ts';
+import type { CheckedVars } from '../../validation/schema/schema.ts';
 import type { ConvergeOptions } from '../converge/options.ts';
 import type { Reading } from '../prepare/steps/planned-step.ts';
 import type { StepCall } from '../prepare/steps/step-call.ts';

@@ -1,5 +1,5 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
-import { strictly } from '../../model/results/strict.ts';
+import { strictly } from '../../validation/rules/strict.ts';
 import { converge } from '../converge/converge.ts';
 import type { TaskHooks } from '../converge/step.ts';
 import { combineHooks } from '../converge/step-hooks.ts';

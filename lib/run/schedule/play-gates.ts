@@ -1,8 +1,8 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { Gate, GateMoment } from '../../model/flow/gate.ts';
 import { isInProcessPlay } from '../../model/in-process.ts';
-import { type AllowOption, strictly } from '../../model/results/strict.ts';
 import type { PlayError } from '../../util/errors.ts';
+import { type AllowOption, strictly } from '../../validation/rules/strict.ts';
 import { defaultCacheDir } from '../options.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import { handoffContext } from '../prepare/steps/handoffs.ts';

@@ -2,8 +2,8 @@ import { setImmediate as turn } from 'node:timers/promises';
 import type { Answer } from '../../host/probe-set.ts';
 import type { Fact, Probe } from '../../model/fact.ts';
 import { parseQueried } from '../../model/fact-failure.ts';
-import type { CheckedVars } from '../../model/host-view.ts';
 import type { Layout, Step } from '../../model/step.ts';
+import type { CheckedVars } from '../../validation/schema/schema.ts';
 import { Handoffs } from '../prepare/steps/handoffs.ts';
 import { type StepMode, type StepView, stepContext } from '../prepare/steps/step-context.ts';
 

@@ -1,12 +1,13 @@
-import type { Fact, Reply } from '../../model/fact.ts';
+import type { Fact } from '../../model/fact.ts';
 import { parseQueried } from '../../model/fact-failure.ts';
-import { notePrinted } from '../../model/mistakes/odd-texts.ts';
-import { type AllowOption, strictFailure } from '../../model/results/strict.ts';
-import { isFatal } from '../../model/results/warning-codes.ts';
 import type { Task } from '../../model/task.ts';
 import { asPlayError } from '../../util/errors.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import { misquotedScripts } from '../../util/shell/warnings.ts';
+import { notePrinted } from '../../validation/mistakes/odd-texts.ts';
+import { type AllowOption, strictFailure } from '../../validation/rules/strict.ts';
+import { isFatal } from '../../validation/rules/warning-codes.ts';
 import { unanswered } from '../converge/failures.ts';
 import type { StepMode } from '../prepare/steps/step-context.ts';
 import type { Shells } from './hosts/shells.ts';

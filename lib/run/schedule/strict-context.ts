@@ -1,10 +1,10 @@
 // `group` and `query` for steps and gates. A result that lacks hosts breaks a rule.
 
-import { isIncompleteAllowed } from '../../model/results/strict.ts';
-import type { CodedWarn } from '../../model/results/warning.ts';
-import { type WarningCode, withDeclaration } from '../../model/results/warning-codes.ts';
 import type { PlayError } from '../../util/errors.ts';
 import { someOf } from '../../util/text/some-of.ts';
+import { isIncompleteAllowed } from '../../validation/rules/strict.ts';
+import type { CodedWarn } from '../../validation/rules/warning.ts';
+import { type WarningCode, withDeclaration } from '../../validation/rules/warning-codes.ts';
 import type { StepMode, StepView } from '../prepare/steps/step-context.ts';
 import type { Running } from './running.ts';
 

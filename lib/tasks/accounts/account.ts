@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
-import { newPath, relabel } from '../../model/new-path.ts';
 import type { Program } from '../../model/programs.ts';
 import { reveal, Secret, secret } from '../../util/secrets/secret.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { listMounts } from '../files/support/mounts.ts';
+import { newPath, relabel } from '../support/new-path.ts';
 import { hostPath } from '../support/paths.ts';
 import { forChanges } from '../support/programs.ts';
 import type { UserWant } from './user-state.ts';

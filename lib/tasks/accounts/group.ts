@@ -1,10 +1,10 @@
 import { defineTask } from '../../model/define-task.ts';
-import type { Reply } from '../../model/fact.ts';
 import { primaryUsers, willHaveAccount } from '../../model/resources/accounts.ts';
 import { pendingStates } from '../../model/resources/predicted.ts';
 import type { BuiltInType, Change, Pending } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import type { NonNegativeInteger } from '../../util/shapes/scalars.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
 import { forChanges } from '../support/programs.ts';

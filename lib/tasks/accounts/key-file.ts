@@ -2,10 +2,10 @@
 
 import { posix } from 'node:path';
 import type { Fact } from '../../model/fact.ts';
-import { relabel } from '../../model/new-path.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { type HostText, parseText, textProbe, writeText } from '../edits/host-text.ts';
 import { type Entry, entryProbe, exists, parseEntry } from '../files/support/entry.ts';
+import { relabel } from '../support/new-path.ts';
 import { abort, printedLines } from '../support/programs.ts';
 
 export interface KeyFile extends HostText {

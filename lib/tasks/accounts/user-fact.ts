@@ -1,5 +1,6 @@
-import type { Fact, Reply } from '../../model/fact.ts';
+import type { Fact } from '../../model/fact.ts';
 import { sh } from '../../util/sh.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import { passwordProbe, plainPassword, plainPasswordProbe, removalProbe } from './account.ts';
 import { expiryProbe, parseExpiry } from './expiry.ts';
 import { formerUserProbe } from './former-users.ts';

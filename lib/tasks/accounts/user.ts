@@ -1,14 +1,14 @@
 import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
-import { newPath } from '../../model/new-path.ts';
 import { willHaveAccount } from '../../model/resources/accounts.ts';
-import { unmarked } from '../../model/results/warning.ts';
 import type { BuiltInType, Change, Pending } from '../../model/task.ts';
 import { failedError } from '../../util/errors.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import { unmarked } from '../../validation/rules/warning.ts';
 import { refuseMounts } from '../files/support/mounts.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
+import { newPath } from '../support/new-path.ts';
 import { hostPath } from '../support/paths.ts';
 import { isNew } from '../support/removable.ts';
 import { makeHome, passwordProblem, setPassword, userPrograms, validatePasswordHash } from './account.ts';

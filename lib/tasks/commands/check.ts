@@ -1,9 +1,9 @@
 import { defineTask } from '../../model/define-task.ts';
-import type { Reply } from '../../model/fact.ts';
 import type { TaskType } from '../../model/task.ts';
 import { fromUser, verdictOf } from '../../model/user-pipes.ts';
 import { failedError } from '../../util/errors.ts';
 import type { Script } from '../../util/sh.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 
 /** The task changes nothing. It runs the `probe` script, and fails unless `holds` returns `true`. */

@@ -1,18 +1,19 @@
-import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { unexpandedReferences } from '../../model/environment.ts';
-import { defineFact, type Reply } from '../../model/fact.ts';
-import { endOfGuard, withoutDeclaredCodes } from '../../model/guard.ts';
+import { defineFact } from '../../model/fact.ts';
 import { desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { HIDDEN_OUTPUT } from '../../model/secret-output.ts';
 import type { Change, GivenTaskOptions, Pending, TaskType } from '../../model/task.ts';
+import { checkTaskArguments } from '../../model/task-arguments.ts';
 import { fromUser, withPlainPipes } from '../../model/user-pipes.ts';
 import { shortenedTitle } from '../../util/secrets/plain-values.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import type { WithUndefined } from '../../util/with-undefined.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { hostPath } from '../support/paths.ts';
 import { willExist } from '../support/pending.ts';
+import { endOfGuard, withoutDeclaredCodes } from './guard-probe.ts';
 import { judgeOf, type ResultRules, type ScriptTask } from './result-rules.ts';
 import { inContext, type ScriptContext, validateContext } from './script-context.ts';
 

@@ -1,4 +1,3 @@
-import { checkShape } from '../../model/arguments/check.ts';
 import { block } from '../../model/flow/block.ts';
 import type { Confirmation, ConfirmedPart, Login } from '../../model/flow/confirmation.ts';
 import { isUnmade } from '../../model/flow/renewal.ts';
@@ -6,9 +5,10 @@ import { flatTasks, type TaskList } from '../../model/flow/task-list.ts';
 import { notified } from '../../model/handler.ts';
 import { isReadOnly, rejectionByConfirmed } from '../../model/resources/reversible.ts';
 import type { Task } from '../../model/task.ts';
-import { isTemplatedTask } from '../../model/vars/templated-task.ts';
+import { isTemplatedTask } from '../../model/templated-task.ts';
 import { callerPlace } from '../../util/caller.ts';
 import { inputError } from '../../util/errors.ts';
+import { checkShape } from '../../validation/arguments/check.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { flushHandlers } from './flush-handlers.ts';
 

@@ -1,6 +1,6 @@
-import { checkTaskOptions } from '../../model/arguments/task-arguments.ts';
 import { idleTask } from '../../model/idle-task.ts';
 import type { GivenTaskOptions, Task } from '../../model/task.ts';
+import { checkTaskOptions } from '../../model/task-arguments.ts';
 
 // Skipped by its tags, it runs no handlers. Like Ansible's `meta: flush_handlers`.
 /**

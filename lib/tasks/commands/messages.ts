@@ -1,8 +1,8 @@
-import { checkTaskOptions } from '../../model/arguments/task-arguments.ts';
 import { builtAt } from '../../model/built-at.ts';
 import { addGuard } from '../../model/flow/guards.ts';
 import { idleTask } from '../../model/idle-task.ts';
 import type { GivenTaskOptions, Task } from '../../model/task.ts';
+import { checkTaskOptions } from '../../model/task-arguments.ts';
 import { failedError, isError } from '../../util/errors.ts';
 import { callSite } from '../../util/stack.ts';
 

@@ -1,6 +1,6 @@
-import type { Reply } from '../../model/fact.ts';
 import { withHiddenErrors } from '../../model/secret-output.ts';
 import type { Judge, SecretTask, Task } from '../../model/task.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 
 /** How the result of a user's script counts. */
 export interface ResultRules {

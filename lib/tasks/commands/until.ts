@@ -1,9 +1,9 @@
 import { defineTask } from '../../model/define-task.ts';
-import type { Reply } from '../../model/fact.ts';
 import type { TaskType } from '../../model/task.ts';
 import { fromUser, verdictOf } from '../../model/user-pipes.ts';
 import type { Script } from '../../util/sh.ts';
 import type { PositiveNumber } from '../../util/shapes/scalars.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 
 /** The task runs all notified handlers, and then polls the condition until it is true. */

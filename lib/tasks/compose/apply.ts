@@ -1,7 +1,7 @@
-import type { Reply } from '../../model/fact.ts';
 import type { ApplyReport } from '../../model/task.ts';
 import type { WatchedApply } from '../../model/watched-apply.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import { appendRecord, defineCompose, defineContainers, defineShow, down, recordHashes } from './docker.ts';
 import { defineHealth, quoteLog } from './health.ts';
 import { fetchImages } from './images.ts';

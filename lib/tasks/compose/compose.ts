@@ -1,6 +1,6 @@
-import { checkTaskArguments, checkTaskOptions } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import type { Change, GivenTaskOptions, Task, TaskType } from '../../model/task.ts';
+import { checkTaskArguments, checkTaskOptions } from '../../model/task-arguments.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { apply, hasChanged, prepareWait } from './apply.ts';

@@ -1,6 +1,6 @@
-import type { Reply } from '../../model/fact.ts';
 import { asPlayError, failedError, PlayError } from '../../util/errors.ts';
 import { sh } from '../../util/sh.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 
 /** The exit code of a script whose last line on stdout is the error, followed by its impact. */
 export const EXPLAINED = 70;

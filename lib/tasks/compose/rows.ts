@@ -1,5 +1,5 @@
 // The output of the probe. Each line begins with a word for its kind.
-import type { Reply } from '../../model/fact.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import { printedLines } from '../support/programs.ts';
 import { withoutSecretParts } from './variables.ts';
 

@@ -1,6 +1,7 @@
 // Turns the output of the probe into the state of a project.
 import { posix } from 'node:path';
-import type { Fact, Reply } from '../../model/fact.ts';
+import type { Fact } from '../../model/fact.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import { type Conflict, conflictsOf } from './conflicts.ts';
 import { withoutImpact } from './failure.ts';
 import { UPTIME } from './health.ts';

@@ -1,5 +1,5 @@
-import { type MarkRule, unmarked } from '../../model/results/warning.ts';
-import { type AllowedCode, withDeclaration } from '../../model/results/warning-codes.ts';
+import { type MarkRule, unmarked } from '../../validation/rules/warning.ts';
+import { type AllowedCode, withDeclaration } from '../../validation/rules/warning-codes.ts';
 import { describeConflict } from './conflicts.ts';
 import { isRolled, planOf } from './plan.ts';
 import type { Project } from './state.ts';

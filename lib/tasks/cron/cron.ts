@@ -1,12 +1,12 @@
 import { posix } from 'node:path';
-import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
-import type { Reply } from '../../model/fact.ts';
 import type { Removable } from '../../model/resources/removable.ts';
 import type { BuiltInType, GivenTaskOptions, Task } from '../../model/task.ts';
+import { checkTaskArguments } from '../../model/task-arguments.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { lines, Script, sh } from '../../util/sh.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import { bytesOf, textOf } from '../../util/text/bytes.ts';
 import type { WithUndefined } from '../../util/with-undefined.ts';
 import { editType, type FileEdit, isSecretText } from '../edits/edited-file.ts';

@@ -1,6 +1,4 @@
-import { containsRevealedSecret } from '../../model/arguments/plain-secrets.ts';
 import type { Deferral } from '../../model/flow/deferral.ts';
-import { unmarked } from '../../model/results/warning.ts';
 import type { BuiltInType, Change, Pending } from '../../model/task.ts';
 import { currentStack } from '../../util/caller.ts';
 import type { Origin } from '../../util/secrets/origin.ts';
@@ -10,6 +8,8 @@ import { Secret } from '../../util/secrets/secret.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { callerFile } from '../../util/stack.ts';
 import { bytesOf } from '../../util/text/bytes.ts';
+import { containsRevealedSecret } from '../../validation/arguments/plain-secrets.ts';
+import { unmarked } from '../../validation/rules/warning.ts';
 import {
   type Attributes,
   accountsOf,

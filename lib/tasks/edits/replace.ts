@@ -1,7 +1,7 @@
 import { defineTask } from '../../model/define-task.ts';
-import { unmarked } from '../../model/results/warning.ts';
 import { reveal, type Secret } from '../../util/secrets/secret.ts';
 import { withPythonForms } from '../../util/text/python-regex.ts';
+import { unmarked } from '../../validation/rules/warning.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { withGroups } from './edit.ts';

@@ -1,12 +1,12 @@
 import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
-import type { Reply } from '../../model/fact.ts';
-import { relabel } from '../../model/new-path.ts';
 import type { Resource } from '../../model/resources/resource.ts';
 import type { BuiltInType, Change, Pending } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { expectedEntry } from '../support/expected.ts';
+import { relabel } from '../support/new-path.ts';
 import { pathAfter, pathResource, pathStates, typeAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { isParent } from '../support/pending.ts';

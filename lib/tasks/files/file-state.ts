@@ -1,7 +1,8 @@
-import type { Fact, Reply } from '../../model/fact.ts';
+import type { Fact } from '../../model/fact.ts';
 import type { Pending } from '../../model/task.ts';
 import { HASH_STDIN } from '../../util/files/host-hash.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import { pathAfter, typeAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { type Attributes, accountsOf } from './support/attributes.ts';

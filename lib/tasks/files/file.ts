@@ -1,6 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
 import type { Removable } from '../../model/resources/removable.ts';
-import { unmarked } from '../../model/results/warning.ts';
 import type { Apply, BuiltInType, Change, Pending } from '../../model/task.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { restoredSecret, secretOrigin } from '../../util/secrets/decrypted-secret.ts';
@@ -10,6 +9,7 @@ import { publicLines } from '../../util/secrets/redact.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { type MaskedText, maskedTexts, maskedVersions } from '../../util/secrets/template-diff.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import { unmarked } from '../../validation/rules/warning.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { expectedEntry } from '../support/expected.ts';
 import { fingerprint } from '../support/fingerprint.ts';

@@ -1,15 +1,15 @@
 import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
-import type { Reply } from '../../model/fact.ts';
-import { newLink } from '../../model/new-path.ts';
-import { renameOver } from '../../model/rename.ts';
 import type { BuiltInType, Change, Pending } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
+import { newLink } from '../support/new-path.ts';
 import { pathResource, pathStates, typeAfter } from '../support/path-resource.ts';
 import { besideName, hostPath } from '../support/paths.ts';
 import { requireParent } from '../support/pending.ts';
 import { removablePath } from '../support/removable.ts';
+import { renameOver } from '../support/rename.ts';
 
 /** A symbolic link, which is replaced atomically. Its target does not have to exist. */
 export interface LinkWant {

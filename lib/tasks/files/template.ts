@@ -1,7 +1,7 @@
-import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import type { GivenTaskOptions, Task } from '../../model/task.ts';
-import type { TemplatedTask } from '../../model/vars/templated-task.ts';
+import { checkTaskArguments } from '../../model/task-arguments.ts';
+import type { TemplatedTask } from '../../model/templated-task.ts';
 import { refuseDeep } from '../../util/limits.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { sh } from '../../util/sh.ts';

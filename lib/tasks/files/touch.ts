@@ -1,9 +1,9 @@
-import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
-import { newPath } from '../../model/new-path.ts';
 import type { Change, GivenTaskOptions, Pending, Task, TaskType } from '../../model/task.ts';
+import { checkTaskArguments } from '../../model/task-arguments.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
+import { newPath } from '../support/new-path.ts';
 import { leftText } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { requireParent, willExist } from '../support/pending.ts';

@@ -1,7 +1,9 @@
 // Reads a working tree and its remote, and changes neither.
-import type { Fact, Reply } from '../../model/fact.ts';
+
+import type { Fact } from '../../model/fact.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import { lines, quote, type Script, sh } from '../../util/sh.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import { abort, printedLines, requireProgram } from '../support/programs.ts';
 
 /** A repository, how to reach it, and where its files go. */

@@ -1,5 +1,4 @@
 import { defineTask } from '../../model/define-task.ts';
-import { withSelinux } from '../../model/new-path.ts';
 import { lacking } from '../../model/programs.ts';
 import type { Change, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -8,6 +7,7 @@ import { newPathWithParents } from '../files/support/home-parents.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { losses } from '../support/losses.ts';
 import { validateName } from '../support/names.ts';
+import { withSelinux } from '../support/new-path.ts';
 import { fetchedResource, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { abort, forChanges } from '../support/programs.ts';

@@ -1,9 +1,9 @@
 import { defineTask } from '../../model/define-task.ts';
-import type { Reply } from '../../model/fact.ts';
 import { predicted } from '../../model/resources/predicted.ts';
 import type { Change, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { NonNegativeInteger } from '../../util/shapes/scalars.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import { type HostText, parseText, shownTexts, textProbe, writeText } from '../edits/host-text.ts';
 import { addedLines } from '../edits/lost-lines.ts';
 import { newPathWithParents } from '../files/support/home-parents.ts';

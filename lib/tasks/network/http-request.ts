@@ -1,8 +1,9 @@
-import { checkShape } from '../../model/arguments/check.ts';
-import type { Fact, Reply } from '../../model/fact.ts';
+import type { Fact } from '../../model/fact.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { PositiveNumber } from '../../util/shapes/scalars.ts';
+import type { Reply } from '../../util/shell/reply.ts';
+import { checkShape } from '../../validation/arguments/check.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import {
   type CurlOption,

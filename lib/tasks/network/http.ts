@@ -1,8 +1,8 @@
-import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
-import type { Reply } from '../../model/fact.ts';
 import type { GivenTaskOptions, Task, TaskType } from '../../model/task.ts';
+import { checkTaskArguments } from '../../model/task-arguments.ts';
 import type { PositiveNumber } from '../../util/shapes/scalars.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import { judgeOf } from '../commands/result-rules.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { NO_STATE } from '../support/no-state.ts';

@@ -1,9 +1,9 @@
 import { defineTask } from '../../model/define-task.ts';
-import type { Reply } from '../../model/fact.ts';
 import { lacking } from '../../model/programs.ts';
 import type { TaskType } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
 import type { Port, PositiveNumber } from '../../util/shapes/scalars.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { validateName } from '../support/names.ts';
 import { abort, printedLines } from '../support/programs.ts';

@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
-import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { pendingStates } from '../../model/resources/predicted.ts';
 import type { GivenTaskOptions, Task, TaskType } from '../../model/task.ts';
+import { checkTaskArguments } from '../../model/task-arguments.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { definePatient } from './managers/apt-get.ts';

@@ -1,8 +1,7 @@
 import { defineTask } from '../../model/define-task.ts';
-import type { Reply } from '../../model/fact.ts';
-import { newPath } from '../../model/new-path.ts';
 import type { Change, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import { sha256Of, validateSha256 } from '../files/support/checksum.ts';
 import { textContent } from '../files/support/content.ts';
 import { replaceFile } from '../files/support/replace.ts';
@@ -10,6 +9,7 @@ import { SHAPES } from '../support/argument-shapes.ts';
 import { validateUrl } from '../support/download.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { validateName } from '../support/names.ts';
+import { newPath } from '../support/new-path.ts';
 import { fileResource } from '../support/path-resource.ts';
 import { forChanges } from '../support/programs.ts';
 import { sourcePrograms } from '../transfers/source.ts';

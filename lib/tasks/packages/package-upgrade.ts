@@ -1,7 +1,7 @@
 import { defineTask } from '../../model/define-task.ts';
-import { unmarked } from '../../model/results/warning.ts';
 import type { GivenTaskOptions, Task } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
+import { unmarked } from '../../validation/rules/warning.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import type { ManagerName } from './managers/manager.ts';
 import { plannedType } from './planned-change.ts';

@@ -1,8 +1,9 @@
 import { defineTask } from '../../model/define-task.ts';
-import type { Fact, JointProbe, Reply } from '../../model/fact.ts';
+import type { Fact, JointProbe } from '../../model/fact.ts';
 import { pendingStates } from '../../model/resources/predicted.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import type { Script } from '../../util/sh.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { losses } from '../support/losses.ts';
 import { PACKAGE, VERSION, validateName } from '../support/names.ts';

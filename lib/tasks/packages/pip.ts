@@ -1,10 +1,10 @@
 import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
 import { unexpandedReferences } from '../../model/environment.ts';
-import type { Reply } from '../../model/fact.ts';
 import { predicted } from '../../model/resources/predicted.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import { inContext, type ScriptContext, validateContext } from '../commands/script-context.ts';
 import { newPathWithParents } from '../files/support/home-parents.ts';
 import { SHAPES } from '../support/argument-shapes.ts';

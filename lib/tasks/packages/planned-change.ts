@@ -1,7 +1,7 @@
-import type { Reply } from '../../model/fact.ts';
 import { pendingStates } from '../../model/resources/predicted.ts';
 import type { Change, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import { defineInterrupted, prepareApt, setReading } from './managers/apt-get.ts';
 import { parseDnfPlan } from './managers/dnf-table.ts';
 import { type ManagerName, removedNames } from './managers/manager.ts';

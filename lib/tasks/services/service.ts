@@ -1,9 +1,9 @@
-import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { pendingStates, predicted } from '../../model/resources/predicted.ts';
 import type { Removable } from '../../model/resources/removable.ts';
 import type { Restorable, Undo } from '../../model/resources/undo.ts';
 import type { BuiltInType, Change, GivenTaskOptions, Pending, Task } from '../../model/task.ts';
+import { checkTaskArguments } from '../../model/task-arguments.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { willExist } from '../support/pending.ts';

@@ -1,7 +1,8 @@
 import { posix } from 'node:path';
-import type { Fact, JointProbe, Reply } from '../../model/fact.ts';
+import type { Fact, JointProbe } from '../../model/fact.ts';
 import { lacking, notFoundIn } from '../../model/programs.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import {
   defineDropIns,
   defineOverridden,

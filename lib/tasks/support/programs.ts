@@ -1,6 +1,6 @@
-import type { Reply } from '../../model/fact.ts';
 import { lacking, type Program } from '../../model/programs.ts';
 import { type Script, sh } from '../../util/sh.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 
 /** Minimal hosts of the Red Hat family lack it. */
 export const FIND: Program = { name: 'find', from: 'findutils' };

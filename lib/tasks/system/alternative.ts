@@ -1,12 +1,12 @@
 import { defineTask } from '../../model/define-task.ts';
-import type { Reply } from '../../model/fact.ts';
-import { newPath } from '../../model/new-path.ts';
 import { pendingStates } from '../../model/resources/predicted.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { Integer } from '../../util/shapes/scalars.ts';
+import type { Reply } from '../../util/shell/reply.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { validateName } from '../support/names.ts';
+import { newPath } from '../support/new-path.ts';
 import { hostPath } from '../support/paths.ts';
 import { willExist } from '../support/pending.ts';
 import { abort, printedLines } from '../support/programs.ts';

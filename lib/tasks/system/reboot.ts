@@ -1,8 +1,8 @@
-import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
 import { pendingStates } from '../../model/resources/predicted.ts';
 import type { Apply, Change, GivenTaskOptions, Handler, Pending, Task, TaskType } from '../../model/task.ts';
+import { checkTaskArguments } from '../../model/task-arguments.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import type { PositiveNumber } from '../../util/shapes/scalars.ts';
 import type { WithUndefined } from '../../util/with-undefined.ts';

@@ -1,11 +1,11 @@
 import { defineTask } from '../../model/define-task.ts';
-import { relabel } from '../../model/new-path.ts';
 import type { TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { textContent } from '../files/support/content.ts';
 import { replaceFile } from '../files/support/replace.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { validateName } from '../support/names.ts';
+import { relabel } from '../support/new-path.ts';
 import { contentId, pathResource } from '../support/path-resource.ts';
 import { abort, printedLines } from '../support/programs.ts';
 

@@ -1,10 +1,10 @@
-import { relabel } from '../../model/new-path.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { type Attributes, setAttributes } from '../files/support/attributes.ts';
 import { newParents } from '../files/support/home-parents.ts';
 import { directoryMode } from '../files/support/mode.ts';
 import { requireNoMounts } from '../files/support/mounts.ts';
 import { setTreeAttributes } from '../files/support/tree.ts';
+import { relabel } from '../support/new-path.ts';
 import { besideName } from '../support/paths.ts';
 
 /** A file in an unpacked directory that identifies its archive. */

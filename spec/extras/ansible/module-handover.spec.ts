@@ -6,7 +6,7 @@ import { KeptFiles } from '../../../lib/extras/temporal/worker/kept/files.ts';
 import type { Services } from '../../../lib/extras/temporal/worker/process/messages.ts';
 import { prepareRun } from '../../../lib/features/run.ts';
 import { definePlaybook, parseInventory } from '../../../lib/index.ts';
-import { asRun } from '../../../lib/run/as-run.ts';
+import { asRun } from '../../../lib/util/as-run.ts';
 import { missingAnsible } from '../../oracle/ansible.ts';
 import { ModuleWorld } from './module-world.ts';
 

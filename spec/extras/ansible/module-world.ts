@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { ansibleModule, type ModuleOptions } from '../../../lib/extras/ansible/api.ts';
 import type { RunOptions, Task } from '../../../lib/index.ts';
-import { type Played, World } from '../../undo/world.ts';
+import { type Played, World } from '../../features/undo/world.ts';
 import { AnsibleProject } from './project.ts';
 
 /** Logs its name, runs `code`, and exits with the result that this leaves. */

@@ -5,7 +5,7 @@ import { chmodSync, chownSync, readFileSync, renameSync, statSync, writeFileSync
 import { join } from 'node:path';
 import { postgresPrivileges, postgresRole, postgresSetting } from '../../../lib/extras/postgres/api.ts';
 import { file, type Handler, pruned, sh } from '../../../lib/index.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 import { type Cluster, withEachRelease } from './cluster.ts';
 import { changesIn, converge, refuses } from './runs.ts';
 

@@ -16,7 +16,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { PostgresServer } from '../../../lib/extras/postgres/api.ts';
 import { quote } from '../../../lib/util/sh.ts';
-import { IS_ROOT, withReplacements } from '../../undo/world.ts';
+import { IS_ROOT, withReplacements } from '../../features/undo/world.ts';
 
 const DEBIAN = '/usr/lib/postgresql';
 /** PostgreSQL refuses to run as root. */

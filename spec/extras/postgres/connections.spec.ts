@@ -9,7 +9,7 @@ import {
   postgresSetting,
   postgresSql,
 } from '../../../lib/extras/postgres/api.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 import { type Cluster, withEachRelease } from './cluster.ts';
 import { Pooler } from './pooler.ts';
 import { converge } from './runs.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { type PostgresHbaRule, type PostgresHbaWant, postgresHba } from '../../../lib/extras/postgres/api.ts';
 import { file, pruned, secret, textBlock } from '../../../lib/index.ts';
-import { eachWorld, rewriting } from '../../undo/world.ts';
+import { eachWorld, rewriting } from '../../features/undo/world.ts';
 import { withEachRelease } from './cluster.ts';
 import { changesIn, converge, refuses } from './runs.ts';
 

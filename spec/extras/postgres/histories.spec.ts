@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { picker } from '../../undo/generator/random.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { picker } from '../../features/undo/generator/random.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 import { Cluster, withEachRelease } from './cluster.ts';
 import { ansibleTasks, runAnsible } from './community.ts';
 import { history, KINDS, START } from './history.ts';

@@ -12,7 +12,7 @@ import {
   postgresSql,
 } from '../../../lib/extras/postgres/api.ts';
 import type { Task } from '../../../lib/index.ts';
-import type { Pick } from '../../undo/generator/random.ts';
+import type { Pick } from '../../features/undo/generator/random.ts';
 import type { Call } from './community.ts';
 
 export interface Step {

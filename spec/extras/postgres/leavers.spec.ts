@@ -13,7 +13,7 @@ import {
   type Task,
   unpruned,
 } from '../../../lib/index.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 import { AS_OWNER, Cluster, withEachRelease } from './cluster.ts';
 import { changesIn } from './runs.ts';
 

@@ -11,7 +11,7 @@ import { withMembership } from '../../../lib/extras/postgres/membership.ts';
 import { psql } from '../../../lib/extras/postgres/server.ts';
 import type { Sql } from '../../../lib/extras/postgres/sql.ts';
 import { action, pruned } from '../../../lib/index.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 import { type Cluster, withEachRelease } from './cluster.ts';
 import { converge, refuses } from './runs.ts';
 

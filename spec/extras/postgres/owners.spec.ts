@@ -12,7 +12,7 @@ import {
   postgresSchema,
 } from '../../../lib/extras/postgres/api.ts';
 import { formatError, type PlayError, pruned } from '../../../lib/index.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 import { type Cluster, withEachRelease } from './cluster.ts';
 import { changesIn, converge, refuses } from './runs.ts';
 

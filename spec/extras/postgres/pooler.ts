@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { IS_ROOT } from '../../undo/world.ts';
+import { IS_ROOT } from '../../features/undo/world.ts';
 import { AS_OWNER, type Cluster, PROGRAM_CACHE } from './cluster.ts';
 import { unpacked } from './debian.ts';
 

@@ -20,7 +20,7 @@ import {
 } from '../../../lib/extras/postgres/api.ts';
 import { literal } from '../../../lib/extras/postgres/sql.ts';
 import { secret, type Task } from '../../../lib/index.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 import { Cluster, withEachRelease } from './cluster.ts';
 import { changesIn, converge, refuses } from './runs.ts';
 

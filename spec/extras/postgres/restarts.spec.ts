@@ -8,7 +8,7 @@ import {
   postgresSetting,
 } from '../../../lib/extras/postgres/api.ts';
 import { action, file, type Handler, sh, type TaskHandler } from '../../../lib/index.ts';
-import { eachWorld, IS_ROOT } from '../../undo/world.ts';
+import { eachWorld, IS_ROOT } from '../../features/undo/world.ts';
 import { type Cluster, withEachRelease } from './cluster.ts';
 import { changesIn, converge, refuses } from './runs.ts';
 

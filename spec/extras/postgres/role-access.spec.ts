@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type PostgresRoleWant, postgresDatabase, postgresRole } from '../../../lib/extras/postgres/api.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 import { type Cluster, withEachRelease } from './cluster.ts';
 import { Pooler } from './pooler.ts';
 import { changesIn, converge, refuses } from './runs.ts';

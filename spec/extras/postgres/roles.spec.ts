@@ -10,7 +10,7 @@ import {
 } from '../../../lib/extras/postgres/api.ts';
 import { pruned, secret } from '../../../lib/index.ts';
 import { Workplace } from '../../cli/command.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 import { Cluster, withEachRelease } from './cluster.ts';
 import { changesIn, converge, refuses } from './runs.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Task } from '../../../lib/index.ts';
-import type { Played, World } from '../../undo/world.ts';
+import type { Played, World } from '../../features/undo/world.ts';
 
 /** The changes of a run, one line for each. */
 export function changesIn({ events }: Played): readonly string[] {

@@ -6,7 +6,7 @@ import {
   postgresSetting,
 } from '../../../lib/extras/postgres/api.ts';
 import { pruned } from '../../../lib/index.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 import { type Cluster, withEachRelease } from './cluster.ts';
 import { changesIn, converge, refuses } from './runs.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type PostgresSettingWant, postgresSetting } from '../../../lib/extras/postgres/api.ts';
 import { action, file, type Handler, pruned, sh, type TaskHandler } from '../../../lib/index.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 import { type Cluster, withEachRelease } from './cluster.ts';
 import { changesIn, converge, refuses } from './runs.ts';
 

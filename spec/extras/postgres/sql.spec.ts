@@ -6,7 +6,7 @@ import {
   postgresSql,
 } from '../../../lib/extras/postgres/api.ts';
 import { definePlaybook, secret } from '../../../lib/index.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 import { withEachRelease } from './cluster.ts';
 import { Pooler } from './pooler.ts';
 import { converge, refuses } from './runs.ts';

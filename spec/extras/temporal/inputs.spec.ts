@@ -6,8 +6,8 @@ import { PlaybookInputs } from '../../../lib/extras/temporal/worker/inputs.ts';
 import { parseInventory } from '../../../lib/index.ts';
 import { importCode } from '../../../lib/load/import-code.ts';
 import { openPlaybook } from '../../../lib/load/load-playbook.ts';
-import { asRun } from '../../../lib/run/as-run.ts';
 import { makePlaybook } from '../../../lib/run/prepare/make.ts';
+import { asRun } from '../../../lib/util/as-run.ts';
 import { Workplace } from '../../cli/command.ts';
 
 const inventory = parseInventory('all: {hosts: {a: }}', 'i.yml');

@@ -15,7 +15,7 @@ import {
   sh,
   type TaskOptions,
 } from '../../../lib/index.ts';
-import { asRun } from '../../../lib/run/as-run.ts';
+import { asRun } from '../../../lib/util/as-run.ts';
 
 function affinitiesOfPlay(play: Partial<Play>, options: Partial<RunOptions> = {}): Promise<Affinities> {
   const inventory = parseInventory(

@@ -14,7 +14,7 @@ import {
   sh,
   template,
 } from '../../../lib/index.ts';
-import { asRun } from '../../../lib/run/as-run.ts';
+import { asRun } from '../../../lib/util/as-run.ts';
 import { Workplace } from '../../cli/command.ts';
 
 const inventory = parseInventory(

@@ -19,7 +19,7 @@ import {
 } from '../../../lib/index.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { quote } from '../../../lib/util/sh.ts';
-import { saidIn } from '../../undo/world.ts';
+import { saidIn } from '../../features/undo/world.ts';
 import { LAB, on } from '../support/lab.ts';
 
 export const HOST = 'hadoop001';

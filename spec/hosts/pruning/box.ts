@@ -20,7 +20,7 @@ import {
   unpruned,
   user,
 } from '../../../lib/index.ts';
-import { saidIn } from '../../undo/world.ts';
+import { saidIn } from '../../features/undo/world.ts';
 import { LAB, on } from '../support/lab.ts';
 
 const HOST = 'hadoop001';

@@ -4,9 +4,9 @@ import { VarReader } from '../../../lib/connection/var-reader.ts';
 import { loadInventory, parseInventory } from '../../../lib/inventory/load.ts';
 import { parseExtraVars } from '../../../lib/inventory/vars/extra-vars.ts';
 import { readYaml } from '../../../lib/inventory/yaml/yaml-file.ts';
-import { HostViews } from '../../../lib/run/prepare/vars/host-views.ts';
-import { taskVars } from '../../../lib/run/prepare/vars/play-vars.ts';
 import type { PlayError } from '../../../lib/util/errors.ts';
+import { HostViews } from '../../../lib/variables/host-views.ts';
+import { taskVars } from '../../../lib/variables/play-vars.ts';
 import { Tree } from '../tree.ts';
 
 describe('the files of an Ansible user', () => {

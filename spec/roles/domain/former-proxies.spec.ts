@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type HostView, parseInventory, type RoleHost } from '../../../lib/index.ts';
 import { noExtraVars } from '../../../lib/inventory/vars/extra-vars.ts';
-import { HostViews } from '../../../lib/run/prepare/vars/host-views.ts';
+import { HostViews } from '../../../lib/variables/host-views.ts';
 import { leftoversSettings, type Vars } from '../../../roles/domain/settings/leftovers.ts';
 import { varsOf } from '../../../roles/domain/vars-of.ts';
 import { formerProxiesCanStop, stopFormerProxies } from '../../../roles/keepalived-build/former-proxies.ts';

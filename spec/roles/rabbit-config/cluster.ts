@@ -1,6 +1,6 @@
 import { parseInventory } from '../../../lib/inventory/load.ts';
 import { noExtraVars } from '../../../lib/inventory/vars/extra-vars.ts';
-import { HostViews } from '../../../lib/run/prepare/vars/host-views.ts';
+import { HostViews } from '../../../lib/variables/host-views.ts';
 import { configSettings, type Vars } from '../../../roles/domain/settings/rabbitmq/config.ts';
 import { varsOf } from '../../../roles/domain/vars-of.ts';
 import { type Facts, scene } from '../scene.ts';

@@ -1,5 +1,5 @@
 import type { Schema, VarsSchema } from '../../../lib/index.ts';
-import { partOf } from '../../../lib/model/vars/schema-parts.ts';
+import { partOf } from '../../../lib/validation/schema/schema-parts.ts';
 
 type Property = VarsSchema['properties'][string];
 

@@ -9,7 +9,7 @@ import {
   sh,
   type Task,
 } from '../../../lib/index.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 
 describe('the rule failed-probe', () => {
   const world = eachWorld();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { command, type Script, secret, sh, type Task } from '../../../lib/index.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 
 describe('the guard of a command @ci', () => {
   const world = eachWorld();

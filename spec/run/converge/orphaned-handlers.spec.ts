@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { listHandlers, resolveHandlers } from '../../../lib/adhoc/pending-handlers.ts';
 import { command, fail, file, restart, type Script, secret, sh, type Task } from '../../../lib/index.ts';
 import { handlerTask, notifierIds } from '../../../lib/model/handler.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 
 describe('an orphaned handler', () => {
   const world = eachWorld();

@@ -15,7 +15,7 @@ import {
   type Task,
   until,
 } from '../../../lib/index.ts';
-import { eachWorld, IS_ROOT } from '../../undo/world.ts';
+import { eachWorld, IS_ROOT } from '../../features/undo/world.ts';
 
 describe('a failure inside a pipe @ci', () => {
   const world = eachWorld();

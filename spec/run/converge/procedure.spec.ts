@@ -10,7 +10,7 @@ import {
   sh,
   type TaskList,
 } from '../../../lib/index.ts';
-import { eachWorld, rewriting } from '../../undo/world.ts';
+import { eachWorld, rewriting } from '../../features/undo/world.ts';
 
 describe('handlers on several hosts', () => {
   const world = eachWorld();

@@ -16,7 +16,7 @@ import {
   type WrittenPlay,
   withResult,
 } from '../../../lib/index.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 
 describe('secret output', () => {
   const world = eachWorld();

@@ -18,7 +18,7 @@ import {
   type Task,
   withResult,
 } from '../../../lib/index.ts';
-import { rewriting, World } from '../../undo/world.ts';
+import { rewriting, World } from '../../features/undo/world.ts';
 
 const UNITS = '/etc/systemd/system';
 

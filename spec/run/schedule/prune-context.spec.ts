@@ -9,7 +9,7 @@ import {
   pruned,
   type RunOptions,
 } from '../../../lib/index.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 
 describe('a file that has left a pruned block @ci', () => {
   const world = eachWorld();

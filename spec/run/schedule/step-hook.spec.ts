@@ -16,8 +16,8 @@ import {
   type TaskList,
   withResult,
 } from '../../../lib/index.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 import { simulateSleep } from '../../support/simulated-clock.ts';
-import { eachWorld } from '../../undo/world.ts';
 import { Site } from '../site.ts';
 import { action, ThingHost, thingType } from '../things.ts';
 

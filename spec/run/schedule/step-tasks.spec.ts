@@ -23,8 +23,8 @@ import type { CallMode } from '../../../lib/model/call.ts';
 import type { Proposal } from '../../../lib/run/options.ts';
 import { INPUTS } from '../../../lib/run/predict/basis.ts';
 import type { HostWork } from '../../../lib/run/prepare/work.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 import { othersFirst } from '../../support/latch.ts';
-import { eachWorld } from '../../undo/world.ts';
 import { names, role, Site } from '../site.ts';
 import { action, thing, thingType } from '../things.ts';
 

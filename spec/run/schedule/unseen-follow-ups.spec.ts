@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { file, type RunOptions, withResult } from '../../../lib/index.ts';
-import { World } from '../../undo/world.ts';
+import { World } from '../../features/undo/world.ts';
 
 describe('withResult in a run with tags', () => {
   let world: World;

@@ -12,8 +12,8 @@ import {
   sh,
   withResult,
 } from '../../../lib/index.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 import { driftReport } from '../../support/drift-report.ts';
-import { eachWorld } from '../../undo/world.ts';
 import { names, Site } from '../site.ts';
 import { thing } from '../things.ts';
 

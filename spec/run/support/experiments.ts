@@ -19,10 +19,10 @@ import {
   type Task,
 } from '../../../lib/index.ts';
 import type { Support } from '../../../lib/model/kinds/support.ts';
-import { asRun } from '../../../lib/run/as-run.ts';
+import { asRun } from '../../../lib/util/as-run.ts';
 import { attempted } from '../../extras/temporal/support/attempts.ts';
+import { type Played, rewriting, type World } from '../../features/undo/world.ts';
 import { driftReport } from '../../support/drift-report.ts';
-import { type Played, rewriting, type World } from '../../undo/world.ts';
 import type { Sample } from './samples.ts';
 
 const inventory = parseInventory(

@@ -20,7 +20,7 @@ import {
 } from '../../../lib/index.ts';
 import type { SUPPORT } from '../../../lib/model/kinds/support.ts';
 import { actionType } from '../../../lib/tasks/commands/action.ts';
-import type { World } from '../../undo/world.ts';
+import type { World } from '../../features/undo/world.ts';
 
 /** The task under test is the last one. A sample without the second parameter takes no task options. */
 export type Sample = (world: World, options: TaskOptions) => readonly Task[] | Play;

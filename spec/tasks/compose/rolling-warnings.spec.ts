@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { compose, definePlaybook } from '../../../lib/index.ts';
 import { changedRoutes, type Labels, lacksRetry } from '../../../lib/tasks/compose/rolling/traefik.ts';
-import { saidIn } from '../../undo/world.ts';
+import { saidIn } from '../../features/undo/world.ts';
 import { app, eachShop } from './shop.ts';
 
 const labels = (settings: Labels) =>

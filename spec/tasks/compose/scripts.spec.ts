@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { type ComposeWant, command, compose, file, secret, sh, tree } from '../../../lib/index.ts';
-import { eachWorld, rewriting } from '../../undo/world.ts';
+import { eachWorld, rewriting } from '../../features/undo/world.ts';
 
 const PATH = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 

@@ -1,6 +1,6 @@
 // Runs the task with `rolling` against the stand-in for Docker.
 import { type ComposeWant, compose, file, type RunOptions } from '../../../lib/index.ts';
-import { eachWorld, rewriting } from '../../undo/world.ts';
+import { eachWorld, rewriting } from '../../features/undo/world.ts';
 import { type Definition, DockerStandIn } from './docker-stand-in.ts';
 
 const PATH = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { file, line, type Task, tree } from '../../../lib/index.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 
 describe('the destination of a file', () => {
   const world = eachWorld();

@@ -17,7 +17,7 @@ import {
   type TaskList,
   user,
 } from '../../../lib/index.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 
 describe('access that has left a pruned block @ci', () => {
   const world = eachWorld();

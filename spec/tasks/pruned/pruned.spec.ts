@@ -21,7 +21,7 @@ import {
   user,
   withResult,
 } from '../../../lib/index.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 
 describe('pruned', () => {
   const world = eachWorld();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { defineTask, file, pruned, sh, type Task } from '../../../lib/index.ts';
 import { unlistedNote } from '../../../lib/report/notes.ts';
-import { eachWorld, type Played } from '../../undo/world.ts';
+import { eachWorld, type Played } from '../../features/undo/world.ts';
 
 describe('the records of a pruned block @ci', () => {
   const world = eachWorld();

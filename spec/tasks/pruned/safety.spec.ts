@@ -18,7 +18,7 @@ import {
   unpruned,
   withResult,
 } from '../../../lib/index.ts';
-import { eachWorld } from '../../undo/world.ts';
+import { eachWorld } from '../../features/undo/world.ts';
 
 describe('a pruned block @ci', () => {
   const world = eachWorld();

@@ -10,7 +10,7 @@ import {
   type Task,
 } from '../../../lib/index.ts';
 import { isSharedDirectory } from '../../../lib/tasks/transfers/archive/want.ts';
-import { eachWorld, IS_ROOT, itWithBusyBox, rewriting, withBusyBox } from '../../undo/world.ts';
+import { eachWorld, IS_ROOT, itWithBusyBox, rewriting, withBusyBox } from '../../features/undo/world.ts';
 
 describe('the members of an archive @full', () => {
   const world = eachWorld();

@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { download, type RunOptions, sh } from '../../../lib/index.ts';
 import { assessAnswer } from '../../../lib/run/converge/assess.ts';
-import { eachWorld, rewriting } from '../../undo/world.ts';
+import { eachWorld, rewriting } from '../../features/undo/world.ts';
 
 describe('download to a file that existed before ts-play @ci', () => {
   const world = eachWorld();

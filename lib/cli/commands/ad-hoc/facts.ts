@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError } from 'commander';
 import { factsText } from '../../../adhoc/facts-text.ts';
 import { factsPlaybook } from '../../../adhoc/index.ts';
-import type { HostFacts } from '../../../model/vars/fact-types.ts';
+import type { HostFacts } from '../../../model/fact-types.ts';
 import { type AdHocFlags, runAdHoc, withRunOptions } from '../../ad-hoc.ts';
 import type { CommandContext } from '../../context.ts';
 import { writeOut } from '../../process/terminal.ts';

@@ -1,6 +1,6 @@
-import { forModule } from '../../../model/mistakes/ansible-names.ts';
 import { inputError, type PlayError } from '../../../util/errors.ts';
 import { nearest } from '../../../util/text/nearest.ts';
+import { forModule } from '../../../validation/mistakes/ansible-names.ts';
 import type { Problem } from './module.ts';
 
 /** What stands for the action plugins that `forModule` does not know, because we have the same name or none. */

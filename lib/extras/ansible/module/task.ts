@@ -1,6 +1,5 @@
 import { dirname } from 'node:path';
 import { defineTask } from '../../../model/define-task.ts';
-import type { Reply } from '../../../model/fact.ts';
 import type { Retry } from '../../../model/flow/retry.ts';
 import type { Task, WrittenTaskOptions } from '../../../model/task.ts';
 import { type ScriptContext, validateContext } from '../../../tasks/commands/script-context.ts';
@@ -9,6 +8,7 @@ import { currentStack } from '../../../util/caller.ts';
 import { shortenedTitle } from '../../../util/secrets/plain-values.ts';
 import { sh } from '../../../util/sh.ts';
 import { pickFields } from '../../../util/shapes/shape.ts';
+import type { Reply } from '../../../util/shell/reply.ts';
 import { callerFile } from '../../../util/stack.ts';
 import { checkArguments } from '../catalog/check-arguments.ts';
 import { resolveModule } from '../catalog/resolve.ts';

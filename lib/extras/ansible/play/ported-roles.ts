@@ -1,9 +1,9 @@
 import { basename, dirname, relative } from 'node:path';
-import { strictError } from '../../../model/results/strict.ts';
-import { withDeclaration } from '../../../model/results/warning-codes.ts';
-import { ruleMode } from '../../../model/vars/read-rules.ts';
 import { warnLater } from '../../../util/late-warnings.ts';
 import { perRun } from '../../../util/run-scope.ts';
+import { ruleMode } from '../../../validation/rules/read-rules.ts';
+import { strictError } from '../../../validation/rules/strict.ts';
+import { withDeclaration } from '../../../validation/rules/warning-codes.ts';
 
 /** The preparation of the run stops at these roles, unless their play allows them. */
 const foundEarly = perRun(() => new Set<string>());

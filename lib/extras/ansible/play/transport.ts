@@ -1,9 +1,9 @@
 import { isUtf8 } from 'node:buffer';
 import { readFile, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import type { Reply } from '../../../model/fact.ts';
 import { asPlayError, causeOf, PlayError } from '../../../util/errors.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
+import type { Reply } from '../../../util/shell/reply.ts';
 import type { ExternalJob } from '../run/jobs.ts';
 import type { CopyMessage, ExecMessage, LoginMessage } from './messages.ts';
 import type { Progress } from './progress.ts';

@@ -2,14 +2,14 @@ import type { ConnectionType } from '../../../connection/definition.ts';
 import type { WrittenVars } from '../../../inventory/vars/as-written.ts';
 import type { Environment } from '../../../model/environment.ts';
 import type { External, ExternalPlay, LoginVars } from '../../../model/external.ts';
-import type { Reply } from '../../../model/fact.ts';
 import type { Status } from '../../../model/results/events.ts';
 import type { RunRequest } from '../../../model/results/run-request.ts';
+import type { FileChoice } from '../../../model/role-source.ts';
 import type { Change } from '../../../model/task.ts';
-import type { FileChoice } from '../../../model/vars/role-source.ts';
 import type { Place, PlayError } from '../../../util/errors.ts';
 import type { Secret } from '../../../util/secrets/secret.ts';
 import type { Script } from '../../../util/sh.ts';
+import type { Reply } from '../../../util/shell/reply.ts';
 
 // What a run and Ansible give each other. lib/model/external.ts has what the engine knows before the run.
 

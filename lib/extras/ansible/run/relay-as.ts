@@ -1,14 +1,14 @@
 // Ansible starts sudo for each command, so each command gets the host's current limits, groups and /etc/environment.
-import { becomeError, isWrongPassword, needsTerminal } from '../../../host/become/become-error.ts';
+import { becomeError, isWrongPassword, needsTerminal } from '../../../connection/become/become-error.ts';
+import { isRefusal } from '../../../connection/shell/frame.ts';
 import type { Cut } from '../../../host/probe-set.ts';
 import type { HostSession } from '../../../host/session.ts';
 import type { RelayOptions } from '../../../host/session-options.ts';
-import { isRefusal } from '../../../host/shell/frame.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
-import type { Reply } from '../../../model/fact.ts';
 import type { Shells } from '../../../run/schedule/hosts/shells.ts';
 import { PlayError } from '../../../util/errors.ts';
 import { sh } from '../../../util/sh.ts';
+import type { Reply } from '../../../util/shell/reply.ts';
 
 /** What a command runs in. The old shell is used only after the run has lost its permission for sudo. */
 type Strategy = 'sudo' | 'new shell' | 'old shell';

@@ -1,9 +1,9 @@
 // The activity that claims some hosts of a zone for a run, and renews and releases these claims.
 
 import PQueue from 'p-queue';
+import { runScript } from '../../../connection/become/become.ts';
 import type { Connection } from '../../../connection/connection.ts';
 import { withRemoteUser } from '../../../connection/host-login.ts';
-import { runScript } from '../../../host/become/become.ts';
 import type { Author, Underway } from '../../../host/lease/apply-record.ts';
 import { describeUnderway, isDead, stillUnderway, worthNaming } from '../../../host/lease/busy.ts';
 import { releaseScript } from '../../../host/lease/claim.ts';

@@ -2,7 +2,7 @@
 
 import type { KeyObject } from 'node:crypto';
 import { withoutCredentials } from '../../../inventory/vars/decrypted-strings.ts';
-import type { Reply } from '../../../model/fact.ts';
+import type { Reply } from '../../../util/shell/reply.ts';
 import { checkpointLimit } from '../protocol.ts';
 import { decrypt, encrypt, publicKeyOf, userKey } from '../sealed.ts';
 import type { Checkpoint } from './attempt.ts';

@@ -1,7 +1,7 @@
 import type { RunEvent } from '../../../model/results/events.ts';
-import type { WarningCode } from '../../../model/results/warning-codes.ts';
 import { PlayError } from '../../../util/errors.ts';
 import { someOf } from '../../../util/text/some-of.ts';
+import type { WarningCode } from '../../../validation/rules/warning-codes.ts';
 import type { Part, PartResult } from '../protocol.ts';
 import { Relays } from '../relay/relays.ts';
 import { type Attempt, handedOver } from './attempt.ts';

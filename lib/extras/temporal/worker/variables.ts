@@ -1,5 +1,5 @@
-import { strictError } from '../../../model/results/strict.ts';
 import { inputError } from '../../../util/errors.ts';
+import { strictError } from '../../../validation/rules/strict.ts';
 import { type Comparison, compareVariable } from '../environment-digest.ts';
 import type { Inputs } from '../protocol.ts';
 

@@ -1,5 +1,5 @@
-import type { AllowedCode } from '../../../model/results/warning-codes.ts';
 import { BatchLoop, type BatchWork, warnOfStop } from '../../../run/schedule/batch-loop.ts';
+import type { AllowedCode } from '../../../validation/rules/warning-codes.ts';
 import {
   acrossZones,
   commonestQueue,

@@ -1,4 +1,4 @@
-import { needsTerminal } from '../../../host/become/become-error.ts';
+import { needsTerminal } from '../../../connection/become/become-error.ts';
 import type { LoginTarget, Running } from '../../../run/schedule/running.ts';
 import { failedError, PlayError } from '../../../util/errors.ts';
 import { hostLogin } from '../record/open.ts';

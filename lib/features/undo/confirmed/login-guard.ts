@@ -2,11 +2,11 @@
 
 import type { Recording } from '../../../host/session-options.ts';
 import type { Login } from '../../../model/flow/confirmation.ts';
-import { WARNING_CODES } from '../../../model/results/warning-codes.ts';
 import { failedError, PlayError } from '../../../util/errors.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import { someOf } from '../../../util/text/some-of.ts';
+import { WARNING_CODES } from '../../../validation/rules/warning-codes.ts';
 import { type Entry, entryOf, type RecordedTask, randomId } from '../record/entry.ts';
 import type { HostLogin, RecordedStep } from '../recorded-step.ts';
 import { customStore } from '../store/location.ts';

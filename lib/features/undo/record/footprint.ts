@@ -1,6 +1,6 @@
 // Derives from a task's declarations what its change touches.
 
-import { argumentsOf } from '../../../model/arguments/arguments-of.ts';
+import { argumentsOf } from '../../../model/arguments-of.ts';
 import type { Resource, ResourceKinds } from '../../../model/resources/resource.ts';
 import { isReversible } from '../../../model/resources/reversible.ts';
 import type { Restorable, Undo } from '../../../model/resources/undo.ts';

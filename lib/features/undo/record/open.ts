@@ -1,7 +1,6 @@
 import type { Shell } from '../../../host/session.ts';
 import type { Play } from '../../../model/play.ts';
 import { isUnreported } from '../../../model/resources/reversible.ts';
-import type { WarningCode } from '../../../model/results/warning-codes.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import type { Task } from '../../../model/task.ts';
 import { isPosixOnly } from '../../../run/prepare/posix-controller.ts';
@@ -9,6 +8,7 @@ import type { Shells } from '../../../run/schedule/hosts/shells.ts';
 import type { LoginTarget, Running } from '../../../run/schedule/running.ts';
 import { inputError } from '../../../util/errors.ts';
 import { SCALARS } from '../../../util/shapes/scalars.ts';
+import type { WarningCode } from '../../../validation/rules/warning-codes.ts';
 import { logIn, userOf, withLogin } from '../confirmed/login.ts';
 import { loginRisks } from '../confirmed/untested-logins.ts';
 import type { HostLogin } from '../recorded-step.ts';

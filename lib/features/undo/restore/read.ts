@@ -1,7 +1,9 @@
 // The facts that read the records of a host.
-import { defineFact, type Fact, type Reply } from '../../../model/fact.ts';
+
+import { defineFact, type Fact } from '../../../model/fact.ts';
 import { runRedactor } from '../../../util/secrets/redact.ts';
 import { sh } from '../../../util/sh.ts';
+import type { Reply } from '../../../util/shell/reply.ts';
 import { type About, FORMAT, type StoredRun } from '../store/format.ts';
 import { STORE } from '../store/location.ts';
 import { parseSnapshot, type Snapshot } from '../store/parse-snapshot.ts';

@@ -1,10 +1,10 @@
 // Loads the records of all hosts and users before anything is planned.
 
 import { basename } from 'node:path';
-import { strictFailure } from '../../../model/results/strict.ts';
 import type { StepContext } from '../../../model/step.ts';
 import { failedError, PlayError } from '../../../util/errors.ts';
 import { inventoryOption } from '../../../util/inventory-option.ts';
+import { strictFailure } from '../../../validation/rules/strict.ts';
 import { canRollbackAffectLogin } from '../confirmed/login-risk.ts';
 import type { StoredRun } from '../store/format.ts';
 import { type Attempt, idsOf, RETRY_MS } from './attempts.ts';

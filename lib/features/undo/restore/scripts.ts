@@ -1,8 +1,8 @@
 // The shell functions through which every rollback changes a path, for undo and for `confirmed`. They work inside the path's directory,
 // and only if no link leads there: its owner may have swapped it.
 import { inMarkerFolders, makeMarkerFolder } from '../../../model/host-state.ts';
-import { newPath, withSelinux } from '../../../model/new-path.ts';
-import { renameOver } from '../../../model/rename.ts';
+import { newPath, withSelinux } from '../../../tasks/support/new-path.ts';
+import { renameOver } from '../../../tasks/support/rename.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import { defineRestoreAcl } from '../store/acls.ts';
 import type { StoredHandler } from '../store/format.ts';

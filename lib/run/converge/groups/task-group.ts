@@ -1,7 +1,7 @@
 import type { Phase } from '../../../host/change-sequence.ts';
 import type { Applied } from '../../../host/session-options.ts';
-import type { Reply } from '../../../model/fact.ts';
 import type { Task } from '../../../model/task.ts';
+import type { Reply } from '../../../util/shell/reply.ts';
 import type { Progress } from '../progress.ts';
 
 export interface Member {

@@ -2,8 +2,8 @@
 import { externalPlayOf } from '../../../model/external.ts';
 import type { Play } from '../../../model/play.ts';
 import { perRun } from '../../../util/run-scope.ts';
+import { taskVars } from '../../../variables/play-vars.ts';
 import type { PlannedPlay } from '../plan.ts';
-import { taskVars } from '../vars/play-vars.ts';
 import { Conflicts } from './conflicts.ts';
 import { EarlierTasks } from './earlier-tasks.ts';
 import { plannedStepsOf, type Staging } from './planned-step.ts';

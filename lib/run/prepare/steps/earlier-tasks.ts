@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
-import { argumentsOf } from '../../../model/arguments/arguments-of.ts';
+import { argumentsOf } from '../../../model/arguments-of.ts';
 import { isRescue } from '../../../model/flow/block.ts';
-import { unlessAllowed } from '../../../model/results/strict.ts';
-import { type CodedWarn, withCode } from '../../../model/results/warning.ts';
 import type { Task } from '../../../model/task.ts';
 import { hasTrait } from '../../../model/type-traits.ts';
 import { isValidationError } from '../../../model/validate-task.ts';
 import { messageOf, type PlayError } from '../../../util/errors.ts';
+import { unlessAllowed } from '../../../validation/rules/strict.ts';
+import { type CodedWarn, withCode } from '../../../validation/rules/warning.ts';
 import { warnOfMissingSource } from '../../sources/missing-source.ts';
 import { type ControllerWrite, canAffect, omittedWrites, writeOf } from '../../sources/writes.ts';
 import type { PlannedStep } from './planned-step.ts';

@@ -1,6 +1,5 @@
 // Applies `env` and `become` of plays and blocks to their tasks.
 
-import { containsPlainSecrets } from '../../../model/arguments/plain-secrets.ts';
 import {
   type Environment,
   exportsOf,
@@ -10,11 +9,12 @@ import {
 import type { Probe } from '../../../model/fact.ts';
 import { handlerTasks } from '../../../model/flow/task-handler.ts';
 import { notified } from '../../../model/handler.ts';
-import { withRules } from '../../../model/results/warning.ts';
 import type { Assessment, Handler, Task } from '../../../model/task.ts';
 import { hasTrait } from '../../../model/type-traits.ts';
 import { Secret } from '../../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
+import { containsPlainSecrets } from '../../../validation/arguments/plain-secrets.ts';
+import { withRules } from '../../../validation/rules/warning.ts';
 
 const HAS_ENV = Symbol('has env');
 const LOCALE = /^(?:LANG$|LC_)/;

@@ -9,17 +9,17 @@ import { renderTemplate } from '../../../inventory/vars/template-file.ts';
 import type { HostScope } from '../../../inventory/vars/template-scope.ts';
 import { overlay } from '../../../inventory/vars/templates.ts';
 import { BUILT_AT } from '../../../model/built-at.ts';
-import type { CheckedVars } from '../../../model/host-view.ts';
-import { oddTextsOf } from '../../../model/mistakes/odd-texts.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import type { Task } from '../../../model/task.ts';
-import { isTemplatedTask, type TemplatedTask } from '../../../model/vars/templated-task.ts';
+import { isTemplatedTask, type TemplatedTask } from '../../../model/templated-task.ts';
 import { asPlayError, inputError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
 import { isDecrypted, originOf } from '../../../util/secrets/decrypted-secret.ts';
 import { findOrigin, hasPlainValues } from '../../../util/secrets/plain-values.ts';
 import { secretsIn } from '../../../util/secrets/secret.ts';
+import { oddTextsOf } from '../../../validation/mistakes/odd-texts.ts';
+import type { CheckedVars } from '../../../validation/schema/schema.ts';
 
 /** What the templates of a step see on one host. */
 export interface Rendering extends HostScope {

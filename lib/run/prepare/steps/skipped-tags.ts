@@ -1,8 +1,8 @@
 // A mistyped tag in `--skip-tags` would run the task that the operator wants to skip. The tags of a step that needs a run
 // are unknown before it. Such a step gets a further call only if there is evidence of a typo.
 
-import type { CodedWarn } from '../../../model/results/warning.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
+import type { CodedWarn } from '../../../validation/rules/warning.ts';
 import type { PlannedRun } from '../plan.ts';
 import { type Purpose, previewOf } from './preview.ts';
 import { lateChecks } from './step-call.ts';

@@ -1,9 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
-import { ArgumentError } from '../../../model/arguments/argument-error.ts';
-import type { CheckedVars } from '../../../model/host-view.ts';
-import { MISTAKE } from '../../../model/mistakes/unknown-keys.ts';
-import type { CodedWarn } from '../../../model/results/warning.ts';
 import type { Layout, StepContext } from '../../../model/step.ts';
 import type { ScriptResult, Task } from '../../../model/task.ts';
 import { inputError } from '../../../util/errors.ts';
@@ -11,7 +7,11 @@ import { perRun } from '../../../util/run-scope.ts';
 import { ownPlace } from '../../../util/stack.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import { UnsetValue } from '../../../util/unset-value.ts';
-import { watchHost } from '../vars/watch.ts';
+import { ArgumentError } from '../../../validation/arguments/argument-error.ts';
+import { MISTAKE } from '../../../validation/mistakes/unknown-keys.ts';
+import type { CodedWarn } from '../../../validation/rules/warning.ts';
+import type { CheckedVars } from '../../../validation/schema/schema.ts';
+import { watchHost } from '../../../variables/watch.ts';
 import type { PlannedStep, Reading } from './planned-step.ts';
 
 /** A call of a step, and the tasks that it has given, by host. */

@@ -1,13 +1,13 @@
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { isTemplateRefusal } from '../../../inventory/vars/evaluation.ts';
-import { isMistakeError } from '../../../model/mistakes/unknown-keys.ts';
-import { unlessAllowed } from '../../../model/results/strict.ts';
-import type { CodedWarn } from '../../../model/results/warning.ts';
 import type { Task } from '../../../model/task.ts';
 import { asInputError, errorsIn, filePlace, PlayError } from '../../../util/errors.ts';
 import type { Mistakes } from '../../../util/mistakes.ts';
 import { isSecretRefusal } from '../../../util/secrets/deferred-secret.ts';
 import { UnsetValue } from '../../../util/unset-value.ts';
+import { isMistakeError } from '../../../validation/mistakes/unknown-keys.ts';
+import { unlessAllowed } from '../../../validation/rules/strict.ts';
+import type { CodedWarn } from '../../../validation/rules/warning.ts';
 import type { Conflicts } from './conflicts.ts';
 import type { EarlierTasks } from './earlier-tasks.ts';
 import type { PlannedStep } from './planned-step.ts';

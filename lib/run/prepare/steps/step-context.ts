@@ -1,5 +1,6 @@
-import type { CheckedVars, RoleHost } from '../../../model/host-view.ts';
+import type { RoleHost } from '../../../model/host-view.ts';
 import type { StepContext } from '../../../model/step.ts';
+import type { CheckedVars } from '../../../validation/schema/schema.ts';
 
 type Visible = 'check' | 'cacheDir' | 'playHosts' | 'pending' | 'group' | 'hasChanged';
 

@@ -1,8 +1,8 @@
 import { isInHandler } from '../../../model/flow/handler-block.ts';
+import { areTagsSelected } from '../../../model/tags.ts';
 import type { Task } from '../../../model/task.ts';
 import { hasTrait } from '../../../model/type-traits.ts';
 import { didYouMean, isCloseTypo } from '../../../util/text/nearest.ts';
-import { areTagsSelected } from './tags.ts';
 
 /** Tags with a special meaning. They are valid even if no task has them. */
 const SPECIAL: ReadonlySet<string> = new Set(['all', 'always', 'never', 'tagged', 'untagged']);

@@ -1,13 +1,13 @@
 // Validation, the prefetch and the run each call a step. Until something changes, equal inputs give equal tasks.
 import { factBook } from '../../../inventory/facts/book.ts';
-import type { CheckedVars } from '../../../model/host-view.ts';
 import type { RunEvent } from '../../../model/results/events.ts';
 import type { Layout } from '../../../model/step.ts';
 import type { Task } from '../../../model/task.ts';
-import { isTemplatedTask } from '../../../model/vars/templated-task.ts';
+import { isTemplatedTask } from '../../../model/templated-task.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { isSameData } from '../../../util/same-data.ts';
 import { isSecretMissing } from '../../../util/secrets/slow-secrets.ts';
+import type { CheckedVars } from '../../../validation/schema/schema.ts';
 
 /** Limits the memory of a run on many hosts. */
 const MAX_TASKS = 5000;

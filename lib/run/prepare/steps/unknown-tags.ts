@@ -1,9 +1,9 @@
 import { externalPlayOf, wholeRunOf } from '../../../model/external.ts';
 import { flatTasks } from '../../../model/flow/task-list.ts';
 import type { Play, Playbook } from '../../../model/play.ts';
-import type { CodedWarn } from '../../../model/results/warning.ts';
 import { inputError } from '../../../util/errors.ts';
 import type { Mistakes } from '../../../util/mistakes.ts';
+import type { CodedWarn } from '../../../validation/rules/warning.ts';
 import type { PlannedRun } from '../plan.ts';
 import type { CheckedStep } from './step-check.ts';
 import { TagBook, type TagOptions } from './tag-book.ts';

@@ -1,7 +1,7 @@
-import { nestedValues } from '../../../model/mistakes/nested-values.ts';
 import type { Task } from '../../../model/task.ts';
-import { isTemplatedTask } from '../../../model/vars/templated-task.ts';
-import { hasUnsetSecrets, UnsetSecret } from '../../../model/vars/unset-secret.ts';
+import { isTemplatedTask } from '../../../model/templated-task.ts';
+import { nestedValues } from '../../../validation/mistakes/nested-values.ts';
+import { hasUnsetSecrets, UnsetSecret } from '../../../validation/schema/unset-secret.ts';
 
 /** Raises the rule `unset-secret` for the arguments and options of the selected tasks, also if only a change would read them. */
 export function checkUnsetSecrets(tasks: readonly Task[], isSelected: (task: Task) => boolean): void {

@@ -1,10 +1,10 @@
 import { isPromise } from 'node:util/types';
 import { gatheredFacts } from '../../../facts/gathered.ts';
 import { factBook, type Gathered } from '../../../inventory/facts/book.ts';
-import type { CheckedVars } from '../../../model/host-view.ts';
-import type { CodedWarn } from '../../../model/results/warning.ts';
 import type { Layout, StepContext } from '../../../model/step.ts';
 import { withSecrets } from '../../../util/secrets/slow-secrets.ts';
+import type { CodedWarn } from '../../../validation/rules/warning.ts';
+import type { CheckedVars } from '../../../validation/schema/schema.ts';
 import type { PlannedStep } from '../../prepare/steps/planned-step.ts';
 import type { StepMode } from '../../prepare/steps/step-context.ts';
 

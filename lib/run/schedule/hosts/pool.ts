@@ -1,7 +1,7 @@
+import type { BecomeUser } from '../../../connection/become/become-user.ts';
 import type { LoginWait } from '../../../connection/definition.ts';
 import { RENEW_SECONDS, RenewableConnection } from '../../../connection/renewable.ts';
 import type { Epoch } from '../../../host/answer-cache.ts';
-import type { BecomeUser } from '../../../host/become/become-user.ts';
 import { newShared, type Shared } from '../../../host/changes.ts';
 import type { Author } from '../../../host/lease/apply-record.ts';
 import type { OnScript } from '../../../host/payloads.ts';

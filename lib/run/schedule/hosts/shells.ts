@@ -1,5 +1,5 @@
+import type { BecomeUser } from '../../../connection/become/become-user.ts';
 import { withRemoteUser } from '../../../connection/host-login.ts';
-import type { BecomeUser } from '../../../host/become/become-user.ts';
 import { type HostSession, PROBE_SECONDS, type Shell } from '../../../host/session.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { overlay } from '../../../inventory/vars/templates.ts';

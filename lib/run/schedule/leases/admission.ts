@@ -7,7 +7,7 @@ import { isDead, mutualWait, type Patience } from '../../../host/lease/busy.ts';
 import { Holdings } from '../../../host/lease/holdings.ts';
 import { hasNewStamp } from '../../../host/lease/stamps.ts';
 import { HostSession } from '../../../host/session.ts';
-import { interrupted, type PayloadResult } from '../../../host/shell/shell.ts';
+import { interrupted, type PayloadResult } from '../../../host/shell.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { orAborted } from '../../../util/abort.ts';
 import { codeOf, type PlayError } from '../../../util/errors.ts';

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import PQueue from 'p-queue';
+import { runScript } from '../../../connection/become/become.ts';
+import type { BecomeUser } from '../../../connection/become/become-user.ts';
 import type { Connection } from '../../../connection/connection.ts';
-import { runScript } from '../../../host/become/become.ts';
-import type { BecomeUser } from '../../../host/become/become-user.ts';
 import { type Held, HostCommands } from '../../../host/commands.ts';
 import type { Author } from '../../../host/lease/apply-record.ts';
 import {

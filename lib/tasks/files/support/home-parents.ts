@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
-import { newPath } from '../../../model/new-path.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
+import { newPath } from '../../support/new-path.ts';
 
 /** Like `newPath`, but new parents in a home directory belong to its user. */
 export function newPathWithParents(path: string, make = sh`mkdir -p -- ${path}`): Script {

@@ -1,5 +1,6 @@
-import type { Joint, JointItem, JointProbe, Reply } from '../../../model/fact.ts';
+import type { Joint, JointItem, JointProbe } from '../../../model/fact.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
+import type { Reply } from '../../../util/shell/reply.ts';
 import { DIFF_LIMIT } from './content.ts';
 import { STAT_FORMAT } from './entry.ts';
 import { ID_ROWS, idProbe } from './owner-aliases.ts';

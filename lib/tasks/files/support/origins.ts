@@ -1,5 +1,6 @@
-import type { Fact, Reply } from '../../../model/fact.ts';
+import type { Fact } from '../../../model/fact.ts';
 import { lines, sh } from '../../../util/sh.ts';
+import type { Reply } from '../../../util/shell/reply.ts';
 import { hostPath } from '../../support/paths.ts';
 import { DIFF_LIMIT, readableText } from './content.ts';
 import { recordOf } from './written.ts';

@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
-import { newPath, relabel } from '../../../model/new-path.ts';
 import { fromUser } from '../../../model/user-pipes.ts';
 import { Secret } from '../../../util/secrets/secret.ts';
 import { lines, Script, sh } from '../../../util/sh.ts';
+import { newPath, relabel } from '../../support/new-path.ts';
 import { besideName } from '../../support/paths.ts';
 import { type Attributes, setAttributes, validateAttributes, withOctalMode } from './attributes.ts';
 import type { BackupLocation } from './backup.ts';

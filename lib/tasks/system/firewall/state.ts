@@ -1,5 +1,6 @@
-import { defineFact, type Reply } from '../../../model/fact.ts';
+import { defineFact } from '../../../model/fact.ts';
 import { sh } from '../../../util/sh.ts';
+import type { Reply } from '../../../util/shell/reply.ts';
 import type { Ruleset, Section } from './backend.ts';
 import { firewalld } from './firewalld.ts';
 import { type Chain, isInNetwork, prefixOf, rangeOf, type Traffic } from './rules.ts';

@@ -1,12 +1,12 @@
 // Extracts an archive into a private directory, and then renames its members into a directory that has other files.
 
-import { withSelinux } from '../../../model/new-path.ts';
 import type { Apply } from '../../../model/task.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import { setAttributes } from '../../files/support/attributes.ts';
 import { newPathWithParents } from '../../files/support/home-parents.ts';
 import { directoryMode } from '../../files/support/mode.ts';
 import { setTreeAttributes } from '../../files/support/tree.ts';
+import { withSelinux } from '../../support/new-path.ts';
 import { pathResource } from '../../support/path-resource.ts';
 import { besideName, hostPath } from '../../support/paths.ts';
 import { defineRemove, STAMP } from '../replace-tree.ts';

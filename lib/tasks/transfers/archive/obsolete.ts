@@ -1,8 +1,8 @@
 // The members that only the previous archive of a merging task had. Modified files and the files of other archives stay.
 
-import { strictError } from '../../../model/results/strict.ts';
 import type { ApplyReport } from '../../../model/task.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
+import { strictError } from '../../../validation/rules/strict.ts';
 import { losses, MOST_NAMED } from '../../support/losses.ts';
 import { listUnmodifiedFiles, MEMBERS } from '../local-files.ts';
 import { STAMP } from '../replace-tree.ts';

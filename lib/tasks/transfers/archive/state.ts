@@ -1,5 +1,6 @@
-import type { Fact, Reply } from '../../../model/fact.ts';
+import type { Fact } from '../../../model/fact.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
+import type { Reply } from '../../../util/shell/reply.ts';
 import { type Entry, entryProbe, parseEntry } from '../../files/support/entry.ts';
 import { listMounts } from '../../files/support/mounts.ts';
 import { withOwnerAliases } from '../../files/support/owner-aliases.ts';

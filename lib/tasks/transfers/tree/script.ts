@@ -1,5 +1,4 @@
 import { posix } from 'node:path';
-import { relabel } from '../../../model/new-path.ts';
 import type { Apply } from '../../../model/task.ts';
 import { lines, Script, sh } from '../../../util/sh.ts';
 import { escapeBytes, printfWord } from '../../../util/text/bytes.ts';
@@ -8,6 +7,7 @@ import { newPathWithParents } from '../../files/support/home-parents.ts';
 import { portions } from '../../files/support/joint-paths.ts';
 import { directoryMode, modeAfter } from '../../files/support/mode.ts';
 import { copyAcl, keepOld, replaceFile } from '../../files/support/replace.ts';
+import { relabel } from '../../support/new-path.ts';
 import { hostPath } from '../../support/paths.ts';
 import type { Comparison, Removal, Update } from './compare.ts';
 import { pack } from './pack.ts';

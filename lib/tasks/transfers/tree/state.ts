@@ -1,6 +1,7 @@
-import type { Fact, Reply } from '../../../model/fact.ts';
+import type { Fact } from '../../../model/fact.ts';
 import { groupAdjacent } from '../../../util/group-adjacent.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
+import type { Reply } from '../../../util/shell/reply.ts';
 import { textOf } from '../../../util/text/bytes.ts';
 import { DIFF_LIMIT, readableText } from '../../files/support/content.ts';
 import { type Existing, entryProbe, exists, parseEntry, STAT_FORMAT } from '../../files/support/entry.ts';

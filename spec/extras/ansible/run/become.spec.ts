@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { becomeError } from '../../../../lib/connection/become/become-error.ts';
 import { relayAs } from '../../../../lib/extras/ansible/run/relay-as.ts';
-import { becomeError } from '../../../../lib/host/become/become-error.ts';
 import type { RelayOptions } from '../../../../lib/host/session-options.ts';
 import { PlayError, sh } from '../../../../lib/index.ts';
 import type { Shells } from '../../../../lib/run/schedule/hosts/shells.ts';

@@ -5,9 +5,9 @@ import type { PlayJob } from '../../../../lib/extras/ansible/run/jobs.ts';
 import { withEarlierRuns } from '../../../../lib/features/resume/earlier-runs.ts';
 import { defineRole, type Play, PlayError, type RunOptions } from '../../../../lib/index.ts';
 import { Progress } from '../../../../lib/journal/progress.ts';
+import { eachWorld, rewriting } from '../../../features/undo/world.ts';
 import { names, Site } from '../../../run/site.ts';
 import { action } from '../../../run/things.ts';
-import { eachWorld, rewriting } from '../../../undo/world.ts';
 import { command, externalPlay, externalRole } from './stand-ins.ts';
 
 const later = { tasks: [action({ name: 'later' })] };

@@ -11,9 +11,9 @@ import type {
 } from '../../../../lib/extras/ansible/run/jobs.ts';
 import { defineRole, PlayError, type RunOptions, sh } from '../../../../lib/index.ts';
 import { asRoleUse } from '../../../../lib/model/role.ts';
+import { eachWorld, rewriting } from '../../../features/undo/world.ts';
 import { names, role, Site } from '../../../run/site.ts';
 import { action } from '../../../run/things.ts';
-import { eachWorld, rewriting } from '../../../undo/world.ts';
 import { command, externalPlay } from './stand-ins.ts';
 
 const BROKEN = new PlayError({ kind: 'failed', what: 'broken' });

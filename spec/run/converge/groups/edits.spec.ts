@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { iniSetting, line, replace, type Script, sh, textBlock } from '../../../../lib/index.ts';
-import { type Played, World } from '../../../undo/world.ts';
+import { type Played, World } from '../../../features/undo/world.ts';
 
 describe('consecutive edits of one file', () => {
   let world: World;

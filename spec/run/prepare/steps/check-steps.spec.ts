@@ -19,7 +19,7 @@ import {
   template,
   withResult,
 } from '../../../../lib/index.ts';
-import { asRun } from '../../../../lib/run/as-run.ts';
+import { asRun } from '../../../../lib/util/as-run.ts';
 import { inventory, role, Site } from '../../site.ts';
 import { thing, thingValue } from '../../things.ts';
 

@@ -11,7 +11,7 @@ import {
   secret,
   sh,
 } from '../../../../lib/index.ts';
-import { eachWorld } from '../../../undo/world.ts';
+import { eachWorld } from '../../../features/undo/world.ts';
 import { inventory, role, Site } from '../../site.ts';
 import { action, thing, thingValue } from '../../things.ts';
 

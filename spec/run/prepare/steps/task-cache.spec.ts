@@ -10,7 +10,7 @@ import {
   sh,
   template,
 } from '../../../../lib/index.ts';
-import { eachWorld } from '../../../undo/world.ts';
+import { eachWorld } from '../../../features/undo/world.ts';
 import { names, role, Site } from '../../site.ts';
 import { thing, thingValue } from '../../things.ts';
 

@@ -4,7 +4,7 @@ import { defineRole, type Play, type RunOptions, withResult } from '../../../../
 import { continuationTitle } from '../../../../lib/model/flow/with-result.ts';
 import type { BlockOrigin } from '../../../../lib/run/schedule/hosts/playbook-origin.ts';
 import { originOf } from '../../../../lib/run/schedule/hosts/playbook-origin.ts';
-import { eachWorld } from '../../../undo/world.ts';
+import { eachWorld } from '../../../features/undo/world.ts';
 import { inventory, Site } from '../../site.ts';
 import { action, thing } from '../../things.ts';
 import { withNotices } from '../notices.ts';

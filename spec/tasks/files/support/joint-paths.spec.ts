@@ -3,13 +3,13 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Reply } from '../../../../lib/model/fact.ts';
 import type { Task } from '../../../../lib/model/task.ts';
 import { directory } from '../../../../lib/tasks/files/directory.ts';
 import { file } from '../../../../lib/tasks/files/file.ts';
 import { DIFF_LIMIT } from '../../../../lib/tasks/files/support/content.ts';
 import { jointFile } from '../../../../lib/tasks/files/support/joint-paths.ts';
 import { secret } from '../../../../lib/util/secrets/secret.ts';
+import type { Reply } from '../../../../lib/util/shell/reply.ts';
 import { askJointly, sameVerdicts, verdict } from '../../../support/joint.ts';
 import { HOSTILE, inEveryShell, type Sandbox } from '../../../support/sandbox.ts';
 

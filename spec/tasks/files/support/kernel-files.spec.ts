@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { file, line, replace, sh } from '../../../../lib/index.ts';
+import { eachWorld } from '../../../features/undo/world.ts';
 import { statuses } from '../../../support/local-contract.ts';
-import { eachWorld } from '../../../undo/world.ts';
 
 describe('a file in /proc', () => {
   const world = eachWorld();
