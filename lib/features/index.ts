@@ -9,6 +9,7 @@ import { once } from './once/index.ts';
 import { plans } from './plans/index.ts';
 import { pruning } from './pruning/index.ts';
 import { resume } from './resume/index.ts';
+import { review } from './review/index.ts';
 import { turns } from './turns/index.ts';
 import { types } from './types/index.ts';
 import { undo } from './undo/index.ts';
@@ -33,6 +34,7 @@ export function featuresWith(...executor: readonly Feature[]): Features {
     plans,
     approval,
     validators,
+    review,
     guards,
     undo,
   ]);

@@ -57,6 +57,7 @@ function schemas(): Readonly<Record<RunEvent['type'] | 'journal', object>> {
         error,
         dependsOn: list(text),
         code: number,
+        review: record({}, { subject: text, variant: number, ...all(flag, 'removes irreversible') }),
         basis: record(all(text, 'address state script')),
       },
     ),

@@ -14,6 +14,8 @@ type CauseName =
   | 'too-much-output'
   /** The error is in a text that an earlier task writes, so it is certain in check mode. */
   | 'written-text'
+  /** The error is about what exists at the path in the subject, so in check mode only a task that may alter it can prevent the error. */
+  | 'existing-path'
   /** The host has restarted during a change, which may be incomplete. */
   | 'restarted'
   /** A change has begun, and its end is unknown. */

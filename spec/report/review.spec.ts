@@ -25,6 +25,7 @@ const removal = (path: string): Result => ({
   task: `file ${path} absent`,
   changes: [{ what: 'file', ...REMOVED }],
   preview: '  state: absent',
+  review: { removes: true },
 });
 const RELEASE: readonly Result[] = [
   { task: 'directory /srv/releases/2', changes: [{ what: 'directory', ...ADDED }] },
@@ -35,7 +36,12 @@ const RELEASE: readonly Result[] = [
     changes: [{ what: 'target', from: 'releases/1', to: 'releases/2' }],
     preview: '  to: releases/2',
   },
-  { task: 'migrate as postgres', changes: [{ what: 'run' }], preview: '  run: bin/migrate\n  as: postgres' },
+  {
+    task: 'migrate as postgres',
+    changes: [{ what: 'run' }],
+    preview: '  run: bin/migrate\n  as: postgres',
+    review: { irreversible: true },
+  },
   { task: 'reload the shop', changes: [{ what: 'pending', to: 'run' }] },
 ];
 
@@ -143,7 +149,7 @@ shop on web1, web2, web3
     assert.match(text, /\[only web7\]\n.*\n {4}\+bind 0\.0\.0\.0\n/);
     assert.match(text, /^- REMOVE: +file \/srv\/data \[only web8\]$/m);
     assert.match(text, /^- REMOVE: +file \/tmp\/x \[all except web9\]$/m);
-    assert.match(await shown(events, { diff: false }), /\n {4}the details differ on web7\n/);
+    assert.match(await shown(events, { diff: false }), / content \[all 300 hosts; differs on web7\]\n/);
   });
 
   it('lists a change twice if it is made twice', async () => {
@@ -161,16 +167,16 @@ shop on web1, web2, web3
   });
 
   for (const [change, expected] of [
-    [{ what: 'package nginx', ...ADDED }, /^\+ add: .*\(NO UNDO\)$/],
-    [{ what: 'package nginx', from: '1.22', to: 'absent' }, /^- REMOVE: .*nginx.*\(NO UNDO\)$/],
-    [{ what: 'database', ...REMOVED }, /^- REMOVE: .*\(NO UNDO\)$/],
-    [{ what: 'volume data', to: 'deleted' }, /^- REMOVE: .*volume data.*\(NO UNDO\)$/],
+    [{ what: 'package nginx', ...ADDED }, /^\+ add: [^(]*$/],
+    [{ what: 'package nginx', from: '1.22', to: 'absent' }, /^- REMOVE: .*nginx[^(]*$/],
+    [{ what: 'database', ...REMOVED }, /^- REMOVE: [^(]*$/],
+    [{ what: 'volume data', to: 'deleted' }, /^- REMOVE: .*volume data[^(]*$/],
     [{ what: 'link', from: 'a directory', to: '/x' }, /^- REMOVE: .*a directory → \/x$/],
     [{ what: 'restarted', from: 'active', to: 'restarted' }, /^! RESTART: [^(]*$/],
     [{ what: 'service web', to: 'recreated: it has a new image' }, /^! RESTART: [^(]*$/],
     [{ what: 'running', from: 'active', to: 'stopped' }, /^! STOP: [^(]*$/],
-    [{ what: 'reboot' }, /^! REBOOT: .*\(NO UNDO\)$/],
-    [{ what: 'unless', from: 'not done', to: 'done' }, /^> run: .*\(NO UNDO\)$/],
+    [{ what: 'reboot' }, /^! REBOOT: [^(]*$/],
+    [{ what: 'unless', from: 'not done', to: 'done' }, /^> run: [^(]*$/],
     [{ what: 'group', from: 'root', to: 'adm' }, /^~ change: [^(]*$/],
     [{ what: 'running value', from: 'bbr', to: 'none' }, /^~ change: [^(]*$/],
   ] satisfies [Change, RegExp][])
@@ -184,7 +190,13 @@ shop on web1, web2, web3
     const events = dryRun(
       2,
       (host) => [
-        { task: 'user ann absent', status: 'unknown', reason: 'no getent', auxiliary: true },
+        {
+          task: 'user ann absent',
+          status: 'unknown',
+          reason: 'no getent',
+          review: { removes: true },
+          auxiliary: true,
+        },
         ...(host === 'web2' ? [{ task: 'build', status: 'failed', error } as const] : []),
       ],
       ['web1', 'web2'].map((host) => ({ type: 'warning', host, text: 'old key' })),

@@ -1,7 +1,7 @@
 import type { Feature } from '../../run/feature.ts';
 import { pendingTimers } from './confirmed/pending.ts';
 import { loginRisks } from './confirmed/untested-logins.ts';
-import { undoHooks } from './step.ts';
+import { predictionHooks, undoHooks } from './step.ts';
 import { customStore } from './store/location.ts';
 
 /** The records for `ts-play undo`, `confirmed`, and the protection against lockouts. */
@@ -12,6 +12,7 @@ export const undo: Feature = {
   },
   step(step, next) {
     step.use(undoHooks(step));
+    if (step.batch.running.options.check) step.use(predictionHooks(step));
     return next();
   },
   async close(running) {

@@ -1,6 +1,6 @@
 import { idleTask } from '../../model/idle-task.ts';
 import { rejectionByConfirmed } from '../../model/resources/reversible.ts';
-import type { Task } from '../../model/task.ts';
+import type { Assessment, Task } from '../../model/task.ts';
 import type { Outcome } from '../../run/converge/outcome.ts';
 import { OK } from '../../run/converge/outcome.ts';
 import { reportHeld } from '../../run/converge/results.ts';
@@ -27,19 +27,7 @@ export function undoHooks(place: StepOnHost): TaskHooks {
   const open = async (step: HostStep): Promise<StepRecords | undefined> => {
     // `undo` repeats a whole handler, so its tasks have no records of their own.
     if (!recordings.has(step) && !step.onReverted) {
-      const { of, laid, shells, batch, selection } = place;
-      const { openRecords } = await import('./record/open.ts');
-      const { tasks, selected } = selection;
-      const own = {
-        host: of.host,
-        play: batch.planned.play,
-        role: laid.plannedStep.use,
-        tasks,
-        selected,
-        shells,
-        shell: step.shell,
-      };
-      recordings.set(step, { records: await openRecords(own, batch.running) });
+      recordings.set(step, { records: await recordsOf(place, step) });
       step.isRecorded = true;
     }
     return recordings.get(step)?.records;
@@ -91,6 +79,32 @@ export function undoHooks(place: StepOnHost): TaskHooks {
       return records?.around(changes, options, entries.length > 0 ? prunerOf(place) : undefined) ?? options;
     },
   };
+}
+
+/** For check mode: marks the changes that the records of a run would not cover. */
+export function predictionHooks(place: StepOnHost): TaskHooks {
+  const assessments = new WeakMap<Entry, Assessment>();
+  let records: StepRecords | undefined;
+  return {
+    check: (entry, assessment) => void assessments.set(entry, assessment),
+    async entry(entry, step, next) {
+      const outcome = await next();
+      if (step.onReverted || (outcome.status !== 'changed' && outcome.status !== 'unknown')) return outcome;
+      records ??= await recordsOf(place, step);
+      if (records.covers(entry.task, assessments.get(entry))) return outcome;
+      return { ...outcome, review: { ...outcome.review, irreversible: true } };
+    },
+  };
+}
+
+async function recordsOf(place: StepOnHost, { shell }: HostStep): Promise<StepRecords> {
+  const { of, laid, shells, batch } = place;
+  const { tasks, selected } = place.selection;
+  const { openRecords } = await import('./record/open.ts');
+  return openRecords(
+    { host: of.host, play: batch.planned.play, role: laid.plannedStep.use, tasks, selected, shells, shell },
+    batch.running,
+  );
 }
 
 /** The end of `confirmed`: a new login decides whether the host keeps the changes. */

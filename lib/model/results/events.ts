@@ -131,6 +131,18 @@ export interface Basis {
   };
 }
 
+/** What check mode adds to a task that would or might change its host. */
+export interface TaskReview {
+  /** The default title of a task that has its own, as in `file /etc/motd`. */
+  readonly subject?: string;
+  /** The task's goal is to remove something. */
+  readonly removes?: boolean;
+  /** `undo` would not reverse the change, or not all of it. */
+  readonly irreversible?: boolean;
+  /** Numbers the different arguments and contents of the tasks with one title, including secret ones. Default 0. */
+  readonly variant?: number;
+}
+
 /** Everything that happens in a run, in order. Reporters receive only these events. Durations are in milliseconds. */
 export type RunEvent =
   | {
@@ -232,6 +244,8 @@ export type RunEvent =
       readonly diff?: string | undefined;
       /** With the option `diffScripts`: the scripts and arguments that the task would send, as text. */
       readonly preview?: string | undefined;
+      /** In check mode: what the title and the changes do not say. */
+      readonly review?: TaskReview | undefined;
       /** In a plan: a keyed hash of the task's arguments. */
       readonly inputs?: string | undefined;
       readonly error?: EventError | undefined;

@@ -1,6 +1,5 @@
 // Tells from the changes in a task's event what the task does to its host.
 import type { Change } from '../../model/task.ts';
-import type { TaskEvent } from '../state.ts';
 
 /** What a task does. A `handler` may restart a service, but its event does not say so. */
 export type Action = 'add' | 'change' | 'remove' | 'restart' | 'stop' | 'reboot' | 'handler' | 'run';
@@ -9,16 +8,6 @@ const GONE = new Set(['absent', 'removed', 'deleted', 'purged']);
 /** For other subjects, `none` is an ordinary value. */
 const ERASED_BY_NONE = new Set(['data', 'database', 'membership']);
 const GUARDS = new Set(['creates', 'removes', 'unless']);
-
-/** The removals that the undo records cover. */
-const RESTORED =
-  /^(?:(?:file|directory|link|service|previous|local|obsolete) |\/|(?:file|directory|link|contents|line|block|key|job|variable|setting|rule|value|resource)$)/;
-/** The other changes that they do not cover. */
-const NOT_RESTORED =
-  /^(?:(?:package|hold of|mark of) (?!lists$)|(?:installation|virtualenv|user|mount|remount|extension|running name|name at boot|choice|selected)$)/;
-/** These types name their changes like the attributes of files, so only their default titles tell them apart. */
-const NOT_RESTORED_TITLE =
-  /^(?:user|group|pip|mount|timezone|alternative|PostgreSQL (?:primary|replica))(?: |$)/;
 
 /** Whether the change takes something away, even if it puts something else in its place. */
 export function isRemoval({ what, from, to = '' }: Change): boolean {
@@ -48,25 +37,4 @@ function ownAction({ what, from, to = '' }: Change): Action {
   if (what.startsWith('service ') && /^(?:re(?:started|created|placed)\b.*?|created): /.test(to))
     return to.startsWith('created') ? 'add' : 'restart';
   return from === 'absent' && what !== 'enabled' ? 'add' : 'change';
-}
-
-/** Whether `undo` is known not to reverse the task. */
-export function isIrreversible({ task, changes }: TaskEvent): boolean {
-  const isCreated = ({ what, from }: Change) =>
-    ['database', 'role', 'group'].includes(what) && from === 'absent';
-  return (
-    NOT_RESTORED_TITLE.test(task) ||
-    changes.some((change) =>
-      isRemoval(change)
-        ? !RESTORED.test(change.what)
-        : NOT_RESTORED.test(change.what) ||
-          isCreated(change) ||
-          ['run', 'reboot'].includes(ownAction(change)),
-    )
-  );
-}
-
-/** Whether a task is meant to remove something. For an Ansible module or an unknown result, the changes cannot tell. */
-export function isMeantToRemove({ task, label = task, preview = '' }: TaskEvent): boolean {
-  return / (?:absent|\(state: absent\))(?: \(on \S+\))?$/.test(label) || /^ {2}state: absent$/m.test(preview);
 }

@@ -6,7 +6,7 @@ import { describeChanges } from '../text/changes.ts';
 import { describeTask, labelOf } from '../text/describe.ts';
 import { MAX_VALUE } from '../text/long-values.ts';
 import { oneLine } from '../text/text.ts';
-import { type Action, actionOf, isIrreversible, isMeantToRemove, isRemoval } from './classify.ts';
+import { type Action, actionOf, isRemoval } from './classify.ts';
 
 /** The kinds of lines. `restore`, `recreate`, `keep` and `lost` belong to `undo`. */
 export type Kind =
@@ -34,6 +34,8 @@ export interface Finding {
   /** Arguments and scripts. */
   readonly preview?: string | undefined;
   readonly diff?: string | undefined;
+  /** Differs between hosts if the arguments do, even if they are not shown. */
+  readonly variant?: number | undefined;
 }
 
 /** More removals of one task get a line each. */
@@ -41,22 +43,26 @@ const MAX_INLINE = 3;
 /** A title that has the value of such an argument says the same. In a title, the value of `as` or `force` may be a coincidence. */
 const ARGUMENT_OF_TITLE = /^ {2}(?:state|path|names?|to|source|key|value|line|port|url|repo|run): (.+)$/;
 
-/** The lines of a task without an error. Removals have a line of their own, so that no summary of other changes hides them. */
-export function findingsOf(event: TaskEvent, verbosity: number): readonly Finding[] {
-  const { status, reason = '' } = event;
-  const details = { preview: newArguments(event), diff: event.diff };
+/**
+ * The lines of a task without an error. Removals have a line of their own, so that no summary of other changes hides them.
+ * @param isAmbiguous whether its title stands for different subjects
+ */
+export function findingsOf(given: TaskEvent, verbosity: number, isAmbiguous = false): readonly Finding[] {
+  const { status, reason = '', review: { removes, irreversible, variant } = {} } = given;
+  const event = isAmbiguous || removes || given.changes.some(isRemoval) ? withSubject(given) : given;
+  const details = { preview: newArguments(event), diff: event.diff, variant };
+  const alert =
+    [status === 'unknown' && removes && 'MAY REMOVE', irreversible && 'NO UNDO'].filter(Boolean).join(', ') ||
+    undefined;
   if (reason.startsWith(NOT_CHECKED))
     return [{ kind: 'unchecked', text: `${labelOf(event)} — ${oneLine(reason.slice(NOT_CHECKED.length))}` }];
-  if (status === 'unknown') {
-    const alert = isMeantToRemove(event) ? 'MAY REMOVE' : undefined;
+  if (status === 'unknown')
     return [{ kind: status, text: describeTask(event, verbosity), alert, ...details }];
-  }
   if (status !== 'changed' && status !== 'would change')
     return verbosity === 0 && isQuiet(event)
       ? []
       : [{ kind: status, text: describeTask(event, verbosity), ...details }];
   if (isRecordsUpdate(event)) return verbosity === 0 ? [] : [{ kind: 'ok', text: labelOf(event) }];
-  const alert = isIrreversible(event) ? 'NO UNDO' : undefined;
   const { removals = [], others = [] } = Object.groupBy(event.changes, (change) =>
     isRemoval(change) ? 'removals' : 'others',
   );
@@ -65,6 +71,13 @@ export function findingsOf(event: TaskEvent, verbosity: number): readonly Findin
     ...(others.length > 0 || removals.length === 0 ? [changeOf(event, others, verbosity)] : []),
   ];
   return findings.map((each, at) => ({ ...each, alert, ...(at === findings.length - 1 && details) }));
+}
+
+/** A title of the user's own may not name what the task changes. */
+function withSubject(event: TaskEvent): TaskEvent {
+  const subject = event.review?.subject;
+  if (subject === undefined || event.task.includes(subject)) return event;
+  return { ...event, task: subject, label: `${labelOf(event)}: ${subject}` };
 }
 
 function removalOf(event: TaskEvent, removals: readonly Change[], verbosity: number): Finding {
@@ -95,8 +108,8 @@ function changeOf(event: TaskEvent, given: readonly Change[], verbosity: number)
       ? { ...change, what: 'link' }
       : change,
   );
-  const action = actionOf(given);
-  const kind = action === 'run' && isMeantToRemove(event) ? 'remove' : action;
+  // A removal whose changes do not say so, as for an Ansible module or a custom type.
+  const kind = event.review?.removes && !event.changes.some(isRemoval) ? 'remove' : actionOf(given);
   const text = describeTask(
     { ...event, changes: kind === 'add' ? changes.map(withoutPresence) : changes },
     verbosity,

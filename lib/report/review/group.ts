@@ -15,10 +15,12 @@ export interface HostFinding extends Finding {
 /** The preview and the diff that some hosts of an entry share. */
 export interface Variant extends Pick<Finding, 'preview' | 'diff'> {
   readonly hosts: readonly string[];
+  /** The hosts, grouped by the arguments and contents that are not shown. */
+  readonly hidden: readonly (readonly string[])[];
 }
 
 /** One line of a review, with all hosts that have it. */
-export interface Entry extends Omit<HostFinding, 'host' | 'preview' | 'diff'> {
+export interface Entry extends Omit<HostFinding, 'host' | 'preview' | 'diff' | 'variant'> {
   readonly hosts: readonly string[];
   /** The most common one is first. */
   readonly variants: readonly Variant[];
@@ -31,6 +33,8 @@ export interface Section {
   readonly hosts: readonly string[];
   readonly entries: readonly Entry[];
 }
+
+const INCOMPLETE = /\*{3}|^… |too large to show\)$/m;
 
 type Texts = readonly (string | undefined)[];
 
@@ -67,7 +71,15 @@ export function inOrder(entries: readonly Entry[]): readonly Entry[] {
 
 function variantsOf(findings: readonly HostFinding[]): readonly Variant[] {
   return alike(findings, ({ preview, diff }) => [preview || undefined, diff])
-    .map(({ members, texts: [preview, diff] }) => ({ hosts: members.map(({ host }) => host), preview, diff }))
+    .map(({ members, texts: [preview, diff] }) => {
+      const hostsOf = (some: readonly HostFinding[]) => some.map(({ host }) => host);
+      // If the texts have the host's name, that explains a difference, unless a part of them is masked or cut.
+      const isExplained =
+        members.some((each) => (each.preview || undefined) !== preview || each.diff !== diff) &&
+        !INCOMPLETE.test(`${preview}\n${diff}`);
+      const groups = Map.groupBy(members, ({ variant }) => isExplained || variant);
+      return { hosts: hostsOf(members), hidden: [...groups.values()].map(hostsOf), preview, diff };
+    })
     .sort((a, b) => b.hosts.length - a.hosts.length);
 }
 

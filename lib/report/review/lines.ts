@@ -79,14 +79,20 @@ export function entryLine(entry: Entry, { hosts }: Section, look: Look): string 
   const label = `${mark} ${isDone ? past : present}:`;
   const isLoud = present !== present.toLowerCase() || style === 'red';
   const together = (text: string) => text.replaceAll(' ', JOINER);
-  const scope = scopeOf(entry.hosts, hosts, look);
+  const differing = differingHosts(
+    entry.variants.flatMap(({ hidden }) => hidden),
+    look,
+  );
+  const scope = [scopeOf(entry.hosts, hosts, look), differing && `differs on ${differing}`]
+    .filter(Boolean)
+    .join('; ');
   const parts = [
     paint(isLoud ? ['bold', style] : style, label) + ' '.repeat(Math.max(0, width - label.length)),
     isLoud ? paint(style, entry.text) : entry.text,
     entry.alert && paint(['bold', 'red'], together(`(${entry.alert})`)),
     scope &&
       paint(
-        entry.hosts.length === hosts.length ? 'dim' : ['bold', 'cyan'],
+        entry.hosts.length === hosts.length && !differing ? 'dim' : ['bold', 'cyan'],
         scope.length < 20 ? together(`[${scope}]`) : `[${scope}]`,
       ),
   ];
@@ -100,7 +106,7 @@ function entryLines(entry: Entry, section: Section, look: Look): readonly string
   const below = [
     ...items.map((item) => paint('red', `    - ${item}`)),
     ...(error ? describeError(error, paint).map((line) => indent(line, 2)) : []),
-    ...(look.diff ? detailLines(entry, look).map((line) => indent(line, 4)) : hiddenVariants(entry, look)),
+    ...(look.diff ? detailLines(entry, look).map((line) => indent(line, 4)) : []),
   ];
   return [entryLine(entry, section, look), ...below.map((line) => fold(line, look.columns, 2))];
 }
@@ -109,23 +115,22 @@ function entryLines(entry: Entry, section: Section, look: Look): readonly string
 export function detailLines({ variants, hosts, text }: Entry, look: Look): readonly string[] {
   const { paint } = look;
   return variants.flatMap((variant) => {
-    const lines = variantLines(variant, text, paint);
+    const differing = differingHosts(variant.hidden, look);
+    const lines = [
+      ...variantLines(variant, text, paint),
+      ...(differing ? [paint(['bold', 'cyan'], `content that is not shown differs on ${differing}`)] : []),
+    ];
     if (variants.length === 1) return lines;
     const scope = scopeOf(variant.hosts, hosts, look, false);
     return [paint(['bold', 'cyan'], `[${scope}]`), ...(lines.length > 0 ? lines : ['no diff'])];
   });
 }
 
-/** Equal lines can stand for different contents. */
-function hiddenVariants({ variants }: Entry, { paint, verbosity }: Look): readonly string[] {
-  const [usual, ...others] = variants;
-  if (!usual || others.length === 0) return [];
-  const names = namesOf(
-    others.flatMap(({ hosts }) => hosts),
-    verbosity,
-  );
-  const where = usual.hosts.length > 1 ? `on ${names}` : 'on each host';
-  return [paint(['bold', 'cyan'], `    the details differ ${where}`)];
+/** Equal lines can stand for different contents. Names the hosts outside the largest group; empty for a single group. */
+function differingHosts(groups: readonly (readonly string[])[], { verbosity }: Look): string {
+  const [usual = [], ...others] = groups.toSorted((a, b) => b.length - a.length);
+  if (others.length === 0) return '';
+  return usual.length > 1 ? namesOf(others.flat(), verbosity) : 'each host';
 }
 
 function variantLines(

@@ -61,8 +61,11 @@ function entriesOfPlay({ hosts }: PlayState, verbosity: number): readonly Entry[
   const { failed = [], others = [] } = Object.groupBy(placed, ({ task }) =>
     task.error || task.status === 'failed' ? 'failed' : 'others',
   );
+  const subjects = new Map<string, Set<string | undefined>>();
+  for (const { task } of others)
+    if (task.review?.subject) subjects.getOrInsert(task.task, new Set()).add(task.review.subject);
   const findings = others.flatMap(({ task, ...place }) =>
-    findingsOf(task, verbosity)
+    findingsOf(task, verbosity, (subjects.get(task.task)?.size ?? 0) > 1)
       .filter((finding) => verbosity > 0 || !isMinor(task, finding))
       .map((finding) => ({ ...finding, ...place, host: task.host })),
   );

@@ -1,4 +1,4 @@
-import type { Basis, Status } from '../../model/results/events.ts';
+import type { Basis, Status, TaskReview } from '../../model/results/events.ts';
 import type { Change } from '../../model/task.ts';
 import type { Place, PlayError } from '../../util/errors.ts';
 import type { Reply } from '../../util/shell/reply.ts';
@@ -14,6 +14,7 @@ export interface Outcome {
   /** In check mode: the earlier tasks whose unpredicted effects may change this result. */
   readonly dependsOn?: readonly string[];
   readonly basis?: Basis | undefined;
+  readonly review?: TaskReview;
   /** What its last script has answered, with secrets. Missing if none ran. */
   readonly reply?: Reply | undefined;
 }

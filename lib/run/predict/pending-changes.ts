@@ -74,6 +74,20 @@ export class PendingChanges {
     })?.task;
   }
 
+  /** Whether an earlier task may remove or replace what exists at a path, or change its mode. */
+  mayAlter(path: string): boolean {
+    const reaches = ({ kind, id, state }: DesiredState) => {
+      if (kind === 'file' && id === path) return true;
+      const isWhole = state['exists'] === false || state['recurse'] || state['content'] !== undefined;
+      // Another kind with a path, such as a mount, may hide all below it.
+      return `${path}/`.startsWith(`${id}/`) && (kind !== 'file' || isWhole);
+    };
+    return (
+      this.#causes.some(({ effects }) => effects === 'anything') ||
+      this.#pending.map(desiredStatesOf).some((states) => states.length === 0 || states.some(reaches))
+    );
+  }
+
   /** The earlier packages and scripts that may change the result of a task. */
   doubt(task: Task, assessment: Partial<Assessment>, isSelfContained: boolean): readonly string[] {
     const causes = this.#causes.filter((cause) => !(isSelfContained && cause.isSelfContained));

@@ -60,7 +60,10 @@ export class Prediction {
   /** Predicts the result of a task that failed in check mode. It is unknown if an earlier change could be the reason. */
   failed(task: Task, error: PlayError): Outcome {
     const awaited = isLacking(error.what) ? this.#of(task).installer : this.awaited(task);
-    const isCertain = causeOf(error)?.name === 'written-text';
+    const cause = causeOf(error) ?? causeOf(error.cause);
+    const isCertain =
+      cause?.name === 'written-text' ||
+      (cause?.name === 'existing-path' && !this.#of(task).mayAlter(cause.subject));
     if (awaited === undefined || isCertain) return { status: 'failed', changes: [], error };
     const first = this.#of(task).firstWithError.get(error.what);
     if (first !== undefined) return this.unknown(task, `for the same reason as "${first}"`);

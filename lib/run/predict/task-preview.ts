@@ -91,7 +91,7 @@ function textOf(name: string, value: unknown, depth = 0): string {
 function field(name: string, text: string): string {
   const rows = text
     .replaceAll(/(?<=BEGIN[A-Z ]*PRIVATE KEY-----).*?(?=-----END|$)/gs, MASK)
-    .trimEnd()
+    .replace(/[ \t\n]+$/, '')
     .split('\n');
   return rows.length === 1 ? `  ${name}: ${rows[0]}` : [`  ${name}:`, ...rows].join('\n  | ');
 }

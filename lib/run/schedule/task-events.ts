@@ -136,7 +136,7 @@ export function shownTitle(task: Task): string {
 }
 
 function taskResult(
-  { status, changes, error, reason, dependsOn, basis, reply, durationMs }: TaskOutcome,
+  { status, changes, error, reason, dependsOn, basis, review = {}, reply, durationMs }: TaskOutcome,
   builtAt: Place | undefined,
   diff: string,
   check = false,
@@ -150,6 +150,7 @@ function taskResult(
     ...(reason === undefined ? {} : { reason }),
     ...(dependsOn && { dependsOn }),
     ...(basis === undefined ? {} : { basis }),
+    ...(Object.keys(review).length > 0 && { review }),
     ...(reply && { code: reply.code }),
   };
 }

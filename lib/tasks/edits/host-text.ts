@@ -1,4 +1,5 @@
 // Reads, shows and writes a text of which a task changes only a part.
+
 import type { Change } from '../../model/task.ts';
 import { LIMITS } from '../../util/limits.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -7,6 +8,7 @@ import { sha256Of } from '../files/support/checksum.ts';
 import { DIFF_LIMIT, textContent } from '../files/support/content.ts';
 import { type Entry, entryProbe, exists, parseEntry } from '../files/support/entry.ts';
 import { type Replacement, replaceFile } from '../files/support/replace.ts';
+import { existingPathError } from '../support/existing-path.ts';
 
 export interface HostText {
   readonly entry: Entry;
@@ -26,7 +28,7 @@ export function textProbe(path: string | Script, read = sh`base64 <"$p"`): Scrip
 export function parseText([first, ...base64]: readonly string[], path: string): HostText {
   const entry = parseEntry(first, path);
   if (!exists(entry)) return { entry, text: '' };
-  if (entry.kind !== 'file') throw new Error(`${path} is not a regular file`);
+  if (entry.kind !== 'file') throw existingPathError(path, `${path} is not a regular file`);
   if (entry.size > LIMITS.editedFile)
     throw new Error(
       `${path} is too large to edit: it has ${entry.size} bytes, and the limit is ${LIMITS.editedFile}`,

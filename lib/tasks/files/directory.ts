@@ -5,6 +5,7 @@ import type { BuiltInType, Change, Pending } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { Reply } from '../../util/shell/reply.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
+import { existingPathError } from '../support/existing-path.ts';
 import { expectedEntry } from '../support/expected.ts';
 import { relabel } from '../support/new-path.ts';
 import { pathAfter, pathResource, pathStates, typeAfter } from '../support/path-resource.ts';
@@ -183,7 +184,7 @@ function diff(now: DirectoryState, want: DirectoryWant, pending: readonly Pendin
   if (!('mode' in now) && isParent(pending, hostPath(path)))
     return attributeChanges(newEntry('directory', 0o755), want);
   if (!('mode' in now)) return [{ what: 'directory', from: 'absent', to: 'present' }];
-  if (now.kind !== 'directory') throw new Error(`${path} exists and is not a directory`);
+  if (now.kind !== 'directory') throw existingPathError(path, `${path} exists and is not a directory`);
   return [...attributeChanges(now, want), ...treeChanges(now.contents ?? [], want)];
 }
 

@@ -3,6 +3,7 @@ import type { Pending } from '../../model/task.ts';
 import { HASH_STDIN } from '../../util/files/host-hash.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { Reply } from '../../util/shell/reply.ts';
+import { existingPathError } from '../support/existing-path.ts';
 import { pathAfter, typeAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { type Attributes, accountsOf } from './support/attributes.ts';
@@ -77,7 +78,7 @@ function parse({ stdout }: Pick<Reply, 'stdout'>, want: Wanted): FileState {
   const [first, sha256, ...base64] = stdout.split('\n');
   if (want.state === 'absent') {
     if (first === 'directory')
-      throw new Error(`${want.path} is a directory: use directory({ state: 'absent' })`);
+      throw existingPathError(want.path, `${want.path} is a directory: use directory({ state: 'absent' })`);
     return { entry: parseEntry(first === 'present' ? 'dangling' : first, want.path) };
   }
   const entry = parseEntry(first, want.path);

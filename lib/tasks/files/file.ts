@@ -11,6 +11,7 @@ import { type MaskedText, maskedTexts, maskedVersions } from '../../util/secrets
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { unmarked } from '../../validation/rules/warning.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
+import { existingPathError } from '../support/existing-path.ts';
 import { expectedEntry } from '../support/expected.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { fileResource, pathResource } from '../support/path-resource.ts';
@@ -203,7 +204,10 @@ function diff(
       { what: 'file', from: isLink ? 'link' : 'absent', to: 'present', ...shownTexts('', entry, want) },
     ];
   if (entry.kind !== 'file')
-    throw new Error(`${want.path} is ${entry.kind === 'directory' ? 'a directory' : 'not a regular file'}`);
+    throw existingPathError(
+      want.path,
+      `${want.path} is ${entry.kind === 'directory' ? 'a directory' : 'not a regular file'}`,
+    );
   if (want.update === false) return [];
   const changes: Change[] = [];
   if (sha256 !== content?.sha256) changes.push({ what: 'content', ...shownTexts(text, entry, want) });
@@ -284,7 +288,7 @@ function warnings({ entry, sha256 }: FileState, want: FileWant): readonly string
   const origin = secrecyOf(want);
   // This is no guess, so `allow` does not permit it.
   if (origin && isCertain(origin) && entry.kind === 'file' && !isPrivate(entry))
-    throw new Error(exposure(want.path, origin));
+    throw existingPathError(want.path, exposure(want.path, origin));
   return sha256 === contentOf(want)?.sha256 ? [] : modeWarnings(want, entry, origin);
 }
 

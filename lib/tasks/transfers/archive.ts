@@ -15,6 +15,7 @@ import { directoryMode } from '../files/support/mode.ts';
 import { refuseMounts } from '../files/support/mounts.ts';
 import { setTreeAttributes } from '../files/support/tree.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
+import { existingPathError } from '../support/existing-path.ts';
 import { losses, MOST_NAMED } from '../support/losses.ts';
 import { fetchedResource, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -134,7 +135,7 @@ function diff(state: ArchiveState, want: ArchiveWant, pending: readonly Pending[
   if (entry.kind === 'dangling' || entry.kind === 'broken')
     throw new Error(`${want.to} is a dangling symbolic link`);
   if (exists(entry) && entry.kind !== 'directory')
-    throw new Error(`${want.to} exists and is not a directory`);
+    throw existingPathError(want.to, `${want.to} exists and is not a directory`);
   if (exists(entry) && stamp === wanted) {
     const repair = { what: 'members', from: `missing: ${someOf(missing, MOST_NAMED)}`, to: 'present' };
     return [...(missing.length > 0 ? [repair] : []), ...attributeChanges(entry, directoryAttributes(want))];

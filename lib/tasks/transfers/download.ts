@@ -16,6 +16,7 @@ import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import { replaceFile } from '../files/support/replace.ts';
 import { exposure, PRIVATE_KEY, privateKeyTest } from '../files/support/secret-mode.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
+import { existingPathError } from '../support/existing-path.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { fetchedResource, fileResource, pathAfter, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -180,8 +181,9 @@ function parse({ stdout, stderr }: Reply, want: DownloadWant): DownloadState {
   const { rows, ...source } = parseSource(stdout);
   const [first, sum = '', served] = rows.filter((row) => row !== KEY_ROW);
   const entry = parseEntry(first, to);
-  if (entry.kind === 'directory') throw new Error(`${to} is a directory: add the name of the file`);
-  if (entry.kind === 'other') throw new Error(`${to} is not a regular file`);
+  if (entry.kind === 'directory')
+    throw existingPathError(to, `${to} is a directory: add the name of the file`);
+  if (entry.kind === 'other') throw existingPathError(to, `${to} is not a regular file`);
   if (entry.kind === 'broken') throw new Error(`${to} is a dangling symbolic link`);
   if (served === 'failed') {
     const advice = want.update
@@ -215,7 +217,7 @@ function diff(
     );
   const secrecy = hasPrivateKey ? PRIVATE_KEY : localSource(want)?.secrecy;
   if (secrecy && want.mode === undefined && exists(entry) && !isPrivate(entry))
-    throw new Error(exposure(want.to, secrecy));
+    throw existingPathError(want.to, exposure(want.to, secrecy));
   const wanted = served ?? (sha256 === knownSum(want) ? sha256 : sourceSum(want, source, pending));
   // The checksum of a guessable secret would reveal it.
   const isSecret = localSource(want)?.decrypted !== undefined;

@@ -7,6 +7,7 @@ import { validateBackup } from '../files/support/backup.ts';
 import { isPrivate } from '../files/support/entry.ts';
 import { exposure } from '../files/support/secret-mode.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
+import { existingPathError } from '../support/existing-path.ts';
 import { hostPath } from '../support/paths.ts';
 import { FIND } from '../support/programs.ts';
 import { changesOf, compare } from './tree/compare.ts';
@@ -59,7 +60,8 @@ function refuseExposure({ found }: TreeState, want: TreeWant): void {
   for (const { name, secrecy } of want.mode === undefined ? sourceOf(want) : []) {
     const now = secrecy && found.get(name);
     if (secrecy && now?.type === 'file' && !isPrivate(now.entry))
-      throw new Error(
+      throw existingPathError(
+        posix.join(want.path, name),
         `${exposure(posix.join(want.path, name), secrecy)}; to restrict only this file, add a permissions task before the tree`,
       );
   }

@@ -34,7 +34,7 @@ export function unifiedDiff({ before, after, path = 'text' }: WithUndefined<Chan
   });
   // The library's header would escape non-ASCII paths.
   const header = `--- ${path}\tnow\n+++ ${path}\twanted\n`;
-  const lines = (header + (patch ?? tooDifferent(before, after))).trimEnd().split('\n');
+  const lines = (header + (patch ?? tooDifferent(before, after))).replace(/\n$/, '').split('\n');
   if (lines.length <= MAX_LINES) return lines.join('\n');
   return [...lines.slice(0, MAX_LINES), `… ${lines.length - MAX_LINES} more lines not shown`].join('\n');
 }

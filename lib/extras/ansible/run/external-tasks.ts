@@ -152,8 +152,8 @@ export class ExternalTasks {
         const { status } = outcome;
         const durationMs = Math.round(performance.now() - started);
         if (status === 'failed') trace.failed ??= at;
-        if (status === 'would change' || status === 'unknown')
-          running.pendingChanges(name).record(task, false);
+        const mayChange = status === 'would change' || status === 'unknown';
+        if (mayChange) running.pendingChanges(name).record(task, false);
         // A host that the program has not contacted, or that `ts-play undo` can't find, gets no record.
         const login =
           (this.#hosts.has(name) || running.options.inventory.hosts.has(name)) && this.#lastLogins.get(name);
@@ -163,7 +163,7 @@ export class ExternalTasks {
           const record = await this.#record(login, role).catch(() => undefined);
           if (record) progress.applying(record);
         }
-        progress.done({ ...outcome, durationMs });
+        progress.done({ ...outcome, durationMs, ...(mayChange && { review: { irreversible: true } }) });
       },
     };
   }

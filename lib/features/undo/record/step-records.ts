@@ -2,9 +2,9 @@ import type { ApplyOptions } from '../../../host/session-options.ts';
 import type { Confirmation } from '../../../model/flow/confirmation.ts';
 import { handlerTasks } from '../../../model/flow/task-handler.ts';
 import { isHandlerTask } from '../../../model/handler.ts';
-import { isReadOnly, isRepeatable, isUnreported } from '../../../model/resources/reversible.ts';
+import { isReadOnly, isRepeatable, isReversible, isUnreported } from '../../../model/resources/reversible.ts';
 import type { RecordPlace } from '../../../model/resources/undo.ts';
-import type { Task, TaskChange } from '../../../model/task.ts';
+import type { Assessment, Task, TaskChange } from '../../../model/task.ts';
 import { hasTrait } from '../../../model/type-traits.ts';
 import type { PlayError } from '../../../util/errors.ts';
 import { perRun } from '../../../util/run-scope.ts';
@@ -15,7 +15,7 @@ import { canAffectLogin, isGuarded } from '../confirmed/login-risk.ts';
 import { Transaction } from '../confirmed/transaction.ts';
 import type { HostLogin, RecordedStep, RecordSource } from '../recorded-step.ts';
 import { type Entry, entryOf, isUndo, randomId } from './entry.ts';
-import { type Footprint, footprintOf, secretPathsOf, UNKNOWN } from './footprint.ts';
+import { type Footprint, footprintOf, losesSecret, secretPathsOf, UNKNOWN } from './footprint.ts';
 import { continuationOf, isRolling, recordingOf } from './recording.ts';
 
 /** The users and hosts, as `USER@HOST`, for which the run has recorded a file. */
@@ -62,6 +62,20 @@ export class StepRecords {
     };
   }
 
+  /**
+   * Whether records would let `undo` reverse all that a task changes. The setting `undo` does not count, because a plan may be applied
+   * with another one.
+   * @param assessment missing if check mode could not assess the task
+   */
+  covers(task: Task, assessment: Assessment | undefined): boolean {
+    if (!isRecorded(task) || hasTrait(task, 'isBookkeeping')) return true;
+    const host = this.#step.host(task.options.on);
+    if (host.isPosixOnly) return false;
+    if (!assessment) return isReversible(task);
+    const footprint = this.#footprintOf({ task, assessment }, host);
+    return footprint.isComplete && !losesSecret(footprint, assessment.changes);
+  }
+
   /** The options of a payload with these changes, and with their records. */
   around(changes: readonly TaskChange[], options: ApplyOptions, source?: RecordSource): ApplyOptions {
     const on = changes[0]?.task.options.on;
@@ -70,7 +84,10 @@ export class StepRecords {
     if (changes.some(({ task }) => isHandlerTask(task))) this.#phase = randomId();
     const tasks = changes
       .filter(({ task }) => isChange(task) || isUnreported(task))
-      .map((change) => ({ ...change, ...this.#footprintOf(change, host) }));
+      .map((change) => ({
+        ...change,
+        ...(isUnreported(change.task) ? asRepeated(change) : this.#footprintOf(change, host)),
+      }));
     const entry = entryOf(tasks, this.#step.tasks, this.#phase);
     const recorded = { ...options, recording: this.#recordingOf(withRecords(entry, source), host) };
     const changing = tasks.filter(({ task }) => isChange(task));
@@ -132,9 +149,8 @@ export class StepRecords {
     return 'the changes were not confirmed, so the host reverts them when its timer expires';
   }
 
-  #footprintOf(change: TaskChange, { user }: HostLogin): Footprint {
+  #footprintOf(change: Omit<TaskChange, 'apply'>, { user }: HostLogin): Footprint {
     const { task } = change;
-    if (isUnreported(task)) return isRepeatable(task) ? asRepeated(change) : UNKNOWN;
     // Only root can read and restore what another user has changed.
     const isReadable = user === 'root' || (task.options.as ?? user) === user;
     try {
@@ -169,6 +185,7 @@ function withRecords(entry: Entry, source?: RecordSource): Entry {
 
 /** The host can't evaluate `failedWhen`, so the exit code of such a task is ignored. */
 function asRepeated({ task, apply }: TaskChange): Footprint {
+  if (!isRepeatable(task)) return UNKNOWN;
   const script = lines(
     task.hasSecretOutput && sh`exec >/dev/null 2>&1`,
     task.judge?.failure && sh`trap 'exit 0' EXIT`,

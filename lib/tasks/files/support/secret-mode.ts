@@ -1,9 +1,11 @@
 // The mode of a file that contains a secret. docs/guide/secrets.md states the rule.
+
 import type { Origin } from '../../../util/secrets/origin.ts';
 import { findOrigin } from '../../../util/secrets/plain-values.ts';
 import { DER_PATTERN, DER_START, KEY_FILE_LIMIT, KEY_PATTERN } from '../../../util/secrets/private-key.ts';
 import { runRedactor } from '../../../util/secrets/redact.ts';
 import { type Script, sh } from '../../../util/sh.ts';
+import { existingPathError } from '../../support/existing-path.ts';
 import { type Attributes, octal } from './attributes.ts';
 import { type Entry, exists, isPrivate } from './entry.ts';
 import { isSymbolic, modeAfter } from './mode.ts';
@@ -81,7 +83,10 @@ export function refuseExposure(
 ): void {
   if (!exists(entry) || isPrivate(entry)) return;
   if (hasSecret || isCertain(findOrigin(added) ?? fragmentOrigin(added)))
-    throw new Error(`all users can read ${path}, and the new line contains a credential: ${repair}`);
+    throw existingPathError(
+      path,
+      `all users can read ${path}, and the new line contains a credential: ${repair}`,
+    );
 }
 
 function advice({ name, description, isMarked, isPlain }: Origin): string {

@@ -8,6 +8,7 @@ import { type Existing, entryProbe, exists, parseEntry, STAT_FORMAT } from '../.
 import { portions } from '../../files/support/joint-paths.ts';
 import { findWithinMount, listMounts } from '../../files/support/mounts.ts';
 import { withOwnerAliases } from '../../files/support/owner-aliases.ts';
+import { existingPathError } from '../../support/existing-path.ts';
 import { hostPath } from '../../support/paths.ts';
 import type { SourceEntry } from './source.ts';
 import type { TreeWant } from './want.ts';
@@ -113,7 +114,7 @@ function parse({ code, stdout, stderr }: Reply, path: string, source: readonly S
   const [first, tar] = head.split('\n');
   const root = parseEntry(first, path);
   if (!['directory', 'absent', 'orphan'].includes(root.kind))
-    throw new Error(`${path} exists and is not a directory`);
+    throw existingPathError(path, `${path} exists and is not a directory`);
   const denied = () =>
     new Error(`no permission to access all of ${path}${stderr && `: ${stderr.split('\n')[0]}`}`);
   if (code !== 0) throw denied();
