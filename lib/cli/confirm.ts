@@ -4,7 +4,7 @@ import { oneLine } from '../report/text/text.ts';
 import type { Proposal } from '../run/options.ts';
 import { inputError } from '../util/errors.ts';
 import { withoutSecrets } from '../util/secrets/redact.ts';
-import { ask } from './process/ask.ts';
+import { ask } from './process/terminal.ts';
 
 const CHOICES = '(N)o, (y)es, yes for this task on (a)ll hosts, (c)ontinue without questions: ';
 

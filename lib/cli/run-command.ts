@@ -5,17 +5,19 @@ import { prepareRun } from '../features/run.ts';
 import type { Job } from '../job/job.ts';
 import { isAnsiblePlaybook } from '../load/find-playbook.ts';
 import { EXIT } from '../model/results/exit-code.ts';
+import type { RunRequest } from '../model/results/run-request.ts';
 import { warningText } from '../report/text/text.ts';
 import { type Opening, openJob } from '../request/job.ts';
 import { makePlaybook } from '../run/prepare/make.ts';
+import type { ParentRun } from '../run/prepare/parent-run.ts';
 import { ansibleTerminal, ansibleVerbosity } from '../util/ansible-program.ts';
 import { PlayError } from '../util/errors.ts';
 import { maskedMessage, withoutSecrets } from '../util/secrets/redact.ts';
+import { secret } from '../util/secrets/secret.ts';
 import type { RunFlags } from './context.ts';
 import { hostLines, listedTags, taskLines } from './list.ts';
 import { rejectParamsTakenByNpm } from './options/npm-options.ts';
 import { requestFields } from './options/request.ts';
-import { withParentRun } from './parent-run.ts';
 import { terminalForAnsible, withoutPrintedReason } from './process/ansible-terminal.ts';
 import { failedCommand } from './process/failed.ts';
 import { writeErr, writeOut } from './process/terminal.ts';
@@ -98,4 +100,32 @@ async function listWithAnsible(path: string, flags: RunFlags, opening: Opening):
   const withExternalPlays = await loadExternalPlays();
   await withExternalPlays(playbook, options, (text) => writeErr(`warning: ${text}\n`));
   return EXIT.ok;
+}
+
+/** If another run has started this process, adopts its working directory, variables, passwords and login options. */
+function withParentRun(own: RunRequest, command: RunCommand): readonly [RunRequest, RunCommand] {
+  const text = process.env['TS_PLAY_PARENT_RUN'];
+  if (!text) return [own, command];
+  // Programs that this run starts must not get the passwords.
+  delete process.env['TS_PLAY_PARENT_RUN'];
+  const { cwd, request, vaultPasswords, password, becomePassword } = JSON.parse(text) as ParentRun;
+  process.chdir(cwd);
+  return [
+    {
+      ...request,
+      // A journal could not mask the secret parameters of the parent's playbook.
+      journal: false,
+      ...own,
+      extraVars: [...(request.extraVars ?? []), ...(own.extraVars ?? [])],
+      vars: { ...request.vars, ...own.vars },
+    },
+    {
+      ...command,
+      vault: { passwords: vaultPasswords },
+      passwords: {
+        ...(password !== undefined && { password: secret(password) }),
+        ...(becomePassword !== undefined && { becomePassword: secret(becomePassword) }),
+      },
+    },
+  ];
 }

@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { statSync, writeFileSync } from 'node:fs';
 import { earlierRuns } from '../features/resume/earlier-runs.ts';
 import { noExtraVars } from '../inventory/vars/extra-vars.ts';
 import { defaultRunsFolder, retryFile, runFile } from '../journal/folder.ts';
@@ -9,14 +9,15 @@ import { journalWriter } from '../journal/write.ts';
 import type { Listener } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { RecordedEvent, RunStart } from '../model/results/recorded-run.ts';
-import { junitAt, pageAt, refuseUnwritable, writeDocument } from '../report/documents.ts';
-import { asPlayError, messageOf, type PlayError } from '../util/errors.ts';
+import { junitAt, pageAt, type RunDocument, refuseUnwritable, writeDocument } from '../report/documents.ts';
+import { asPlayError, inputError, messageOf, type PlayError } from '../util/errors.ts';
 import { eventClock } from '../util/event-clock.ts';
 import { version } from '../util/package.ts';
-import { processPath, workingDirectory } from '../util/working-directory.ts';
+import { runSources } from '../util/run-sources.ts';
+import { absolutePath, processPath, workingDirectory } from '../util/working-directory.ts';
+import { ownFiles } from '../validation/mistakes/odd-texts.ts';
 import { hider, storedArgs, storedRequest } from './hidden.ts';
 import type { Job } from './job.ts';
-import { rejectOverwrites } from './outputs.ts';
 
 /** What was written about a run. */
 export interface Recorded {
@@ -123,4 +124,46 @@ function journalWarning({ message }: Error): string {
   const advice =
     'TS_PLAY_JOURNAL=DIRECTORY selects another directory, TS_PLAY_JOURNAL=false disables journals';
   return `can't write the journal of this run: ${message}\n  next: ${advice}`;
+}
+
+/** Rejects a plan or a report that would overwrite an input or another output of the run. @throws PlayError `input` */
+function rejectOverwrites(documents: readonly RunDocument[], job: Job): void {
+  if (documents.length === 0) return;
+  const used = new Set(inputsOf(job).map(identityOf));
+  for (const { path } of documents) {
+    const identity = identityOf(path);
+    if (identity !== undefined && used.has(identity))
+      throw inputError(`can't write ${path}, because the run already uses this file`, {
+        next: 'name another output file',
+      });
+    used.add(identity);
+  }
+}
+
+function inputsOf({ request, options, planFile }: Job): readonly string[] {
+  const {
+    playbook,
+    inventory,
+    privateKey,
+    vaultPasswordFile,
+    vaultId = [],
+    extraVars = [],
+    limit = '',
+  } = request;
+  const afterAt = [vaultId, extraVars, limit].flat().map((text) => /@(.*)/.exec(text)?.[1]);
+  const ofHosts = [...options.inventory.hosts.values()].flatMap((host) =>
+    ['', ...Object.keys(host.vars)].map((name) => host.place(name).file),
+  );
+  const named = [playbook, inventory, privateKey, vaultPasswordFile, planFile, afterAt, ofHosts].flat();
+  return [...new Set([...named, ...ownFiles, ...runSources()])].filter((path) => typeof path === 'string');
+}
+
+/** The same for all paths of a file. Undefined for a device such as /dev/null. */
+function identityOf(path: string): string | undefined {
+  try {
+    const stats = statSync(processPath(path), { bigint: true });
+    return stats.isFile() ? `${stats.dev}:${stats.ino}` : undefined;
+  } catch {
+    return absolutePath(path);
+  }
 }

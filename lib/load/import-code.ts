@@ -3,6 +3,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { createJiti, type Jiti } from 'jiti';
 import * as library from '../index.ts';
 import { inputError, isError, type Place, PlayError, reasonOf } from '../util/errors.ts';
+import { findPlace } from '../util/files/source-places.ts';
 import { packageRoot } from '../util/package.ts';
 import { isInRun, perRun } from '../util/run-scope.ts';
 import { ownPlace } from '../util/stack.ts';
@@ -12,7 +13,6 @@ import { type Tsconfig, type TsconfigLookup, tsconfigFor } from '../util/tsconfi
 import { forModule } from '../validation/mistakes/ansible-names.ts';
 import { codeCache } from './code-cache.ts';
 import { loader, warnOnce } from './loader.ts';
-import { missingModule } from './missing-module.ts';
 import { importInRun, type RunModules } from './run-modules.ts';
 
 /** Modules by specifier. An entry may be a getter that loads its module. */
@@ -163,4 +163,45 @@ function placeIn(error: Error): Place | undefined {
 /** Whether the types of a file can be checked. */
 export function isTypeScript(path: string): boolean {
   return ['.ts', '.mts', '.cts'].includes(extname(path));
+}
+
+/**
+ * The place of an import whose module does not exist, and what to do about it; undefined for other errors.
+ * @param file the file with the import
+ * @param known modules that every playbook can import
+ */
+function missingModule(
+  thrown: unknown,
+  file: string,
+  known: readonly string[],
+  lookup: TsconfigLookup,
+): { readonly where: Place; readonly next: string } | undefined {
+  if (!isError(thrown)) return undefined;
+  const [, name] = /^Cannot find (?:module|package) '([^']+)'/.exec(thrown.message) ?? [];
+  if (name === undefined) return undefined;
+  // The packages of npm have a name, or a scope and a name.
+  const [, installed] = /^((?:@[\w.-]+\/)?[\w-][\w.-]*)(?:\/|$)/.exec(name) ?? [];
+  const asOperation = name.replace('/roles/', '/operations/');
+  const indexIn = (line: string) => Math.max(line.indexOf(`'${name}'`), line.indexOf(`"${name}"`));
+  return {
+    where: findPlace([file], indexIn) ?? { file },
+    next:
+      // The name of an operation is nearer to that of a role than to its own.
+      didYouMean(known.includes(asOperation) ? asOperation : name, known) ??
+      aliasAdvice(name, lookup) ??
+      (installed === undefined
+        ? 'correct the path'
+        : `correct the name, or install it: npm install ${installed}`),
+  };
+}
+
+function aliasAdvice(name: string, { tsconfig, problem }: TsconfigLookup): string | undefined {
+  if (/^[./]/.test(name)) return undefined;
+  if (problem !== undefined) return `install it, or correct tsconfig.json if it is an alias; ${problem}`;
+  const pattern = Object.keys(tsconfig?.options.paths ?? {}).find(
+    (each) => each === name || (each.indexOf('*') > 0 && name.startsWith(each.slice(0, each.indexOf('*')))),
+  );
+  if (pattern !== undefined) return `correct the path, or the alias "${pattern}" of ${tsconfig?.path}`;
+  if (!/^[@~]\//.test(name)) return undefined;
+  return `add the alias to "paths" in ${tsconfig?.path ?? 'a tsconfig.json beside or above this file'}`;
 }

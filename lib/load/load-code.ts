@@ -1,11 +1,15 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { loadStaleModules } from '../extras/ansible/index.ts';
 import { rolesWithFiles } from '../model/role-source.ts';
 import { defaultCacheDir } from '../run/options.ts';
+import { MODULE_TYPES_FILE } from '../util/ansible-program.ts';
 import { refuseBundled } from '../util/package.ts';
 import { tsconfigFor } from '../util/tsconfig/read.ts';
+import { workingDirectory } from '../util/working-directory.ts';
 import { importCode, isSyntaxError, isTypeScript } from './import-code.ts';
+import { loader } from './loader.ts';
 import type { MisspeltVar } from './misspelt-vars.ts';
-import { moduleTypes } from './module-types.ts';
 import { typeCheck } from './type-check.ts';
 import { isTypeCheckOn } from './type-check-switch.ts';
 import { rolesDefinedIn, varTypes } from './var-types.ts';
@@ -53,4 +57,18 @@ export async function withTypes<T extends { readonly files: readonly string[] }>
     tsconfig,
   );
   return loaded;
+}
+
+/**
+ * The file with the types of Ansible's modules for the check of a playbook; none if its files use no module. Tells the user if
+ * it is stale.
+ */
+export async function moduleTypes(playbook: string, files: readonly string[]): Promise<readonly string[]> {
+  const folders = [resolve(playbook, '..'), resolve(playbook, '../..'), workingDirectory()];
+  const file = folders.map((folder) => resolve(folder, MODULE_TYPES_FILE)).find(existsSync);
+  const usesModules = (each: string) => /\b[aA]nsibleModule/.test(readFileSync(each, 'utf8'));
+  if (file === undefined || !files.some(usesModules)) return [];
+  const stale = (await loadStaleModules())(file);
+  if (stale !== undefined) loader().notice(stale);
+  return [file];
 }

@@ -1,15 +1,16 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
+import { TYPES_FILE } from '../features/types/types-file.ts';
+import { MODULE_TYPES_FILE } from '../util/ansible-program.ts';
 import { filePlace, PlayError } from '../util/errors.ts';
 import { storeInCache } from '../util/files/cache-files.ts';
 import { packageRoot, refuseBundled, version } from '../util/package.ts';
 import { sha256Of } from '../util/sha256.ts';
 import { packageFolders } from '../util/tsconfig/compiler.ts';
 import type { Tsconfig } from '../util/tsconfig/read.ts';
-import { defaultOptions } from './compiler/options.ts';
-import { compileInProject } from './compiler/project.ts';
-import { type Compiled, compile } from './compiler/run.ts';
+import { defaultOptions, projectOptions, typeReferences } from './compiler/options.ts';
+import { type Compiled, compile, runTsc } from './compiler/run.ts';
 import { warnOnce } from './loader.ts';
 import type { MisspeltVar } from './misspelt-vars.ts';
 import { explained, typeErrors } from './type-errors.ts';
@@ -59,6 +60,51 @@ export async function typeCheck(
     ...error.toTrouble(),
     next: `correct the code, or run with --no-type-check; ${settings}`,
   });
+}
+
+/** A syntax error in a JSON file. get-tsconfig skips what it can't parse. */
+const JSON_ERROR = /^(.+\.json)\((\d+),(\d+)\): error TS1\d{3}: (.*)$/m;
+/** An error in the settings: it has no place, or one in the temporary files. */
+const OPTION_ERROR = /^(?:.+\/tsconfig\.(?:json|types\.ts)\(\d+,\d+\): )?error TS\d+: (.*)$/m;
+
+/**
+ * Checks files with the settings and the ambient types of a project.
+ * @returns the output of the compiler, or a sentence that says why the settings are unusable
+ */
+async function compileInProject(
+  files: readonly string[],
+  tsconfig: Tsconfig,
+  folder: string,
+): Promise<Compiled | string> {
+  const unusable = `${tsconfig.path} is not used for the type check`;
+  // Other errors don't matter here: they are about options that TypeScript 7 has removed, or about unrelated files.
+  const included = await runTsc(['-p', tsconfig.path, '--listFilesOnly', '--noResolve', '--noLib']);
+  const [, file, line, column, syntax] = JSON_ERROR.exec(included.errors) ?? [];
+  if (file !== undefined && !included.files.includes(`/${file}`))
+    return `${unusable}: /${file}:${line}:${column}: ${syntax}`;
+  const compiled = await compile(
+    {
+      compilerOptions: projectOptions(tsconfig),
+      files: [...new Set([...files, ...included.files.filter(isAmbient)])],
+    },
+    folder,
+    packageFolders(dirname(tsconfig.path)),
+    typeReferences(tsconfig),
+  );
+  const [, option] = OPTION_ERROR.exec(compiled.errors) ?? [];
+  return option === undefined ? compiled : `${unusable}: ${option}`;
+}
+
+/** Whether a file can declare types that other files use without an import. */
+function isAmbient(file: string): boolean {
+  // The check gets the current version of these files.
+  if ([TYPES_FILE, MODULE_TYPES_FILE].includes(basename(file)) || !/\.[cm]?tsx?$/.test(file)) return false;
+  if (/\.d\.[cm]?ts$/.test(file)) return true;
+  const text = readFileSync(file, 'utf8');
+  const isModule = /^(?:import|export)\b/m.test(text);
+  return (isModule ? /^\s*declare (?:global|module)\b/m : /^(?:declare|interface|namespace|type) /m).test(
+    text,
+  );
 }
 
 /** A tsconfig.json never stops code that passes with the default options: its errors are then a warning. */

@@ -3,7 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { Entry } from '../inventory/entry.ts';
+import type { Entry } from '../inventory/inventory.ts';
 import { recordCredentials } from '../inventory/vars/credentials.ts';
 import { readVars } from '../inventory/vars/extra-vars.ts';
 import { withModesAsText } from '../inventory/vars/file-modes.ts';

@@ -1,8 +1,7 @@
 // The variables that templates see in a role or in the tasks of a play, with Ansible's precedence.
 
-import type { Entry } from '../inventory/entry.ts';
 import { factBook } from '../inventory/facts/book.ts';
-import type { Inventory, InventoryHost, Vars } from '../inventory/inventory.ts';
+import type { Entry, Inventory, InventoryHost, Vars } from '../inventory/inventory.ts';
 import { varsOf } from '../inventory/vars/boolean-words.ts';
 import { asRefusal, type Slot, settled, switching } from '../inventory/vars/evaluation.ts';
 import type { ExtraVars } from '../inventory/vars/extra-vars.ts';

@@ -1,7 +1,7 @@
 import { defineRole, step } from '../../lib/index.ts';
 import { noMigrationInPlace } from '../domain/migration/progress/unfinished.ts';
-import { brokersOf } from '../domain/rabbitmq/membership/brokers.ts';
 import { clusterStep, firstHostOr } from '../domain/rabbitmq/membership/cluster-step.ts';
+import { brokersOf } from '../domain/rabbitmq/membership/founding-node.ts';
 import { completeCluster } from '../domain/rabbitmq/membership/one-cluster.ts';
 import { keepsAll } from '../domain/rabbitmq/policies/intent.ts';
 import { askProtectionEarly } from '../domain/rabbitmq/policies/protection.ts';

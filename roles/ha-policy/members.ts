@@ -34,7 +34,7 @@ export const completeMembers: ClusterBody<Vars> = async ({ host, live, nodes }, 
   if (missing.length + faults.length === 0) return;
   const onNodes = new Set([...missing, ...faults].map(({ node }) => node));
   const { membersComplete, membersReady } = await import('../domain/rabbitmq/queues/members-complete.ts');
-  const { membersRunning } = await import('../domain/rabbitmq/queues/members-running.ts');
+  const { membersRunning } = await import('../domain/rabbitmq/queues/members-complete.ts');
   return [
     ...(faults.length > 0 ? [membersRunning({}, { timeLimit: 1800 })] : []),
     membersComplete({ predicted }, { timeLimit: 1800 }),

@@ -1,5 +1,6 @@
 // Mirrored queues can lose confirmed messages, so a cluster gets its first mirroring policy only if the inventory asks for it.
-import { type Gate, type GateContext, PlayError, type RoleHost } from '../../lib/index.ts';
+import type { Gate, GateContext, RoleHost } from '../../lib/index.ts';
+import { failedError } from '../domain/errors.ts';
 import { entriesIn } from '../domain/ownership/in-cluster.ts';
 import { entryOf, ownerOf } from '../domain/ownership/recording.ts';
 import { withLines } from '../domain/platforms/lines.ts';
@@ -98,9 +99,7 @@ export function unlessUnwanted(setPolicy: ClusterBody<Vars>): ClusterBody<Vars> 
     // In check mode, the acting broker may be one that has not joined the others yet.
     const nodes = context.check || !node ? cluster.nodes : new Map([[host.name, node]]);
     if (live?.version && can(live.version, 'mirrors') && isUndecided(host, nodes))
-      throw new PlayError({
-        kind: 'failed',
-        what: danger(live.version),
+      throw failedError(danger(live.version), {
         next: `to accept them, add this line to the inventory: ${LINE}. ${ONLY_QUORUM}`,
       });
     return setPolicy(cluster, context);

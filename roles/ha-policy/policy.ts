@@ -1,6 +1,6 @@
 import { defineTask, type TaskType } from '../../lib/index.ts';
 import { partsThatDiffer } from '../domain/rabbitmq/entities/compare.ts';
-import { entityName } from '../domain/rabbitmq/entities/entity-name.ts';
+import { entityName } from '../domain/rabbitmq/entities/entities.ts';
 import { type PolicyKind, writer } from '../domain/rabbitmq/erlang/writer.ts';
 import { liveOf } from '../domain/rabbitmq/node/running.ts';
 import { askBroker, type Policy, type Snapshot } from '../domain/rabbitmq/node/snapshot.ts';

@@ -1,4 +1,5 @@
 import { type Gate, type HostView, PlayError, type Trouble } from '../../lib/index.ts';
+import { failedError } from '../domain/errors.ts';
 import { hasConfirms } from '../domain/rabbitmq/dead-letters/strategy.ts';
 import { clusterOf } from '../domain/rabbitmq/membership/cluster-step.ts';
 import type { Live } from '../domain/rabbitmq/node/snapshot.ts';
@@ -103,9 +104,7 @@ export function refuseIgnoredPolicies({ setting }: HostView, { version, migrated
     const key = keys.find((each) => reaches(version, each, 'classic') && !reaches(version, each, 'quorum'));
     if (key === undefined || key.startsWith('ha-') || migrated?.includes(vhost)) continue;
     if (kindsOf(apply_to).includes('quorum_queues') && keys.some((each) => reaches(version, each, 'quorum')))
-      throw new PlayError({
-        kind: 'failed',
-        what: `the policy ${name} on ${vhost} would have no effect on quorum queues`,
+      throw failedError(`the policy ${name} on ${vhost} would have no effect on quorum queues`, {
         why: `RabbitMQ ${version} ignores a policy with ${key} for them`,
         next: `remove ${key} from the policy in rabbit_entities_policies, or set apply_to: classic_queues`,
       });

@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Change, HostView, Task } from '../../lib/index.ts';
+import { type Change, type Fact, formatSize, type HostView, type Task } from '../../lib/index.ts';
 import { madeInCluster } from '../domain/ownership/in-cluster.ts';
 import { definitionsFirst } from '../domain/rabbitmq/entities/definitions-saved.ts';
 import { type PolicyChange, warnOfLostMirrors } from '../domain/rabbitmq/entities/lost-mirrors.ts';
+import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 import { type ClusterBody, runningMembers } from '../domain/rabbitmq/membership/cluster-step.ts';
 import type { Live, Policy, Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
 import { variantNames } from '../domain/rabbitmq/policies/exemptions.ts';
@@ -16,11 +17,47 @@ import { resizedPolicies } from './inheriting.ts';
 import { operatorPolicy, policy } from './policy.ts';
 import { unreplicatedQueues } from './queues.ts';
 import { refuse, refuseIgnoredPolicies } from './refuse.ts';
-import { startsToSynchronise, synchronisation, synchronisationWarning } from './synchronisation.ts';
 import { inAllVhosts } from './vhosts.ts';
 
 /** Stands for an unknown version. Nothing is set on such a broker. */
 const UNKNOWN_VERSION = '3.8';
+
+/** What a broker copies to new mirrors. */
+interface Synchronisation {
+  readonly queues: number;
+  readonly messages: number;
+  readonly bytes: number;
+}
+
+/** Whether setting the policy makes the broker copy existing messages at once. */
+export function startsToSynchronise(policy: Policy, policies: readonly Policy[]): boolean {
+  if (policy.definition['ha-sync-mode'] !== 'automatic') return false;
+  const current = policies.find(({ vhost, name }) => vhost === policy.vhost && name === policy.name);
+  return !isDeepStrictEqual(current, policy);
+}
+
+/** The queues that match the policy and have fewer mirrors than it wants; undefined if the broker can't list them. */
+export function synchronisation(policy: Policy): Fact<Synchronisation | undefined> {
+  const { vhost, pattern, definition } = policy;
+  const copies = definition['ha-mode'] === 'exactly' ? definition['ha-params'] : null;
+  return read(vhost, pattern, copies);
+}
+
+const read = brokerReader<[vhost: string, pattern: string, copies: unknown], Synchronisation>(
+  'replication:to_copy',
+  { name: 'messages to copy to new mirrors' },
+);
+
+/** The warning about it; undefined if there is nothing to copy. */
+export function synchronisationWarning(
+  policy: Policy,
+  found: Synchronisation | undefined,
+): string | undefined {
+  if (found === undefined || !(found.messages > 0)) return undefined;
+  const { queues, messages, bytes } = found;
+  const size = `${queues} ${queues === 1 ? 'queue' : 'queues'} with ${messages} messages (${formatSize(bytes, 1000)})`;
+  return `the policy ${policy.name} on ${policy.vhost} makes the brokers copy ${size} to new mirrors at once, and a queue does not answer while it is copied; to decide when each queue is copied, set ha_policy_sync_mode: manual`;
+}
 
 /** Sets the policy that the brokers' version needs, and removes those that should be absent. */
 export const setPolicy: ClusterBody<Vars> = async (cluster, context) => {

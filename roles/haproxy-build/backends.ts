@@ -4,11 +4,11 @@ import {
   type Cluster,
   clustersOf,
   foundingCluster,
+  matchUnreachable,
   undecided,
 } from '../domain/rabbitmq/membership/clusters.ts';
 import { foundingOf } from '../domain/rabbitmq/membership/founding.ts';
 import { ordered, preferred } from '../domain/rabbitmq/membership/founding-node.ts';
-import { matchUnreachable } from '../domain/rabbitmq/membership/unreachable-members.ts';
 import { askBroker, type Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
 import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 

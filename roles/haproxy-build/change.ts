@@ -13,6 +13,8 @@ import {
 } from '../../lib/index.ts';
 import { findingsOf, type Scope, tryClients } from '../domain/client-test/try-clients.ts';
 import { failedError } from '../domain/errors.ts';
+import { askDeployedHaproxy, type DeployedHaproxy } from '../domain/haproxy/facts/deployed.ts';
+import { listensOn } from '../domain/haproxy/facts/greeting.ts';
 import { brokerOf } from '../domain/haproxy/facts/servers.ts';
 import {
   ADMIN_UNIT,
@@ -26,7 +28,8 @@ import {
   USERS,
 } from '../domain/haproxy/paths.ts';
 import { CHECK, checkScriptTask } from '../domain/keepalived/check-script.ts';
-import { askDeployedKeepalived } from '../domain/keepalived/deployed.ts';
+import { askDeployedKeepalived, type DeployedKeepalived } from '../domain/keepalived/deployed.ts';
+import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import { priorities, rankOf } from '../domain/keepalived/priority.ts';
 import { type Component, returnScript, takeOut } from '../domain/markers/out-of-service.ts';
 import { askBroker } from '../domain/rabbitmq/node/snapshot.ts';
@@ -37,11 +40,11 @@ import { ALWAYS } from '../domain/rolling/sequence.ts';
 import { type Route, routesOf, tryRoutes } from '../domain/routes/links.ts';
 import { askListeners } from '../domain/routes/listeners.ts';
 import { clientsSettings } from '../domain/settings/clients.ts';
-import { backendsOf, type HaproxyVars } from '../domain/settings/haproxy.ts';
+import { backendsOf, bindAddressesOf, type HaproxyVars } from '../domain/settings/haproxy.ts';
 import { type KeepalivedVars, keepalivedSettings, managesKeepalived } from '../domain/settings/keepalived.ts';
+import { wantedHealthPorts } from '../domain/shared-settings/sides/haproxy.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import { askCheckedBroker, listensForVips, reachesBroker } from './client-tests.ts';
-import { requireSafeRollback } from './keepalived-rollback.ts';
 import { verifiedReload } from './reload.ts';
 
 /** Milliseconds between two tries. */
@@ -181,4 +184,48 @@ export async function testLogins(
       });
     await sleep(PAUSE);
   }
+}
+
+/**
+ * HAProxy changes first, and a rollback of Keepalived does not undo that. So HAProxy must also work with Keepalived's previous files.
+ * @throws PlayError `failed` if a rollback of Keepalived after this change of HAProxy would cause an outage
+ */
+export async function requireSafeRollback<V>({ hosts, query }: StepContext<V>): Promise<void> {
+  const managed = hosts.filter(managesKeepalived);
+  const [haproxies, keepaliveds] = await Promise.all([
+    query(managed, askDeployedHaproxy),
+    query(managed, askDeployedKeepalived),
+  ]);
+  for (const host of managed) {
+    const [haproxy, keepalived] = [haproxies.get(host.name), keepaliveds.get(host.name)];
+    if (haproxy === undefined || keepalived === undefined) continue;
+    requireOldAddresses(host, haproxy, keepalived);
+    if (keepalived.isUnfinished) requireOldHealthPort(host, haproxy);
+  }
+}
+
+function requireOldAddresses(
+  host: HostView,
+  { addresses }: DeployedHaproxy,
+  { vips }: DeployedKeepalived,
+): void {
+  const isBound = (vip: string) => ['*', '0.0.0.0', '::', vip].some((each) => addresses.includes(each));
+  const lost = vips.filter((vip) => isBound(vip) && !listensOn(host, vip));
+  const added = virtualAddresses([host]).filter((vip) => listensOn(host, vip) && !vips.includes(vip));
+  if (lost.length === 0 || added.length === 0) return;
+  const both = { haproxy_front_bind: '*', haproxy_front_addresses: [...bindAddressesOf(host), ...lost] };
+  throw failedError(
+    `HAProxy on ${host.name} would stop listening on ${lost.join(', ')} before Keepalived has ${added.join(', ')}`,
+    { next: `first run ts-play site.ts -e '${JSON.stringify(both)}', then ts-play site.ts` },
+  );
+}
+
+function requireOldHealthPort(host: HostView, { healthPorts: [port] }: DeployedHaproxy): void {
+  if (port === undefined || wantedHealthPorts(host).includes(port)) return;
+  throw failedError(
+    `the health port of ${host.name} cannot change while a change of Keepalived is unfinished`,
+    {
+      next: `first run ts-play site.ts -e haproxy_health_port=${port} -e keepalived_check_port=${port}, then ts-play site.ts`,
+    },
+  );
 }

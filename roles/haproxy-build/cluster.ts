@@ -1,8 +1,7 @@
 import type { HostView } from '../../lib/index.ts';
 import { haproxyWord } from '../domain/formats.ts';
-import { clientAddress } from '../domain/haproxy/client-address.ts';
 import { type Front, frontsIn } from '../domain/haproxy/fronts.ts';
-import { bracketed, serverName } from '../domain/haproxy/names.ts';
+import { bracketed, clientAddress, serverName } from '../domain/haproxy/names.ts';
 import { PEM } from '../domain/haproxy/paths.ts';
 import type { ServiceLink } from '../domain/haproxy/services.ts';
 import { hasFeature } from '../domain/haproxy/versions.ts';

@@ -1,6 +1,6 @@
 import type { Finding, LintContext, LintUse } from '../../lib/index.ts';
-import { clientAddress } from '../domain/haproxy/client-address.ts';
 import { frontsIn } from '../domain/haproxy/fronts.ts';
+import { clientAddress } from '../domain/haproxy/names.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 import { keepalivedSettings } from '../domain/settings/keepalived.ts';

@@ -20,7 +20,7 @@ import { CHECK_LOGIN } from '../domain/haproxy/paths.ts';
 import { hasFeature } from '../domain/haproxy/versions.ts';
 import { MAX_MEMBER_CHECKS } from '../domain/settings/haproxy/backend.ts';
 import type { HaproxyVars } from '../domain/settings/haproxy.ts';
-import { lineOf } from '../domain/settings/rabbitmq/partition-handling.ts';
+import { lineOf } from '../domain/settings/rabbitmq/config.ts';
 import { AMQP_HEADER, ANSWER, PROXY_HEADER } from './amqp.ts';
 
 /** While the API works, a server passes through these steps between two AMQP connections, and stays in each for two checks on average. */

@@ -1,8 +1,7 @@
-import { inputError, PlayError, type RoleHost, type ValidateContext, validateAll } from '../../lib/index.ts';
+import { inputError, type RoleHost, type ValidateContext, validateAll } from '../../lib/index.ts';
 import { validateSource } from '../domain/build/source.ts';
 import { givenAddress } from '../domain/cluster-address/choose.ts';
-import { clientAddress } from '../domain/haproxy/client-address.ts';
-import { serverName } from '../domain/haproxy/names.ts';
+import { clientAddress, serverName } from '../domain/haproxy/names.ts';
 import { refuseOld } from '../domain/haproxy/versions.ts';
 import { refuseMixedFailover } from '../domain/settings/failover.ts';
 import { MAX_MEMBER_CHECKS } from '../domain/settings/haproxy/backend.ts';
@@ -98,14 +97,15 @@ function validateProxyProtocol(vars: HaproxyVars, context: Context): void {
   for (const host of context.group(vars.haproxy_backend_group)) {
     const expects = host.setting(configSettings, 'rabbit_config_proxy_protocol');
     if (expects === sends) continue;
-    throw new PlayError({
-      kind: 'input',
-      what: `haproxy_proxy_protocol is ${sends}, but rabbit_config_proxy_protocol of ${host.name} is ${expects}`,
-      why: sends
-        ? "the broker would treat HAProxy's PROXY header as invalid AMQP and close every connection"
-        : 'the broker would wait for a PROXY header that HAProxy never sends, and close every connection',
-      next: `set both to the same value for the whole group ${vars.haproxy_backend_group}`,
-    });
+    throw inputError(
+      `haproxy_proxy_protocol is ${sends}, but rabbit_config_proxy_protocol of ${host.name} is ${expects}`,
+      {
+        why: sends
+          ? "the broker would treat HAProxy's PROXY header as invalid AMQP and close every connection"
+          : 'the broker would wait for a PROXY header that HAProxy never sends, and close every connection',
+        next: `set both to the same value for the whole group ${vars.haproxy_backend_group}`,
+      },
+    );
   }
 }
 

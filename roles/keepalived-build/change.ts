@@ -3,7 +3,6 @@ import {
   flushHandlers,
   type HostView,
   lines,
-  PlayError,
   reload,
   restart,
   type Script,
@@ -12,6 +11,7 @@ import {
   type Task,
   until,
 } from '../../lib/index.ts';
+import { failedError } from '../domain/errors.ts';
 import { CHECK } from '../domain/keepalived/check-script.ts';
 import { RESET, socketFilter } from '../domain/keepalived/connections.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
@@ -192,5 +192,5 @@ async function observe(
 ): Promise<void> {
   await awaitVips(context, vips, failoverSeconds(context.playHosts));
   const faults = [...(await keepalivedFaults(context, changed)).values()];
-  if (faults.length > 0) throw new PlayError({ kind: 'failed', what: faults.join('; ') });
+  if (faults.length > 0) throw failedError(faults.join('; '));
 }

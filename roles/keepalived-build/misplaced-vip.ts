@@ -3,13 +3,13 @@ import { withClusterAddresses } from '../domain/cluster-address/resolve.ts';
 import { type Address, sharesNetwork } from '../domain/keepalived/addresses.ts';
 import { withoutPrefix } from '../domain/keepalived/deployed.ts';
 import { allVips } from '../domain/keepalived/instances.ts';
-import { networkFaults } from '../domain/keepalived/network-faults.ts';
 import { vipDevices, vrrpLines } from '../domain/keepalived/vrrp-lines.ts';
 import {
   addressesNear,
   addressForVip,
   askProxyNetworks,
   firstVip,
+  networkFaults,
   vrrpAddresses,
 } from '../domain/keepalived/vrrp-network.ts';
 import { type KeepalivedVars, keepalivedSettings, managesKeepalived } from '../domain/settings/keepalived.ts';

@@ -1,4 +1,5 @@
-import { defineFact, type HostView, PlayError, sh } from '../../lib/index.ts';
+import { defineFact, type HostView, sh } from '../../lib/index.ts';
+import { failedError } from '../domain/errors.ts';
 import { type Address, parseAddresses, parseDefaultRoute } from '../domain/keepalived/addresses.ts';
 
 /** Network facts of a host. */
@@ -35,10 +36,11 @@ export function interfaceOf({ name, address }: HostView, network: Network, sourc
   const carrier = network.addresses.find((each) => own.includes(each.address))?.interface;
   const found = carrier === undefined || carrier === 'lo' ? network.defaultRoute : carrier;
   if (found !== undefined) return found;
-  throw new PlayError({
-    kind: 'failed',
-    what: `no network interface of ${name} has the address ${address}, and there is no default route`,
-    why: `it has ${network.addresses.map((each) => `${each.address} on ${each.interface}`).join(', ')}`,
-    next: 'set keepalived_interface for this host',
-  });
+  throw failedError(
+    `no network interface of ${name} has the address ${address}, and there is no default route`,
+    {
+      why: `it has ${network.addresses.map((each) => `${each.address} on ${each.interface}`).join(', ')}`,
+      next: 'set keepalived_interface for this host',
+    },
+  );
 }

@@ -1,13 +1,14 @@
 import { join } from 'node:path';
-import { action, defineOperation, sh, step } from '../../lib/index.ts';
+import { action, defineOperation, file, sh, step } from '../../lib/index.ts';
+import { bookkeeping } from '../domain/markers/out-of-service.ts';
 import { noDrainedHosts } from '../domain/rabbitmq/maintenance/drained.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
-import { undoFaults } from './fault.ts';
+import { inject, undoFaults } from './fault.ts';
 import { runName } from './ledger/record.ts';
 import { runParams } from './params.ts';
 import { begin, cleanUp, warmUp } from './run/begin.ts';
 import { collect } from './run/collect.ts';
-import { awaitFaultEnd, injectFaults } from './run/inject.ts';
+import { playbook } from './run/playbook.ts';
 import { type Context, type RunStep, runOf, startedRun } from './run/run.ts';
 import { settle, stop } from './run/settle.ts';
 import { markRun } from './run/unstarted.ts';
@@ -17,6 +18,37 @@ import { CLIENT } from './site.ts';
 export { proofParams } from './params.ts';
 export { type PlannedRun, proofRuns, withController } from './plan.ts';
 export { proofVerdict } from './verdict.ts';
+
+/** Injects the faults of the scenario, or runs its playbooks. */
+const injectFaults: RunStep = async (run) => {
+  const { scenario, own, work, seconds } = run;
+  const playbooks = scenario.playbooks?.(own) ?? [];
+  const faults = scenario.faults?.(await run.state(), own) ?? [];
+  return [
+    bookkeeping(
+      file({
+        path: join(work, 'faults.json'),
+        content: JSON.stringify(faults.map(({ on, what }) => ({ on, what }))),
+      }),
+    ),
+    ...faults.map((fault) =>
+      action({ title: `${scenario.name}: ${fault.what}`, run: inject(fault, seconds) }, { on: fault.on }),
+    ),
+    ...playbooks.map((each) => playbook(run, each, 'playbooks')),
+  ];
+};
+
+/** Waits until the fault has ended. */
+const awaitFaultEnd: RunStep = (run) => {
+  if (run.scenario.faults === undefined) return [];
+  const { seconds } = run;
+  return [
+    action(
+      { title: `wait ${seconds} s until the fault ends`, run: sh`sleep ${seconds + 2}` },
+      { timeLimit: seconds + 60 },
+    ),
+  ];
+};
 
 /** Runs one fault-injection scenario once. It is played on `localhost`. */
 export const proofRun = defineOperation({

@@ -6,7 +6,6 @@ import {
   type RoleHost,
   type ValidateContext,
 } from '../../lib/index.ts';
-import { hasSigned, isSelfSigned, pathOf } from '../domain/certificates/chain.ts';
 import { dateFlaws } from '../domain/certificates/dates.ts';
 import {
   checkPair,
@@ -19,8 +18,11 @@ import {
 import {
   type Chain,
   certificatesIn,
+  hasSigned,
   isEncrypted,
+  isSelfSigned,
   keyIn,
+  pathOf,
   readableCertificates,
   readPem,
 } from '../domain/certificates/pem.ts';

@@ -1,7 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import type { Gate, GateContext, HostView } from '../../lib/index.ts';
-import { hasSigned, isSelfSigned } from '../domain/certificates/chain.ts';
-import { readableCertificates, subjectOf } from '../domain/certificates/pem.ts';
+import { hasSigned, isSelfSigned, readableCertificates, subjectOf } from '../domain/certificates/pem.ts';
 import { askCertificates, BROKER_AUTHORITIES } from '../domain/certificates/renewal.ts';
 import { few } from '../domain/few.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';

@@ -10,8 +10,7 @@ import {
 } from '../domain/rabbitmq/health/disk-space.ts';
 import { BROKER_CONFIG, mayRun } from '../domain/role-parts.ts';
 import { isGiven } from '../domain/settings/given.ts';
-import type { Vars } from '../domain/settings/rabbitmq/config.ts';
-import { lineOf } from '../domain/settings/rabbitmq/partition-handling.ts';
+import { lineOf, type Vars } from '../domain/settings/rabbitmq/config.ts';
 
 /** The bytes that publishers must still be able to write under the default reserve. */
 const HEADROOM = 1e9;

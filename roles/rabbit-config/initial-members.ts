@@ -5,8 +5,7 @@ import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 import { wantedMembers } from '../domain/rabbitmq/policies/intent.ts';
 import { USUAL_MEMBERS } from '../domain/rabbitmq/queues/placement.ts';
 import { hasResource, resource } from '../domain/resources.ts';
-import type { Vars } from '../domain/settings/rabbitmq/config.ts';
-import { lineOf } from '../domain/settings/rabbitmq/partition-handling.ts';
+import { lineOf, type Vars } from '../domain/settings/rabbitmq/config.ts';
 import type { PartitionFiles } from './partition-files.ts';
 
 const read = brokerReader<[], number>('broker_config:initial_members', {

@@ -1,7 +1,6 @@
 import type { Finding, LintUse } from '../../lib/index.ts';
 import { hasFastFailover } from '../domain/settings/failover.ts';
-import type { Vars } from '../domain/settings/rabbitmq/config.ts';
-import { partitionHandlingOf } from '../domain/settings/rabbitmq/partition-handling.ts';
+import { partitionHandlingOf, type Vars } from '../domain/settings/rabbitmq/config.ts';
 import { MIN_FOR_PAUSE } from './partitions.ts';
 
 const OLD = ['tlsv1.1', 'tlsv1', 'sslv3'];

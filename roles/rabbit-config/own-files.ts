@@ -1,6 +1,6 @@
 import { onlyOwnFiles } from '../domain/own-files.ts';
 import { withoutPasswords } from '../domain/passwords.ts';
-import { brokersOf } from '../domain/rabbitmq/membership/brokers.ts';
+import { brokersOf } from '../domain/rabbitmq/membership/founding-node.ts';
 import { configSettings, type Vars } from '../domain/settings/rabbitmq/config.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import { advancedConfig, isAdvancedManaged, withoutStrings } from './advanced.ts';

@@ -3,7 +3,7 @@ import { failedError } from '../domain/errors.ts';
 import { OPEN_NODE_PORTS, tooOldForPrivatePorts } from '../domain/host-names/private-ports.ts';
 import { byHost, withHosts } from '../domain/per-host.ts';
 import { askInstalled } from '../domain/rabbitmq/install/installed.ts';
-import { brokersOf } from '../domain/rabbitmq/membership/brokers.ts';
+import { brokersOf } from '../domain/rabbitmq/membership/founding-node.ts';
 import type { Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
 import { can } from '../domain/rabbitmq/versions/capabilities.ts';
 import type { Vars } from '../domain/settings/rabbitmq/config.ts';

@@ -2,17 +2,16 @@ import {
   action,
   defineRole,
   type HostView,
-  PlayError,
   type RoleHost,
   type Step,
   type StepContext,
   step,
   type Task,
 } from '../../lib/index.ts';
+import { failedError } from '../domain/errors.ts';
 import { few } from '../domain/few.ts';
 import { checkPermissionOf, checkUsersOf } from '../domain/haproxy/check-user.ts';
-import { madeEntity } from '../domain/ownership/in-cluster.ts';
-import { recordedPlugins } from '../domain/ownership/plugins.ts';
+import { madeEntity, recordedPlugins } from '../domain/ownership/in-cluster.ts';
 import { definitionsFirst } from '../domain/rabbitmq/entities/definitions-saved.ts';
 import type { Entities } from '../domain/rabbitmq/entities/entities.ts';
 import { askEntities, type Entity, removesAny } from '../domain/rabbitmq/entities/entity.ts';
@@ -166,13 +165,14 @@ function pluginTasks(host: RoleHost<Vars>): readonly Task[] {
 function refuse({ name, vars: own }: RoleHost<Vars>, entities: readonly Entity[], state: Entities): void {
   const reasons = impossible(own, entities, state);
   if (reasons.length === 0) return;
-  throw new PlayError({
-    kind: 'failed',
-    what: `the configured entities are not possible in this cluster${reasons.length > 1 ? `, for ${reasons.length} reasons` : ''}`,
-    why: reasons.join('\n'),
-    next: 'correct the variables or follow the advice above, then run it again',
-    where: { host: name },
-  });
+  throw failedError(
+    `the configured entities are not possible in this cluster${reasons.length > 1 ? `, for ${reasons.length} reasons` : ''}`,
+    {
+      why: reasons.join('\n'),
+      next: 'correct the variables or follow the advice above, then run it again',
+      where: { host: name },
+    },
+  );
 }
 
 /** Adds the user of the proxies' check, with its permission if the virtual host exists after the run. */

@@ -3,7 +3,7 @@ import { entriesIn } from '../domain/ownership/in-cluster.ts';
 import { listedBy } from '../domain/ownership/listed.ts';
 import { entryOf, ownerOf } from '../domain/ownership/recording.ts';
 import { PARKED } from '../domain/rabbitmq/dead-letters/names.ts';
-import { entityName } from '../domain/rabbitmq/entities/entity-name.ts';
+import { entityName } from '../domain/rabbitmq/entities/entities.ts';
 import { replication } from '../domain/rabbitmq/entities/replication.ts';
 import type { Cluster } from '../domain/rabbitmq/membership/cluster-step.ts';
 import type { Live, Policy } from '../domain/rabbitmq/node/snapshot.ts';

@@ -1,7 +1,6 @@
 import { defineHandoff, type Gate, type HostView, type Secret } from '../../lib/index.ts';
-import { brokersOf } from '../domain/rabbitmq/membership/brokers.ts';
 import { foundingOf } from '../domain/rabbitmq/membership/founding.ts';
-import { chooseFounder } from '../domain/rabbitmq/membership/founding-node.ts';
+import { brokersOf, chooseFounder } from '../domain/rabbitmq/membership/founding-node.ts';
 import { evaluateStandalone } from '../domain/rabbitmq/membership/standalone.ts';
 import type { BrokerUser, Snapshot } from '../domain/rabbitmq/node/snapshot.ts';
 import { hasPassword, isSetByUs } from '../domain/rabbitmq/users/password.ts';

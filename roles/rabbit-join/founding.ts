@@ -1,4 +1,5 @@
-import { type HostView, PlayError } from '../../lib/index.ts';
+import type { HostView } from '../../lib/index.ts';
+import { failedError } from '../domain/errors.ts';
 import { clustersOf, foundingCluster, undecided } from '../domain/rabbitmq/membership/clusters.ts';
 import type { Founding } from '../domain/rabbitmq/membership/founding.ts';
 import { describeConflict } from '../domain/rabbitmq/membership/remedies.ts';
@@ -54,7 +55,7 @@ export function refuseConflict(nodes: ReadonlyMap<string, Snapshot>, founding: F
   const conflicting = undecided(clustersOf(nodes, founding), founding);
   if (conflicting.length === 0) return;
   const { what, next } = describeConflict(conflicting);
-  throw new PlayError({ kind: 'failed', what, next: next.join('\n') });
+  throw failedError(what, { next: next.join('\n') });
 }
 
 /** @throws Error if two hosts have the same node name, as cloned machines do */

@@ -3,19 +3,18 @@ import { brokerNeeds } from '../domain/firewall/broker.ts';
 import { protectionTasks } from '../domain/firewall/step.ts';
 import { servicePlugins } from '../domain/haproxy/services.ts';
 import { resolveHostNames } from '../domain/host-names/names.ts';
-import { madeInCluster } from '../domain/ownership/in-cluster.ts';
-import { recordedPlugins } from '../domain/ownership/plugins.ts';
+import { madeInCluster, recordedPlugins } from '../domain/ownership/in-cluster.ts';
 import { ableToBoot } from '../domain/rabbitmq/boot/able-to-boot.ts';
 import { definitionsFirst } from '../domain/rabbitmq/entities/definitions-saved.ts';
 import { seriesPin } from '../domain/rabbitmq/install/series-pin.ts';
 import { namesSource } from '../domain/rabbitmq/install/source.ts';
 import { installation } from '../domain/rabbitmq/install/tasks.ts';
 import { locationTasks } from '../domain/rabbitmq/location/index.ts';
-import { brokersOf } from '../domain/rabbitmq/membership/brokers.ts';
 import { classify, startsLast } from '../domain/rabbitmq/membership/classify.ts';
 import { clusterStep, firstHostOr } from '../domain/rabbitmq/membership/cluster-step.ts';
 import { type Founding, foundingOf } from '../domain/rabbitmq/membership/founding.ts';
 import {
+  brokersOf,
   chooseFounder,
   founderView,
   foundingHost,

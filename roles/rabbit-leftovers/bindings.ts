@@ -1,9 +1,8 @@
 import type { HostView } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
-import { listedDestinations } from '../domain/ownership/listed-entities.ts';
-import { entryOf } from '../domain/ownership/recording.ts';
-import { entityName } from '../domain/rabbitmq/entities/entity-name.ts';
-import type { ManagedItem } from '../domain/rabbitmq/entities/managed-item.ts';
+import { entryOf, listedDestinations } from '../domain/ownership/recording.ts';
+import type { ManagedItem } from '../domain/rabbitmq/entities/edits.ts';
+import { entityName } from '../domain/rabbitmq/entities/entities.ts';
 
 interface HasItem {
   readonly item: ManagedItem;

@@ -1,6 +1,6 @@
 import type { HostView } from '../../lib/index.ts';
+import type { ManagedItem } from '../domain/rabbitmq/entities/edits.ts';
 import { absentKinds } from '../domain/rabbitmq/entities/kinds.ts';
-import type { ManagedItem } from '../domain/rabbitmq/entities/managed-item.ts';
 import { removalOf } from '../domain/rabbitmq/entities/removal.ts';
 import { resourceNames } from '../domain/resources.ts';
 import { entitiesSettings, type Vars } from '../domain/settings/rabbitmq/entities.ts';

@@ -1,7 +1,7 @@
 import { defineTask, type HostView, lines } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
 import { noteOnHost } from '../domain/ownership/on-host.ts';
-import type { ManagedItem } from '../domain/rabbitmq/entities/managed-item.ts';
+import type { ManagedItem } from '../domain/rabbitmq/entities/edits.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 import { askPlugins, disablePlugins, type Plugins } from '../domain/rabbitmq/node/plugins.ts';
 import { deletedBefore } from './deleted.ts';

@@ -1,7 +1,6 @@
 import type { HostView } from '../../lib/index.ts';
-import type { Named } from '../domain/rabbitmq/entities/entities.ts';
-import { entityName } from '../domain/rabbitmq/entities/entity-name.ts';
-import type { ManagedItem } from '../domain/rabbitmq/entities/managed-item.ts';
+import type { ManagedItem } from '../domain/rabbitmq/entities/edits.ts';
+import { entityName, type Named } from '../domain/rabbitmq/entities/entities.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 import { deletedBefore } from './deleted.ts';
 import type { Context } from './scope.ts';

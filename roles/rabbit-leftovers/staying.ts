@@ -1,10 +1,9 @@
 import type { HostView } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
 import { CHECK_USER } from '../domain/haproxy/check-user.ts';
-import type { Entities, Named } from '../domain/rabbitmq/entities/entities.ts';
+import type { ManagedItem } from '../domain/rabbitmq/entities/edits.ts';
+import { type Entities, entityName, type Named } from '../domain/rabbitmq/entities/entities.ts';
 import type { Entity } from '../domain/rabbitmq/entities/entity.ts';
-import { entityName } from '../domain/rabbitmq/entities/entity-name.ts';
-import type { ManagedItem } from '../domain/rabbitmq/entities/managed-item.ts';
 import { askOccupied } from '../domain/rabbitmq/entities/replication.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 import { hasResource } from '../domain/resources.ts';

@@ -1,7 +1,6 @@
 import type { HostView, StepContext } from '../../lib/index.ts';
-import { networkFaults } from '../domain/keepalived/network-faults.ts';
 import { keepalivedLinks } from '../domain/keepalived/networkd.ts';
-import { askProxyNetworks } from '../domain/keepalived/vrrp-network.ts';
+import { askProxyNetworks, networkFaults } from '../domain/keepalived/vrrp-network.ts';
 import { managesKeepalived } from '../domain/settings/keepalived.ts';
 
 /** A note about the proxies that lose their virtual IPs when systemd-networkd restarts. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { runsTable } from '../../lib/cli/runs/table.ts';
+import { runsTable } from '../../lib/cli/commands/journal/runs.ts';
 import type { RunSummary } from '../../lib/journal/list.ts';
 import { EXIT } from '../../lib/model/results/exit-code.ts';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { runsTable } from '../../lib/cli/runs/table.ts';
+import { runsTable } from '../../lib/cli/commands/journal/runs.ts';
 import type { HostRecap, RunEvent } from '../../lib/model/results/events.ts';
 import type { TaskEvent } from '../../lib/report/state.ts';
 import { describeChanges } from '../../lib/report/text/changes.ts';

@@ -3,7 +3,7 @@ import type { Task } from '../../lib/index.ts';
 import { reachesPrivatePorts } from '../../roles/domain/host-names/private-ports.ts';
 import { restarted } from '../../roles/domain/rabbitmq/boot/restarted.ts';
 import { askPrivatePorts } from '../../roles/domain/rabbitmq/network/private-ports.ts';
-import { movingOf } from '../../roles/domain/rolling/brokers/moving.ts';
+import { movingOf } from '../../roles/domain/rolling/brokers/restart-steps.ts';
 import { type HaproxyVars, haproxySettings } from '../../roles/domain/settings/haproxy.ts';
 import { configSettings, type Vars } from '../../roles/domain/settings/rabbitmq/config.ts';
 import { haproxyConfig } from '../../roles/haproxy-build/config.ts';

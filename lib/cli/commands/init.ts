@@ -12,8 +12,7 @@ import { greetingProject } from '../init/greeting.ts';
 import { joinRepository } from '../init/join.ts';
 import { withVault } from '../init/vault.ts';
 import { writeProject } from '../init/write-project.ts';
-import { ask } from '../process/ask.ts';
-import { writeErr } from '../process/terminal.ts';
+import { ask, writeErr } from '../process/terminal.ts';
 import { modeline } from '../schema/modeline.ts';
 import type { Answers, ProjectTemplate, TemplateContent } from '../shipped.ts';
 

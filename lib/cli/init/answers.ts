@@ -1,7 +1,6 @@
 import { inputError } from '../../util/errors.ts';
 import { validateAll } from '../../util/mistakes.ts';
-import { ask } from '../process/ask.ts';
-import { writeErr } from '../process/terminal.ts';
+import { ask, writeErr } from '../process/terminal.ts';
 import type { Answers, TemplateMaker, TemplateOption } from '../shipped.ts';
 
 /** Whether a person can answer questions. */

@@ -6,8 +6,7 @@ import { warningText } from '../../report/text/text.ts';
 import type { AnsibleTerminal } from '../../util/ansible-program.ts';
 import { askSecret } from '../../util/secrets/ask-secret.ts';
 import { Secret } from '../../util/secrets/secret.ts';
-import { ask } from './ask.ts';
-import { writeErr } from './terminal.ts';
+import { ask, writeErr } from './terminal.ts';
 
 /** The end of the standard error that `--output ansible` has printed. */
 const printed = { stderr: '' };

@@ -1,6 +1,8 @@
 import { fstatSync } from 'node:fs';
+import { createInterface } from 'node:readline/promises';
 import { isatty } from 'node:tty';
 import { printable } from '../../report/text/printable.ts';
+import { PlayError } from '../../util/errors.ts';
 
 /** Writes to stdout. Names and values in the text can't control the terminal. */
 export function writeOut(text: string): void {
@@ -24,4 +26,21 @@ export function print(line: string): void {
 export function ignoresHangUp(): boolean {
   // Without bigint, the result for a pipe stays in a shared buffer, and makes the next `require` skip symbolic links.
   return ![0, 1, 2].some(isatty) && !fstatSync(1, { bigint: true }).isSocket();
+}
+
+/** Reads a line from the terminal. @throws PlayError `aborted` for Ctrl-C and Ctrl-D */
+export async function ask(question: string): Promise<string> {
+  using terminal = createInterface({ input: process.stdin, output: process.stderr });
+  const interrupted = new AbortController();
+  // The terminal does not send a signal for Ctrl-C during a question.
+  terminal.on('SIGINT', () => {
+    process.kill(process.pid, 'SIGINT');
+    interrupted.abort();
+  });
+  terminal.on('close', () => interrupted.abort());
+  try {
+    return await terminal.question(printable(question), { signal: interrupted.signal });
+  } catch {
+    throw new PlayError({ kind: 'aborted', what: 'interrupted' });
+  }
 }

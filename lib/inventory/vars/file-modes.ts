@@ -1,6 +1,5 @@
 import type { Place } from '../../util/errors.ts';
-import type { Entry } from '../entry.ts';
-import type { Value } from '../inventory.ts';
+import type { Entry, Value } from '../inventory.ts';
 import { templatesIn } from './evaluation.ts';
 import { octalText } from './special-numbers.ts';
 

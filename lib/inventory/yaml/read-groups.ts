@@ -1,7 +1,6 @@
 import { inputError, PlayError } from '../../util/errors.ts';
 import { addChild, type Definition, type Draft, type DraftGroup, define, setPriority } from '../draft.ts';
-import type { Entry } from '../entry.ts';
-import type { Value } from '../inventory.ts';
+import type { Entry, Value } from '../inventory.ts';
 import { expandHosts, type NamedHosts } from '../sources/ranges.ts';
 import { isTemplate } from '../vars/templates.ts';
 import type { YamlFile } from './yaml-file.ts';

@@ -4,8 +4,7 @@ import { inputError, type Place, type PlayError } from '../../util/errors.ts';
 import { isPlainlyValid } from '../../util/plainly-valid.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
-import type { Entry } from '../entry.ts';
-import type { Value } from '../inventory.ts';
+import type { Entry, Value } from '../inventory.ts';
 import { groupKeys, inventorySchema } from './schema.ts';
 import type { YamlFile } from './yaml-file.ts';
 

@@ -1,7 +1,6 @@
 import { inputError, type Place, type PlayError } from '../../util/errors.ts';
 import { wasEncrypted } from '../../vault/current.ts';
-import type { Entry } from '../entry.ts';
-import type { Value } from '../inventory.ts';
+import type { Entry, Value } from '../inventory.ts';
 import { parseYaml } from './yaml-document.ts';
 import { TOO_DEEP } from './yaml-mistakes.ts';
 import { YamlValues } from './yaml-values.ts';

@@ -5,8 +5,7 @@ import { lazyVarsOf } from '../vars-of.ts';
 import { artifactFact, buildStateFact } from './build-state.ts';
 import { lookUp } from './cache.ts';
 import { keptVars } from './kept.ts';
-import { askPlatform } from './platform.ts';
-import { distributionOf } from './platform-table.ts';
+import { askPlatform, distributionOf } from './platform.ts';
 import type { ProgramOrigin } from './provide.ts';
 import { fingerprint, type Recipe } from './recipe.ts';
 

@@ -8,6 +8,7 @@ import {
   sh,
   type Task,
 } from '../../../lib/index.ts';
+import { failedError } from '../errors.ts';
 import type { Recipe } from './recipe.ts';
 
 /** A download that is not over after these seconds counts as working, if it has begun. */
@@ -66,7 +67,7 @@ const failedDownload = defineTask<Readonly<Record<'name' | 'what' | 'why' | 'nex
   title: ({ name }) => `download the source of ${name}`,
   fact: () => ({ name: 'nothing', script: sh`:`, parse: () => undefined }),
   diff(_state, { what, why, next }) {
-    throw new PlayError({ kind: 'failed', what, why, next });
+    throw failedError(what, { why, next });
   },
   apply: () => sh`false`,
 });

@@ -1,5 +1,4 @@
-import { isRedHat, type Platform } from './platform.ts';
-import { distributionOf } from './platform-table.ts';
+import { distributionOf, isRedHat, type Platform } from './platform.ts';
 
 /** Libraries that recipes can use: the keys of the tables below. */
 export type Library = 'openssl' | 'pcre2' | 'zlib' | 'systemd' | 'libnl' | 'crypt';

@@ -10,6 +10,7 @@ import {
   type Task,
   type TaskOptions,
 } from '../../../lib/index.ts';
+import { failedError } from '../errors.ts';
 import { build } from './build.ts';
 import { artifactFact } from './build-state.ts';
 import { type Builder, chooseBuilder, type Place } from './builder.ts';
@@ -80,8 +81,7 @@ export function sharedBuild<V>(
       const artifacts = await collect(context, plans, builders);
       return ({ name }, options) => {
         const plan = plans.get(name);
-        if (plan === undefined)
-          throw new PlayError({ kind: 'failed', what: `no build is planned for ${name}` });
+        if (plan === undefined) throw failedError(`no build is planned for ${name}`);
         return installTasks(plan, builders.get(plan.print), artifacts.get(plan.print), options);
       };
     },

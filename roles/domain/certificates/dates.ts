@@ -1,6 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import { isSelfSigned, pathOf } from './chain.ts';
-import { type Chain, subjectOf } from './pem.ts';
+import { type Chain, isSelfSigned, pathOf, subjectOf } from './pem.ts';
 
 /** What is wrong with a certificate, as one sentence. */
 export interface Flaw {

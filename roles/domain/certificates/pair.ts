@@ -1,9 +1,8 @@
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { inputError } from '../../../lib/index.ts';
-import { isSelfSigned, pathOf } from './chain.ts';
 import { dateFlaws, type Flaw } from './dates.ts';
-import { type Chain, certificatesIn, type Pem, subjectOf } from './pem.ts';
+import { type Chain, certificatesIn, isSelfSigned, type Pem, pathOf, subjectOf } from './pem.ts';
 import { refuseWeak } from './strength.ts';
 
 export type Warn = (text: string) => void;

@@ -2,9 +2,16 @@ import type { X509Certificate } from 'node:crypto';
 import { defineFact, type Fact, type Gate, type GateContext, type HostView, sh } from '../../../lib/index.ts';
 import { mayRun, type Part } from '../role-parts.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
-import { hasSigned, isSelfSigned, pathOf } from './chain.ts';
 import { isValidFor } from './pair.ts';
-import { asChains, type Pem, readableCertificates, subjectOf } from './pem.ts';
+import {
+  asChains,
+  hasSigned,
+  isSelfSigned,
+  type Pem,
+  pathOf,
+  readableCertificates,
+  subjectOf,
+} from './pem.ts';
 import { hasSameRoot, isTrusted, rootName, systemRoots } from './roots.ts';
 
 /** The file with a broker's certificate, on the host. */

@@ -2,8 +2,7 @@ import type { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { rootCertificates } from 'node:tls';
 import { attempt } from '../errors.ts';
-import { hasSigned, isSelfSigned, pathOf } from './chain.ts';
-import { type Chain, readableCertificates } from './pem.ts';
+import { type Chain, hasSigned, isSelfSigned, pathOf, readableCertificates } from './pem.ts';
 
 type Certificates = readonly X509Certificate[];
 

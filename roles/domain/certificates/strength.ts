@@ -1,7 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import { inputError } from '../../../lib/index.ts';
-import { isSelfSigned } from './chain.ts';
-import { type Chain, subjectOf } from './pem.ts';
+import { type Chain, isSelfSigned, subjectOf } from './pem.ts';
 
 /** The curves that TLS 1.3 can sign with, and that clients offer by default. */
 const CURVES = ['prime256v1', 'secp384r1', 'secp521r1'];

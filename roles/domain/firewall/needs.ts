@@ -1,5 +1,5 @@
 import type { FirewallWant, GateContext, HostView } from '../../../lib/index.ts';
-import { clientAddress } from '../haproxy/client-address.ts';
+import { clientAddress } from '../haproxy/names.ts';
 import { joinSettings } from '../settings/rabbitmq/join.ts';
 
 export type Context = Pick<GateContext, 'playHosts' | 'group' | 'query'>;

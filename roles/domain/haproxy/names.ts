@@ -1,3 +1,7 @@
+import type { HostView } from '../../../lib/index.ts';
+import { haproxySettings } from '../settings/haproxy.ts';
+import { joinSettings } from '../settings/rabbitmq/join.ts';
+
 /** The name of the backend with all brokers, as the runtime socket and the stats page show it. */
 export const BACKEND = 'rabbitmq_cluster';
 
@@ -26,4 +30,13 @@ export function serverName(name: string): string {
 /** An address as it is written before a port: IPv6 in brackets. */
 export function bracketed(address: string): string {
   return address.includes(':') ? `[${address}]` : address;
+}
+
+/** The address at which proxies and clients reach a broker. */
+export function clientAddress(broker: Pick<HostView, 'address' | 'setting'>): string {
+  return (
+    broker.setting(haproxySettings, 'haproxy_backend_address') ??
+    broker.setting(joinSettings, 'rabbit_cluster_address') ??
+    broker.address
+  );
 }

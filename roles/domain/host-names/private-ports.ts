@@ -3,7 +3,7 @@ import { askResolved } from '../cluster-address/lookups.ts';
 import { withClusterAddresses } from '../cluster-address/resolve.ts';
 import { addressFact } from '../keepalived/vip.ts';
 import { withPlannedNames } from '../rabbitmq/location/index.ts';
-import { brokersOf } from '../rabbitmq/membership/brokers.ts';
+import { brokersOf } from '../rabbitmq/membership/founding-node.ts';
 import { hostOfNode } from '../rabbitmq/node/names.ts';
 import { askBroker } from '../rabbitmq/node/snapshot.ts';
 import { can } from '../rabbitmq/versions/capabilities.ts';

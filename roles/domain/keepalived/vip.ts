@@ -4,10 +4,11 @@ import {
   type Fact,
   type HostView,
   lines,
-  PlayError,
+  type PlayError,
   type StepContext,
   sh,
 } from '../../../lib/index.ts';
+import { failedError } from '../errors.ts';
 import { keepalivedSettings } from '../settings/keepalived.ts';
 import { type Address, parseAddresses } from './addresses.ts';
 
@@ -139,18 +140,18 @@ journalctl --unit=keepalived --no-pager --output=cat --lines=200 2>/dev/null |
 async function vipError(context: Context, wrong: readonly Misplaced[], seconds: number): Promise<PlayError> {
   const states = await context.query(context.playHosts, stateFact);
   const [{ vip, holders } = { vip: '', holders: [] }] = wrong;
-  return new PlayError({
-    kind: 'failed',
-    what:
-      holders.length === 0
-        ? `no host took the virtual IP ${vip} within ${seconds} s`
-        : `the virtual IP ${vip} is on ${holders.join(' and ')} at the same time`,
-    why: [...states].map(([host, text]) => `${host}: ${text.replaceAll('\n', '; ')}`).join('\n'),
-    next:
-      holders.length === 0
-        ? 'check that HAProxy is healthy: a host in state FAULT releases its virtual IPs. See journalctl -u keepalived'
-        : splitBrainAdvice(context.playHosts),
-  });
+  return failedError(
+    holders.length === 0
+      ? `no host took the virtual IP ${vip} within ${seconds} s`
+      : `the virtual IP ${vip} is on ${holders.join(' and ')} at the same time`,
+    {
+      why: [...states].map(([host, text]) => `${host}: ${text.replaceAll('\n', '; ')}`).join('\n'),
+      next:
+        holders.length === 0
+          ? 'check that HAProxy is healthy: a host in state FAULT releases its virtual IPs. See journalctl -u keepalived'
+          : splitBrainAdvice(context.playHosts),
+    },
+  );
 }
 
 /** The remedy for proxies that do not hear each other. */

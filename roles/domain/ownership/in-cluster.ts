@@ -7,14 +7,15 @@ import {
   type Task,
   type TaskOptions,
 } from '../../../lib/index.ts';
+import type { ManagedItem } from '../rabbitmq/entities/edits.ts';
 import type { Entities } from '../rabbitmq/entities/entities.ts';
 import { type Entity, entityTask } from '../rabbitmq/entities/entity.ts';
-import type { ManagedItem } from '../rabbitmq/entities/managed-item.ts';
 import { exists } from '../rabbitmq/entities/removal.ts';
 import { brokerWriter } from '../rabbitmq/erlang/call.ts';
+import { plugins } from '../rabbitmq/node/plugins.ts';
 import { askBroker, type Live, type Snapshot } from '../rabbitmq/node/snapshot.ts';
-import { listedDestinations } from './listed-entities.ts';
-import { entryOf, FORMAT, ownerOf, recording } from './recording.ts';
+import { madeOnHost } from './on-host.ts';
+import { entryOf, FORMAT, listedDestinations, ownerOf, recording } from './recording.ts';
 
 type Entries = readonly string[];
 
@@ -81,3 +82,8 @@ export const forgottenInCluster = defineTask<
   },
   apply: ({ entries, owner }) => change(FORMAT, [], entries, keyOf(owner)),
 });
+
+/** Enables plugins and records them, so that they are disabled when they leave the inventory. */
+export function recordedPlugins(host: HostView, names: readonly string[]): Task {
+  return madeOnHost(host, plugins({ names }), ({ what: name }) => ({ what: 'plugin', name }));
+}

@@ -1,7 +1,7 @@
 import type { HostView } from '../../../lib/index.ts';
 import { isOfParking, PARKING_POLICY } from '../rabbitmq/dead-letters/names.ts';
 import { companionName, hasConfirms } from '../rabbitmq/dead-letters/strategy.ts';
-import type { ManagedItem } from '../rabbitmq/entities/managed-item.ts';
+import type { ManagedItem } from '../rabbitmq/entities/edits.ts';
 import type { Live } from '../rabbitmq/node/snapshot.ts';
 import { declaredKeys, withQueueKeys } from '../rabbitmq/policies/copies.ts';
 import { queueDefaults } from '../rabbitmq/policies/queue-keys.ts';
@@ -15,8 +15,7 @@ import {
   policySettings,
 } from '../settings/rabbitmq/policy.ts';
 import { varsOf } from '../vars-of.ts';
-import { entityItems } from './listed-entities.ts';
-import { entryOf } from './recording.ts';
+import { entityItems, entryOf } from './recording.ts';
 
 /** All that the variables of a broker want in its cluster, as entries of the record. */
 export function listedBy(host: HostView, live: Live): ReadonlySet<string> {

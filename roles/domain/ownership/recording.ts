@@ -1,5 +1,11 @@
 import { type Assessment, type HostView, lines, type Script, type Task } from '../../../lib/index.ts';
+import { readDefinitions } from '../rabbitmq/entities/definitions.ts';
+import type { ManagedItem } from '../rabbitmq/entities/edits.ts';
+import { entityName } from '../rabbitmq/entities/entities.ts';
+import { presentKinds, topicKinds } from '../rabbitmq/entities/kinds.ts';
 import { leftoversSettings } from '../settings/leftovers.ts';
+import { entitiesSettings, type Vars } from '../settings/rabbitmq/entities.ts';
+import { varsOf } from '../vars-of.ts';
 
 /** The version of both records of what ts-play made: that of a cluster, and that of a host. */
 export const FORMAT = 1;
@@ -96,4 +102,29 @@ function extraVarWarnings(
       (name) =>
         `${name} is set with -e, so the next run without it removes the resources that it creates: to keep them, add them to the inventory`,
     );
+}
+
+/** Everything that the rabbit_entities variables list. @throws PlayError `input` for a missing file, which must not count as an empty one */
+export function entityItems(host: HostView): readonly ManagedItem[] {
+  const own = varsOf<Vars>(host, entitiesSettings);
+  return [
+    ...[
+      ...Object.values({ ...presentKinds(own), ...topicKinds(own) }).flat(),
+      ...own.rabbit_entities_definitions.flatMap(readDefinitions),
+    ].flatMap(({ things: items }) => items?.() ?? []),
+    ...own.rabbit_entities_feature_flags.map((name) => ({ what: 'feature_flag', name }) as const),
+  ];
+}
+
+/** The queues in the inventory that are the destination of a binding among these items. */
+export function listedDestinations(host: HostView, items: readonly ManagedItem[]): readonly ManagedItem[] {
+  const destinations = new Set(
+    items.flatMap((item) =>
+      item.what === 'binding' ? entityName(item.destination_type, item.vhost, item.destination) : [],
+    ),
+  );
+  if (destinations.size === 0) return [];
+  return entityItems(host).filter(
+    (item) => item.what === 'queue' && destinations.has(entityName('queue', item.vhost, item.name)),
+  );
 }

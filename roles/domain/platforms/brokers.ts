@@ -1,6 +1,5 @@
 import { type GateContext, type HostView, messageOf } from '../../../lib/index.ts';
-import { askPlatform, type Platform } from '../build/platform.ts';
-import { distributionOf } from '../build/platform-table.ts';
+import { askPlatform, distributionOf, type Platform } from '../build/platform.ts';
 import { canInstall, packagesOf } from '../rabbitmq/install/gate.ts';
 import { askInstalled } from '../rabbitmq/install/installed.ts';
 import { askPin } from '../rabbitmq/install/series-pin.ts';

@@ -1,6 +1,5 @@
 import type { GateContext, HostView } from '../../../lib/index.ts';
-import { askPlatform } from '../build/platform.ts';
-import { distributionOf } from '../build/platform-table.ts';
+import { askPlatform, distributionOf } from '../build/platform.ts';
 import { hasFeature, obstacle, versionOf } from '../haproxy/versions.ts';
 import { withHosts } from '../per-host.ts';
 import type { HaproxyVars } from '../settings/haproxy.ts';

@@ -1,8 +1,7 @@
 import { defineFact, type HostView, type StepContext, sh } from '../../../lib/index.ts';
 import { clusterAddresses } from '../cluster-address/resolve.ts';
-import { clientAddress } from '../haproxy/client-address.ts';
 import { askReach, type Link, linkTitle } from '../haproxy/facts/reach.ts';
-import { BACKEND, serverName } from '../haproxy/names.ts';
+import { BACKEND, clientAddress, serverName } from '../haproxy/names.ts';
 import { serversIn } from '../haproxy/parse.ts';
 import { CONFIG, LOADED, PID_FILE } from '../haproxy/paths.ts';
 import { DRAINED } from '../markers/drained.ts';

@@ -1,7 +1,7 @@
 // The TCP ports that the inventory gives a host: for the broker, its plugins and HAProxy.
 import { type HostView, inputError, type StepContext } from '../../../lib/index.ts';
-import { clientAddress } from '../haproxy/client-address.ts';
 import { frontsIn } from '../haproxy/fronts.ts';
+import { clientAddress } from '../haproxy/names.ts';
 import { bindsIn } from '../haproxy/parse.ts';
 import type { HaproxyVars } from '../settings/haproxy.ts';
 import { configSettings } from '../settings/rabbitmq/config.ts';

@@ -4,7 +4,6 @@ import { configSchema } from './rabbitmq/config-schema.ts';
 
 /** The hosts that the inventory puts into one cluster. */
 export interface Cluster {
-  readonly brokerGroup: string;
   readonly brokers: readonly HostView[];
   readonly proxies: readonly HostView[];
 }
@@ -18,7 +17,7 @@ export function clusterAround(host: HostView, { group }: Groups): Cluster {
     all.find((each) => host.groups.includes(backendGroup(each)));
   const brokerGroup = backendGroup(front ?? host);
   const proxies = all.filter((proxy) => backendGroup(proxy) === brokerGroup);
-  return { brokerGroup, brokers: group(brokerGroup), proxies };
+  return { brokers: group(brokerGroup), proxies };
 }
 
 export type Groups = Pick<StepContext<unknown>, 'group'>;

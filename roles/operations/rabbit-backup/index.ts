@@ -13,7 +13,7 @@ import {
 import { failedError } from '../../domain/errors.ts';
 import { few } from '../../domain/few.ts';
 import { printDefinitions } from '../../domain/rabbitmq/entities/definitions-saved.ts';
-import { clusterOf } from '../../domain/rabbitmq/membership/cluster-step.ts';
+import { clusterOf, refuseStoppedCluster } from '../../domain/rabbitmq/membership/cluster-step.ts';
 import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
 import { readRestorable } from '../support/backup-reader.ts';
 import { backupsIn, saveBackup, tagOf } from '../support/backups.ts';
@@ -42,7 +42,7 @@ export const rabbitBackup = defineOperation({
     step('save the definitions', async (context) => {
       const { hosts, query, check, warn, report } = context;
       const cluster = await clusterOf(context, hosts);
-      if (!cluster?.live?.members) throw noneRuns();
+      if (!cluster?.live?.members) refuseStoppedCluster(' on the hosts of this run, so nothing is saved');
       const among = hosts.map(({ name }) => name);
       const { host, missing } = sourceOf(cluster.nodes, cluster.live.members, among);
       if (missing.length > 0)
@@ -79,12 +79,13 @@ function verifyBackup(path: string | undefined, document: string): void {
       throw new Error(`its bindings need exchanges that it lacks: ${few(missingExchanges)}`);
   } catch (error) {
     if (path !== undefined) renameSync(path, `${path}.rejected`);
-    throw new PlayError({
-      kind: 'failed',
-      what: `restore.ts could not restore the exported definitions${path ? `, so they are saved as ${path}.rejected` : ''}`,
-      why: messageOf(error),
-      next: 'correct or delete the named item on the broker, and run this again; earlier backups are unchanged',
-    });
+    throw failedError(
+      `restore.ts could not restore the exported definitions${path ? `, so they are saved as ${path}.rejected` : ''}`,
+      {
+        why: messageOf(error),
+        next: 'correct or delete the named item on the broker, and run this again; earlier backups are unchanged',
+      },
+    );
   }
 }
 
@@ -130,10 +131,4 @@ function inFolder<T>(to: string, kind: 'input' | 'failed', work: (folder: string
       next: 'specify a writable directory with --to',
     });
   }
-}
-
-function noneRuns(): PlayError {
-  return failedError('no member of the cluster runs on the hosts of this run, so nothing is saved', {
-    next: 'ts-play start-cluster.ts -i INVENTORY',
-  });
 }

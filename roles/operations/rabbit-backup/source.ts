@@ -1,4 +1,4 @@
-import { PlayError } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
 import { describeSplit, splitOf } from '../../domain/rabbitmq/membership/partition.ts';
 import { isActive, type Live, type Snapshot } from '../../domain/rabbitmq/node/snapshot.ts';
 
@@ -50,10 +50,11 @@ export function sourceOf(
   });
   const source = candidates.find(({ doubt }) => doubt === undefined);
   if (source) return source;
-  throw new PlayError({
-    kind: 'failed',
-    what: `the definitions of ${candidates.map(({ host }) => host).join(', ')} may be stale, so they are not saved`,
-    why: [...new Set(candidates.map(({ doubt }) => doubt))].join('\n'),
-    next: 'run it without --limit, or repair the cluster: ts-play status.ts says how. To save the definitions anyway, run on that host: rabbitmqctl export_definitions FILE',
-  });
+  throw failedError(
+    `the definitions of ${candidates.map(({ host }) => host).join(', ')} may be stale, so they are not saved`,
+    {
+      why: [...new Set(candidates.map(({ doubt }) => doubt))].join('\n'),
+      next: 'run it without --limit, or repair the cluster: ts-play status.ts says how. To save the definitions anyway, run on that host: rabbitmqctl export_definitions FILE',
+    },
+  );
 }

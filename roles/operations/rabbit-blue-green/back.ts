@@ -1,4 +1,5 @@
-import { type HostView, type Play, PlayError, type RoleUse } from '../../../lib/index.ts';
+import type { HostView, Play, PlayError, RoleUse } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
 import { few } from '../../domain/few.ts';
 import { clientsAdmitted, switchedTo } from '../../domain/haproxy/tasks/held.ts';
 import { shovelReady } from '../../domain/migration/move/messages.ts';
@@ -83,7 +84,7 @@ async function decide(context: Context, progress: Switch | undefined, isAsked: b
   if (switched.length === 0) return true;
   if (isAsked) {
     const what = `the switch has begun on ${few(switched)}, so the new cluster may have newer messages: the migration cannot be rolled back`;
-    throw new PlayError({ kind: 'failed', what, next: `${CONTINUE}, without --back` });
+    throw failedError(what, { next: `${CONTINUE}, without --back` });
   }
   const behind = proxies.filter((name) => sides.get(name) !== 'new');
   if (behind.length > 0)
@@ -147,7 +148,7 @@ const clientSteps = (isAsked: boolean) => [
   ]),
   backStep('end the migration', async (context, progress) => {
     const unfinished = (what: string, next: string) => {
-      if (isAsked) context.handOff(leftOver, new PlayError({ kind: 'failed', what, next }));
+      if (isAsked) context.handOff(leftOver, failedError(what, { next }));
       else context.warn(`${what}: ${next}`);
     };
     const [old, fresh] = await bothClusters(context);

@@ -1,6 +1,7 @@
 // What an earlier attempt has copied to the new cluster, and was removed from the old one since.
 
-import { PlayError, sh } from '../../../lib/index.ts';
+import { sh } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
 import { CHECK_USER } from '../../domain/haproxy/check-user.ts';
 import type { ClusterState } from '../../domain/migration/report/cluster-state.ts';
 import { type Evaluation, hasNamesake, idOfQueue, type Target } from '../../domain/migration/report/model.ts';
@@ -73,10 +74,8 @@ export function refuseStalePolicies(
     ...stale(present.operatorPolicies, operatorPolicies.final, 'clear_operator_policy'),
   ];
   if (commands.length === 0) return;
-  throw new PlayError({
-    kind: 'failed',
-    what: 'the new cluster has policies that the old cluster does not have, and they could drop moved messages',
-    why: commands.join('\n'),
-    next: `run these commands on a new broker; then ${CONTINUE_OR_BACK}`,
-  });
+  throw failedError(
+    'the new cluster has policies that the old cluster does not have, and they could drop moved messages',
+    { why: commands.join('\n'), next: `run these commands on a new broker; then ${CONTINUE_OR_BACK}` },
+  );
 }

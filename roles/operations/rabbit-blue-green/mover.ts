@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { type HostView, PlayError, type Secret, secret, type Task } from '../../../lib/index.ts';
+import { type HostView, type Secret, secret, type Task } from '../../../lib/index.ts';
 import { withClusterAddresses } from '../../domain/cluster-address/resolve.ts';
-import { clientAddress } from '../../domain/haproxy/client-address.ts';
-import { bracketed } from '../../domain/haproxy/names.ts';
+import { failedError } from '../../domain/errors.ts';
+import { bracketed, clientAddress } from '../../domain/haproxy/names.ts';
 import { brokerJob, type Job } from '../../domain/migration/move/job.ts';
 import type { ClusterState } from '../../domain/migration/report/cluster-state.ts';
 import { permission } from '../../domain/rabbitmq/entities/permission.ts';
@@ -50,11 +50,10 @@ export async function destinationOf(context: Context, hosts: readonly HostView[]
       : `amqp://${MOVER}:${login.reveal()}@${bracketed(clientAddress(host))}:${port}`;
   });
   if (bases.length > 0 || context.check) return { bases, secrets: [login] };
-  throw new PlayError({
-    kind: 'failed',
-    what: `the shovels can't reach ${hosts.map(({ name }) => name).join(', ')}: no broker there listens for AMQP without TLS`,
-    next: 'start the brokers, and leave their plain port open until the migration has ended',
-  });
+  throw failedError(
+    `the shovels can't reach ${hosts.map(({ name }) => name).join(', ')}: no broker there listens for AMQP without TLS`,
+    { next: 'start the brokers, and leave their plain port open until the migration has ended' },
+  );
 }
 
 /** The queues whose messages the shovels move. */

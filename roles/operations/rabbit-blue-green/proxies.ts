@@ -1,10 +1,9 @@
 import { action, defineFact, type HostView, lines, sh, type Task } from '../../../lib/index.ts';
 import { withClusterAddresses } from '../../domain/cluster-address/resolve.ts';
 import { failedError } from '../../domain/errors.ts';
-import { clientAddress } from '../../domain/haproxy/client-address.ts';
 import { askGreetings, type Endpoint, missingGreeting } from '../../domain/haproxy/facts/greeting.ts';
 import { frontsOf, servicesOf } from '../../domain/haproxy/fronts.ts';
-import { serverName } from '../../domain/haproxy/names.ts';
+import { clientAddress, serverName } from '../../domain/haproxy/names.ts';
 import { serviceLink } from '../../domain/haproxy/services.ts';
 import { askFunction } from '../../domain/haproxy/socket.ts';
 import {

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { action, PlayError, type Task } from '../../../lib/index.ts';
+import { action, type Task } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
 import { few } from '../../domain/few.ts';
 import type { ObservedClient } from '../../domain/migration/report/cluster-state.ts';
 import { isOffered } from '../../domain/migration/report/rules/clients.ts';
@@ -51,9 +52,10 @@ export async function reconnects(
 /** @throws PlayError if the old cluster has clients: it would confirm messages that nothing moves */
 export function refuseClients(clients: readonly ObservedClient[]): void {
   if (clients.length === 0) return;
-  throw new PlayError({
-    kind: 'failed',
-    what: `clients still use the old cluster, and nothing moves their messages: ${few(namesOfClients(clients))}`,
-    next: `keep the old cluster running; stop these clients or point them at the new cluster, and ${CONTINUE}`,
-  });
+  throw failedError(
+    `clients still use the old cluster, and nothing moves their messages: ${few(namesOfClients(clients))}`,
+    {
+      next: `keep the old cluster running; stop these clients or point them at the new cluster, and ${CONTINUE}`,
+    },
+  );
 }

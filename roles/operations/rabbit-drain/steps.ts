@@ -21,8 +21,11 @@ import { bookkeeping, putBack, takeOut } from '../../domain/markers/out-of-servi
 import { askHealth } from '../../domain/rabbitmq/health/health.ts';
 import { balanceSteps, noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
 import { askBroker, hasLostMembership } from '../../domain/rabbitmq/node/snapshot.ts';
-import { membersComplete, membersReady } from '../../domain/rabbitmq/queues/members-complete.ts';
-import { membersRunning } from '../../domain/rabbitmq/queues/members-running.ts';
+import {
+  membersComplete,
+  membersReady,
+  membersRunning,
+} from '../../domain/rabbitmq/queues/members-complete.ts';
 import { memberFaults } from '../../domain/rabbitmq/queues/raft.ts';
 import { reactionOf } from '../../domain/rabbitmq/states/reactions.ts';
 import { readStates } from '../../domain/rabbitmq/states/read.ts';

@@ -1,4 +1,4 @@
-import { defineOperation, defineTask, lines, PlayError, service, sh, step } from '../../../lib/index.ts';
+import { defineOperation, defineTask, lines, type PlayError, service, sh, step } from '../../../lib/index.ts';
 import { failedError } from '../../domain/errors.ts';
 import { lastStopped, membersOf, minorityOf } from '../../domain/rabbitmq/boot/blocked.ts';
 import {
@@ -82,11 +82,10 @@ export const rabbitForget = defineOperation({
       const last = lastStopped(others, newest);
       const [[chosen, disk]] = last;
       if (last.length > 1 && disk.members.includes(node))
-        throw new PlayError({
-          kind: 'failed',
-          what: 'the cluster would continue with the data of only one broker, which must be the newest',
-          next: `add --newest HOST. ${askForNewest(last.map(([host]) => host))}`,
-        });
+        throw failedError(
+          'the cluster would continue with the data of only one broker, which must be the newest',
+          { next: `add --newest HOST. ${askForNewest(last.map(([host]) => host))}` },
+        );
       if (disk.members.includes(node)) warn(`queues that are only on ${node} are lost`);
       return (host) =>
         // This can't interrupt a first boot, since the node has other members.
@@ -135,11 +134,10 @@ function refuseQueues(node: string, view: Health): void {
     ({ exclusive, members }) => !exclusive && members.length === 1 && members[0] === node,
   );
   if (lost.length === 0) return;
-  throw new PlayError({
-    kind: 'failed',
-    what: `${lost.map(queueTitle).join(', ')} would be lost: only ${node} has ${lost.length === 1 ? 'it' : 'them'}`,
-    next: `start ${node} again, or allow the loss: -e queues=true`,
-  });
+  throw failedError(
+    `${lost.map(queueTitle).join(', ')} would be lost: only ${node} has ${lost.length === 1 ? 'it' : 'them'}`,
+    { next: `start ${node} again, or allow the loss: -e queues=true` },
+  );
 }
 
 function noneRuns(node: string): PlayError {
@@ -149,17 +147,17 @@ function noneRuns(node: string): PlayError {
 }
 
 function otherRuns(node: string, other: string): PlayError {
-  return new PlayError({
-    kind: 'failed',
-    what: `${other} runs, so ${node} can't be forgotten offline: the running nodes would not learn of it`,
-    next: 'run it again without -e offline=true',
-  });
+  return failedError(
+    `${other} runs, so ${node} can't be forgotten offline: the running nodes would not learn of it`,
+    { next: 'run it again without -e offline=true' },
+  );
 }
 
 function withoutMajority(node: string): PlayError {
-  return new PlayError({
-    kind: 'failed',
-    what: `${node} can't be forgotten now, not even offline: this cluster keeps its metadata in Khepri, which needs a majority of running nodes`,
-    next: 'start a majority of the nodes, then run this again without --offline; if that is impossible, start-cluster.ts shows the options',
-  });
+  return failedError(
+    `${node} can't be forgotten now, not even offline: this cluster keeps its metadata in Khepri, which needs a majority of running nodes`,
+    {
+      next: 'start a majority of the nodes, then run this again without --offline; if that is impossible, start-cluster.ts shows the options',
+    },
+  );
 }

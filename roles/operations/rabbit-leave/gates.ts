@@ -7,8 +7,7 @@ import {
 import { healthOf } from '../../domain/rabbitmq/health/gates.ts';
 import type { Health } from '../../domain/rabbitmq/health/health.ts';
 import { askBroker } from '../../domain/rabbitmq/node/snapshot.ts';
-import { readStates } from '../../domain/rabbitmq/states/read.ts';
-import { stateRefusals } from '../../domain/rabbitmq/states/refusals.ts';
+import { readStates, stateRefusals } from '../../domain/rabbitmq/states/read.ts';
 import { PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';
 import { findLeavingNode, type LeavingNode } from './leaver.ts';
 import { reasonsAgainst } from './reasons.ts';

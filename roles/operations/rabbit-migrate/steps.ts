@@ -1,19 +1,17 @@
 import {
   defineHandoff,
-  didYouMean,
   type NoVars,
-  PlayError,
   type Step,
   type StepContext,
   step,
   type Task,
   type VarsOf,
 } from '../../../lib/index.ts';
-import { failedError } from '../../domain/errors.ts';
 import { few } from '../../domain/few.ts';
 import { answerOf, answersOf } from '../../domain/migration/answer.ts';
 import { brokerJob } from '../../domain/migration/move/job.ts';
-import { shovelReady } from '../../domain/migration/move/messages.ts';
+import { askResults, shovelReady, tally } from '../../domain/migration/move/messages.ts';
+import { STAGING_PREFIX } from '../../domain/migration/move/names.ts';
 import { relaxedChecks } from '../../domain/migration/move/relaxed-checks.ts';
 import { ownedPolicies } from '../../domain/migration/progress/owned-policies.ts';
 import { progressOf, progressStored } from '../../domain/migration/progress/progress.ts';
@@ -22,10 +20,10 @@ import { askClusterState } from '../../domain/migration/report/cluster-state.ts'
 import { keptDefaultTypes } from '../../domain/migration/report/default-type.ts';
 import { showReport } from '../../domain/migration/report/gate.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/entities/definitions-saved.ts';
-import { clusterOf } from '../../domain/rabbitmq/membership/cluster-step.ts';
+import { clusterOf, refuseStoppedCluster } from '../../domain/rabbitmq/membership/cluster-step.ts';
+import { refuseUnknownVhosts } from '../support/vhosts.ts';
 import type { params } from './params.ts';
 import { type Conversion, conversionsOf } from './plan.ts';
-import { showResult } from './result.ts';
 
 type Params = VarsOf<typeof params>;
 type Context = StepContext<NoVars>;
@@ -39,10 +37,7 @@ const planned = defineHandoff<readonly Conversion[]>({
 /** One running member does the work for the whole cluster. */
 async function actorOf(context: Context): Promise<string> {
   const cluster = await clusterOf(context, context.hosts);
-  if (cluster !== undefined) return cluster.host.name;
-  throw failedError('no member of the cluster runs', {
-    next: 'ts-play start-cluster.ts -i INVENTORY',
-  });
+  return cluster?.host.name ?? refuseStoppedCluster();
 }
 
 async function unfinishedOn(context: Context, hosts: Context['playHosts']) {
@@ -98,11 +93,7 @@ export const report = ({ vhost, accept, classic }: Params): Step<NoVars> =>
   step('report what the migration means', async (context) => {
     const clusterState = await answerOf(context, { name: await actorOf(context) }, askClusterState);
     const all = clusterState.vhosts.map(({ name }) => name).sort();
-    const unknown = vhost.find((name) => !all.includes(name));
-    if (unknown !== undefined) {
-      const next = didYouMean(unknown, all) ?? `the cluster has ${few(all)}`;
-      throw new PlayError({ kind: 'input', what: `--vhost ${unknown}: there is no such virtual host`, next });
-    }
+    refuseUnknownVhosts(vhost, all);
     const vhosts = vhost.length > 0 ? [...new Set(vhost)] : all;
     const policies = (await context.received(ownedPolicies, () => [])).filter((each) =>
       vhosts.includes(each.vhost),
@@ -177,3 +168,49 @@ export const finish = ({ open }: Params): Step<NoVars> =>
     }
     return () => [progressStored({ progress: undefined })];
   });
+
+/**
+ * Reports the pauses and the counts, as far as the broker has seen them since its start.
+ * @param conversions those of this run
+ */
+async function showResult(
+  { query, report, warn }: Pick<StepContext<unknown>, 'query' | 'report' | 'warn'>,
+  actor: string,
+  id: string,
+  conversions: readonly Conversion[],
+): Promise<void> {
+  const [own, out, back] = await Promise.all(
+    [id, `${id} out`, `${id} back`].map(async (each) =>
+      (await query([{ name: actor }], askResults(each))).get(actor),
+    ),
+  );
+  const returned = back?.moved ?? [];
+  const staged = (out?.moved ?? []).map((each) => ({
+    ...each,
+    vhost: each.vhost.replace(STAGING_PREFIX, ''),
+  }));
+  const { duplicates, shortfall } = tally([...staged, ...returned]);
+  const { messages } = tally(returned);
+  const pauses = Object.entries(own?.pauses ?? {}).map(([vhost, pause]) => ({ vhost, ...pause }));
+  report({
+    title: 'result of the migration',
+    text: [
+      ...pauses.map(
+        ({ vhost, queues, ms }) =>
+          `virtual host ${vhost}: ${queues} quorum queues, closed for ${(ms / 1000).toFixed(1)} s`,
+      ),
+      `${messages} messages were moved, with ${duplicates > 0 ? 'at most ' : ''}${duplicates} duplicates`,
+    ].join('\n'),
+    data: { pauses, messages, duplicates },
+  });
+  for (const note of own?.notes ?? []) warn(note);
+  if (shortfall !== undefined) warn(shortfall);
+  const late = pauses.flatMap(({ vhost, classic }) => {
+    const known = conversions.find((each) => each.vhost === vhost)?.staying;
+    return known ? classic.filter((name) => !known.includes(name)).map((name) => `${name} on ${vhost}`) : [];
+  });
+  if (late.length > 0)
+    warn(
+      `these queues were declared after the report, and are still classic; run this again for them: ${few(late)}`,
+    );
+}

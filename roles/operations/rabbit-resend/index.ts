@@ -1,18 +1,9 @@
-import {
-  action,
-  defineOperation,
-  didYouMean,
-  type HostView,
-  type NoVars,
-  PlayError,
-  type StepContext,
-} from '../../../lib/index.ts';
-import { failedError } from '../../domain/errors.ts';
-import { few } from '../../domain/few.ts';
+import { action, defineOperation, type HostView, type NoVars, type StepContext } from '../../../lib/index.ts';
 import { askParked, type Parked } from '../../domain/rabbitmq/dead-letters/parked.ts';
 import { brokerWriter } from '../../domain/rabbitmq/erlang/call.ts';
-import { clusterStep } from '../../domain/rabbitmq/membership/cluster-step.ts';
+import { clusterStep, refuseStoppedCluster } from '../../domain/rabbitmq/membership/cluster-step.ts';
 import { CLUSTER_ROLE } from '../../domain/self-contained-steps.ts';
+import { refuseUnknownVhosts } from '../support/vhosts.ts';
 
 const resend = brokerWriter<[vhost: string, queue: string | null]>('resend:all', { isPublic: true });
 
@@ -46,15 +37,7 @@ export const rabbitResend = defineOperation({
     clusterStep<NoVars>(
       'send the parked messages again',
       async ({ host, live }, context) => {
-        const vhosts = live?.vhosts ?? [];
-        if (vhost !== undefined && !vhosts.includes(vhost)) {
-          const next = didYouMean(vhost, vhosts) ?? `the cluster has ${few(vhosts)}`;
-          throw new PlayError({
-            kind: 'input',
-            what: `--vhost ${vhost}: there is no such virtual host`,
-            next,
-          });
-        }
+        if (vhost !== undefined) refuseUnknownVhosts([vhost], live?.vhosts ?? []);
         const parked = await reportParked('parked messages', context, host, vhost);
         return parked.map((each) =>
           action(
@@ -66,13 +49,7 @@ export const rabbitResend = defineOperation({
           ),
         );
       },
-      {
-        ifNoneRuns() {
-          throw failedError('no member of the cluster runs', {
-            next: 'ts-play start-cluster.ts -i INVENTORY',
-          });
-        },
-      },
+      { ifNoneRuns: () => refuseStoppedCluster() },
     ),
     clusterStep<NoVars>('count what stays parked', async ({ host }, context) => {
       if (!context.check) await reportParked('still parked', context, host, vhost);

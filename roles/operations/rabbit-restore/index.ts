@@ -12,15 +12,17 @@ import {
   step,
   type Task,
 } from '../../../lib/index.ts';
-import { failedError } from '../../domain/errors.ts';
 import { few } from '../../domain/few.ts';
 import { bookkeeping } from '../../domain/markers/out-of-service.ts';
 import { definitions } from '../../domain/rabbitmq/entities/definitions.ts';
 import { BEFORE_RESTORE, definitionsFirst } from '../../domain/rabbitmq/entities/definitions-saved.ts';
-import type { Entities } from '../../domain/rabbitmq/entities/entities.ts';
+import { type Entities, entityName } from '../../domain/rabbitmq/entities/entities.ts';
 import { askEntities, type Entity, entityTask } from '../../domain/rabbitmq/entities/entity.ts';
-import { entityName } from '../../domain/rabbitmq/entities/entity-name.ts';
-import { clusterOf, runningMembers } from '../../domain/rabbitmq/membership/cluster-step.ts';
+import {
+  clusterOf,
+  refuseStoppedCluster,
+  runningMembers,
+} from '../../domain/rabbitmq/membership/cluster-step.ts';
 import { completeCluster } from '../../domain/rabbitmq/membership/one-cluster.ts';
 import { recordPassword } from '../../domain/rabbitmq/users/password-record.ts';
 import { hasResource } from '../../domain/resources.ts';
@@ -29,7 +31,6 @@ import { joinSettings } from '../../domain/settings/rabbitmq/join.ts';
 import { readRestorable } from '../support/backup-reader.ts';
 import { adaptDefinitions, askRuntime } from './adapt.ts';
 import { readBackup } from './backup.ts';
-import { clusterIdOf, compare, describe, otherCluster } from './lost.ts';
 import { refuseLacking } from './needs.ts';
 import { onController, onHosts } from './source.ts';
 
@@ -73,7 +74,7 @@ export const rabbitRestore = defineOperation({
     refusingOnce('restore the definitions', async (context) => {
       const { hosts, query, report } = context;
       const cluster = await clusterOf(context, hosts);
-      if (cluster === undefined) throw noneRuns();
+      if (cluster === undefined) refuseStoppedCluster(', so nothing can be restored');
       const acting = cluster.host.name;
       const source =
         from === undefined ? await onHosts(context, file) : onController(context, acting, from, file);
@@ -81,7 +82,7 @@ export const rabbitRestore = defineOperation({
       const { host, path, document } = source;
       const saved = readRestorable(document);
       const runtime = (await query([cluster.host], askRuntime.certain())).get(acting);
-      if (runtime === undefined) throw noneRuns();
+      if (runtime === undefined) refuseStoppedCluster(', so nothing can be restored');
       const adapted = adaptDefinitions(document, runtime);
       for (const text of adapted.warnings) context.warn(text);
       const { entities, exclusiveQueues } =
@@ -179,8 +180,48 @@ function refusingOnce(name: string, body: StepBody<NoVars>): Step<NoVars> {
   });
 }
 
-function noneRuns(): PlayError {
-  return failedError('no member of the cluster runs, so nothing can be restored', {
-    next: 'ts-play start-cluster.ts -i INVENTORY',
-  });
+/** How the saved definitions differ from the cluster. */
+interface Lost {
+  readonly missing: readonly Entity[];
+  /** They exist, but with other values. */
+  readonly different: readonly Entity[];
+}
+
+function compare(saved: readonly Entity[], state: Entities): Lost {
+  const changed = saved.map((entity) => ({ entity, changes: entity.differences(state) }));
+  const isMissing = ({ changes }: (typeof changed)[number]) => changes.some(({ from }) => from === 'absent');
+  return {
+    missing: changed.filter(isMissing).map(({ entity }) => entity),
+    different: changed
+      .filter((each) => !isMissing(each))
+      .filter(({ entity, changes }) => changes.length > 0 || entity.refusal?.(state) !== undefined)
+      .map(({ entity }) => entity),
+  };
+}
+
+/** Empty if it is unknown. */
+function clusterIdOf({ globalParameters }: Entities): string {
+  return String(globalParameters.find(({ name }) => name === 'internal_cluster_id')?.value ?? '');
+}
+
+/** Why definitions of another cluster are refused; undefined if both are the same cluster, or if that is unknown. */
+function otherCluster(document: string, state: Entities): string | undefined {
+  const { cluster_id: saved } = JSON.parse(document) as { readonly cluster_id?: string };
+  const id = clusterIdOf(state);
+  return saved && id && saved !== id
+    ? `they were saved in the cluster ${saved}, and this one is ${id}`
+    : undefined;
+}
+
+/** The differences as text. @param all whether different entities are restored, too */
+function describe({ missing, different }: Lost, all: boolean): string {
+  const list = (title: string, entities: readonly Entity[]) =>
+    entities.length === 0 ? [] : [title, ...entities.map((entity) => `  ${entity.title}`)];
+  return [
+    ...list('missing:', missing),
+    ...list(all ? 'different:' : 'different, and kept without --changed:', different),
+    missing.length + different.length === 0
+      ? 'nothing is missing or different'
+      : 'Definitions contain no messages: a restored queue is empty.',
+  ].join('\n');
 }

@@ -1,9 +1,8 @@
 import type { StepContext } from '../../../lib/index.ts';
 import { failedError } from '../../domain/errors.ts';
 import { few } from '../../domain/few.ts';
-import type { Entities } from '../../domain/rabbitmq/entities/entities.ts';
+import { type Entities, entityName } from '../../domain/rabbitmq/entities/entities.ts';
 import { askEntities, type Entity } from '../../domain/rabbitmq/entities/entity.ts';
-import { entityName } from '../../domain/rabbitmq/entities/entity-name.ts';
 import { brokerReader } from '../../domain/rabbitmq/erlang/reader.ts';
 
 /** What a node knows, itself or through a plugin. */

@@ -1,4 +1,5 @@
-import { defineTask, inputError, lines, PlayError, sh } from '../../../lib/index.ts';
+import { defineTask, inputError, lines, sh } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
 import type { Blocked } from '../../domain/rabbitmq/boot/blocked.ts';
 import { askEvidence, type Evidence } from '../../domain/rabbitmq/boot/evidence.ts';
 import { canForce } from '../../domain/rabbitmq/boot/waiting.ts';
@@ -51,7 +52,7 @@ export function forcedMinority(
       const why = rivals.length > 0 && {
         why: `these brokers run, so it can't be forced: ${rivals.join(', ')}`,
       };
-      throw new PlayError({ kind: 'failed', what: text, ...why, next });
+      throw failedError(text, { ...why, next });
     }
     warn(
       `${name} starts without a majority: if ${missing.join(' or ')} runs, the messages that it confirms are lost`,

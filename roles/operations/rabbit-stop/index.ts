@@ -16,8 +16,7 @@ import { definitionsFirst } from '../../domain/rabbitmq/entities/definitions-sav
 import { runningHosts } from '../../domain/rabbitmq/health/gates.ts';
 import { askHealth } from '../../domain/rabbitmq/health/health.ts';
 import { restartable } from '../../domain/rabbitmq/node/unpackaged-gates.ts';
-import { readStates } from '../../domain/rabbitmq/states/read.ts';
-import { stateRefusals } from '../../domain/rabbitmq/states/refusals.ts';
+import { readStates, stateRefusals } from '../../domain/rabbitmq/states/read.ts';
 import { STOP_RECORD } from '../../domain/rabbitmq/states/start-conditions.ts';
 import { replacing } from '../../domain/replacing.ts';
 import { CLUSTER_ROLE, PARTIAL_CLUSTER } from '../../domain/self-contained-steps.ts';

@@ -7,11 +7,11 @@ import {
   type HostView,
   lines,
   type PackageFileWant,
-  PlayError,
   packageOf,
   packageTransaction,
   sh,
 } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
 import { orProblem } from '../../domain/rabbitmq/install/erlang.ts';
 import {
   askInstalled,
@@ -88,11 +88,10 @@ async function withErlang(
   if (!names.includes(HOST_ERLANG)) return names;
   const installed = (await query([host], askInstalled(brokerPackage(names)))).get(host.name);
   if (installed?.isErlangPackaged === false)
-    throw new PlayError({
-      kind: 'failed',
-      what: `the Erlang of ${host.name} is not from the package ${ERLANG[installed.manager ?? 'apt']}`,
-      next: `name its package, as in --erlang ${packagesOption([brokerPackage(names), 'esl-erlang'])}`,
-    });
+    throw failedError(
+      `the Erlang of ${host.name} is not from the package ${ERLANG[installed.manager ?? 'apt']}`,
+      { next: `name its package, as in --erlang ${packagesOption([brokerPackage(names), 'esl-erlang'])}` },
+    );
   return names.map((name) => (name === HOST_ERLANG ? ERLANG[installed?.manager ?? 'apt'] : name));
 }
 

@@ -5,7 +5,6 @@ import {
   type HostView,
   lines,
   type PackageFileWant,
-  PlayError,
   packageRepository,
   packageTransaction,
   type RoleUse,
@@ -15,10 +14,10 @@ import {
   step,
   type Task,
 } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
 import { few } from '../../domain/few.ts';
 import { byHost, layoutByHost } from '../../domain/per-host.ts';
-import { isErlangRuntime } from '../../domain/rabbitmq/install/installed.ts';
-import { CURRENT, versionFolder } from '../../domain/rabbitmq/install/paths.ts';
+import { CURRENT, isErlangRuntime, versionFolder } from '../../domain/rabbitmq/install/installed.ts';
 import { onHost, wantedBroker } from '../../domain/rabbitmq/install/source.ts';
 import { unpackTasks } from '../../domain/rabbitmq/install/tarball.ts';
 import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
@@ -63,8 +62,7 @@ async function targetOf(
     ...choice,
     next: version,
   });
-  if (problem !== undefined)
-    throw new PlayError({ kind: 'failed', what: `${host.name} can't be upgraded`, why: problem });
+  if (problem !== undefined) throw failedError(`${host.name} can't be upgraded`, { why: problem });
   const isNew = version !== offer.installed;
   const listed = [...versions].filter(([name]) => names.includes(name) || isErlangRuntime(name));
   const updates = few((listed.length > 0 ? listed : [...versions]).map((each) => each.join(' ')));

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { action, file, PlayError, sh } from '../../../lib/index.ts';
+import { action, file, sh } from '../../../lib/index.ts';
+import { failedError } from '../../domain/errors.ts';
 import { bookkeeping } from '../../domain/markers/out-of-service.ts';
 import { writer } from '../../domain/rabbitmq/erlang/writer.ts';
 import { hasFastFailover } from '../../domain/settings/failover.ts';
@@ -27,8 +28,7 @@ export const collect: RunStep = async (run, context) => {
       parse: ({ stdout }: { stdout: string }) => parse(stdout),
     };
     const [answer] = [...(await context.query([controller], fact)).values()];
-    if (answer === undefined)
-      throw new PlayError({ kind: 'failed', what: `can't read ${name} of ${run.name}` });
+    if (answer === undefined) throw failedError(`can't read ${name} of ${run.name}`);
     return answer;
   };
   const figures = await read('figures.json', (text) => JSON.parse(text) as Figures);

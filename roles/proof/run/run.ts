@@ -1,13 +1,7 @@
 import { join } from 'node:path';
-import {
-  type HostView,
-  type NoVars,
-  PlayError,
-  type StepContext,
-  sh,
-  type Task,
-} from '../../../lib/index.ts';
+import { type HostView, type NoVars, type StepContext, sh, type Task } from '../../../lib/index.ts';
 import { clusterAddresses } from '../../domain/cluster-address/resolve.ts';
+import { failedError } from '../../domain/errors.ts';
 import type { QueueSpec } from '../client/spec.ts';
 import { askClusterState, type ClusterState } from '../cluster-state.ts';
 import { runName } from '../ledger/record.ts';
@@ -42,7 +36,7 @@ export type RunStep = (run: Run, context: Context) => readonly Task[] | Promise<
 
 export function runOf(context: Context, own: RunParams): Run {
   const [controller] = context.hosts;
-  if (controller === undefined) throw new PlayError({ kind: 'failed', what: 'there is no controller' });
+  if (controller === undefined) throw failedError('there is no controller');
   const scenario = scenarioNamed(own.scenario);
   const name = runName({ scenario: scenario.name, run: own.run });
   const brokers = context.group(own.brokers);

@@ -1,7 +1,7 @@
 import { isOfParking } from '../../domain/rabbitmq/dead-letters/names.ts';
+import { isRecordPart } from '../../domain/rabbitmq/entities/edits.ts';
 import { type Entities, queueType } from '../../domain/rabbitmq/entities/entities.ts';
 import type { Entity } from '../../domain/rabbitmq/entities/entity.ts';
-import { isRecordPart } from '../../domain/rabbitmq/entities/managed-item.ts';
 import {
   definedPolicy,
   globalParameter,

@@ -1,7 +1,7 @@
 // The one place that removes what earlier releases have left on a broker. The other steps know only today's state.
 import { defineTask, file, line, type Step } from '../../../lib/index.ts';
 import { brokerWriter } from '../../domain/rabbitmq/erlang/call.ts';
-import { brokersOf } from '../../domain/rabbitmq/membership/brokers.ts';
+import { brokersOf } from '../../domain/rabbitmq/membership/founding-node.ts';
 import { askBroker, type Snapshot } from '../../domain/rabbitmq/node/snapshot.ts';
 import { CLIENT_WATCHDOG } from '../../domain/settings/failover.ts';
 import type { Vars } from '../../domain/settings/rabbitmq/config.ts';

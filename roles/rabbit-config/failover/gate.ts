@@ -2,7 +2,7 @@ import type { Gate, HostView } from '../../../lib/index.ts';
 import { askBroker } from '../../domain/rabbitmq/node/snapshot.ts';
 import { hasFastFailover } from '../../domain/settings/failover.ts';
 import { isGiven } from '../../domain/settings/given.ts';
-import { keepsPartitionHandling } from '../../domain/settings/rabbitmq/partition-handling.ts';
+import { keepsPartitionHandling } from '../../domain/settings/rabbitmq/config.ts';
 import { askPartitionFiles, type PartitionFiles, TICK_KEY } from '../partition-files.ts';
 import { DROP_INS } from '../paths.ts';
 import { setByOthers, wantedInDropIn } from './wanted.ts';

@@ -1,7 +1,6 @@
 import type { HostView } from '../../../lib/index.ts';
 import { FAST, hasFastFailover } from '../../domain/settings/failover.ts';
-import { configSettings, type Vars } from '../../domain/settings/rabbitmq/config.ts';
-import { lineOf } from '../../domain/settings/rabbitmq/partition-handling.ts';
+import { configSettings, lineOf, type Vars } from '../../domain/settings/rabbitmq/config.ts';
 import { varsOf } from '../../domain/vars-of.ts';
 import { isConfManaged } from '../conf.ts';
 import { type PartitionFiles, TICK_KEY, type TickTime } from '../partition-files.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { ansibleCommand } from '../../../lib/extras/ansible/commands/ansible.ts';
 import { addedModules, installedModules } from '../../../lib/extras/ansible/commands/completion.ts';
-import { moduleTypes } from '../../../lib/load/module-types.ts';
+import { moduleTypes } from '../../../lib/load/load-code.ts';
 import { typeCheck } from '../../../lib/load/type-check.ts';
 import { outputOf } from '../../cli/in-process.ts';
 import { missingAnsible } from '../../oracle/ansible.ts';

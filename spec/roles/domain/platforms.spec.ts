@@ -7,7 +7,7 @@ import { parseInventory } from '../../../lib/inventory/load.ts';
 import { noExtraVars } from '../../../lib/inventory/vars/extra-vars.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { HostViews } from '../../../lib/variables/host-views.ts';
-import { DISTRIBUTIONS } from '../../../roles/domain/build/platform-table.ts';
+import { DISTRIBUTIONS } from '../../../roles/domain/build/platform.ts';
 import { brokerPlatforms, proxyPlatforms } from '../../../roles/domain/platforms/gates.ts';
 import { canInstall } from '../../../roles/domain/rabbitmq/install/gate.ts';
 import { wantedBroker } from '../../../roles/domain/rabbitmq/install/source.ts';

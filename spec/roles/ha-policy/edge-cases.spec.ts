@@ -13,7 +13,7 @@ import {
   startsToSynchronise,
   synchronisation,
   synchronisationWarning,
-} from '../../../roles/ha-policy/synchronisation.ts';
+} from '../../../roles/ha-policy/steps.ts';
 import { validate } from '../../../roles/ha-policy/validate.ts';
 import { callsIn } from '../domain/rabbitmq/calls.ts';
 import { known, live } from '../domain/rabbitmq/nodes.ts';

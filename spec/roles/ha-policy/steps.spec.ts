@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Report, StepContext, Task } from '../../../lib/index.ts';
-import { entityName } from '../../../roles/domain/rabbitmq/entities/entity-name.ts';
+import { entityName } from '../../../roles/domain/rabbitmq/entities/entities.ts';
 import { replication } from '../../../roles/domain/rabbitmq/entities/replication.ts';
 import type { Live } from '../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { policySettings, type Vars } from '../../../roles/domain/settings/rabbitmq/policy.ts';

@@ -4,7 +4,7 @@ import {
   startsToSynchronise,
   synchronisation,
   synchronisationWarning,
-} from '../../../roles/ha-policy/synchronisation.ts';
+} from '../../../roles/ha-policy/steps.ts';
 import { packed } from '../domain/rabbitmq/packed.ts';
 import { given } from './given.ts';
 

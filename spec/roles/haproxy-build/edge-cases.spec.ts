@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { requireSafeRollback } from '../../../roles/haproxy-build/change.ts';
 import { hardStopAfter } from '../../../roles/haproxy-build/hard-stop.ts';
-import { requireSafeRollback } from '../../../roles/haproxy-build/keepalived-rollback.ts';
 import { lintHaproxy } from '../../../roles/haproxy-build/lint.ts';
 import { validateHaproxy } from '../../../roles/haproxy-build/validate.ts';
 import { haproxyHosts, SECOND_VIP, VIP } from '../proxy-scene.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { NoVars, StepContext } from '../../../lib/index.ts';
 import { BACKEND } from '../../../roles/domain/haproxy/names.ts';
-import { requireSafeRollback } from '../../../roles/haproxy-build/keepalived-rollback.ts';
+import { requireSafeRollback } from '../../../roles/haproxy-build/change.ts';
 import { knownHost } from '../../known-host.ts';
 import { context } from '../domain/rabbitmq/nodes.ts';
 

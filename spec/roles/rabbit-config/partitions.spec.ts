@@ -3,8 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { FIRST_START, restarted } from '../../../roles/domain/rabbitmq/boot/restarted.ts';
 import { argumentsOf } from '../../../roles/domain/rabbitmq/erlang/program.ts';
-import type { Vars } from '../../../roles/domain/settings/rabbitmq/config.ts';
-import { partitionHandlingOf } from '../../../roles/domain/settings/rabbitmq/partition-handling.ts';
+import { partitionHandlingOf, type Vars } from '../../../roles/domain/settings/rabbitmq/config.ts';
 import { rabbitConfig } from '../../../roles/rabbit-config/index.ts';
 import {
   askPartitionFiles,

@@ -7,9 +7,8 @@ import { inputError } from '../../../util/errors.ts';
 import { withoutSecrets } from '../../../util/secrets/redact.ts';
 import { type AdHocFlags, withRunOptions } from '../../ad-hoc.ts';
 import type { CommandContext } from '../../context.ts';
-import { ask } from '../../process/ask.ts';
 import { failedCommand } from '../../process/failed.ts';
-import { writeErr } from '../../process/terminal.ts';
+import { ask, writeErr } from '../../process/terminal.ts';
 import { runCommand } from '../../run-command.ts';
 import { headingOf, proposalText, undoReporter } from './undo-reporter.ts';
 

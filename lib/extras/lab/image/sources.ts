@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtempDisposable, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { sourcesFolder } from '../../../connection/lab/paths.ts';
 import { failedError } from '../../../util/errors.ts';
@@ -79,36 +79,33 @@ async function fetchSources(wanted: readonly string[], present: readonly SourceA
   for (const name of await readdir(sourcesFolder)) {
     if (name.startsWith('fetch-')) await rm(join(sourcesFolder, name), { recursive: true });
   }
-  const folder = await mkdtemp(join(sourcesFolder, 'fetch-'));
-  try {
-    for (const name of ['lists/partial', 'cache/archives/partial', 'parts']) {
-      await mkdir(join(folder, name), { recursive: true });
-    }
-    const list = join(folder, 'sources.list');
-    await writeFile(list, `${aptSource(await machineMirror(), release)}\n`);
-    const own = [
-      `Dir::Etc::SourceList=${list}`,
-      `Dir::Etc::SourceParts=${join(folder, 'parts')}`,
-      `Dir::State::Lists=${join(folder, 'lists')}`,
-      `Dir::Cache=${join(folder, 'cache')}`,
-      // apt's unprivileged user may not write here.
-      'APT::Sandbox::User=root',
-      'Acquire::Retries=3',
-    ].flatMap((option) => ['-o', option]);
-    const failing = "could not fetch the upstream sources from Debian's source packages";
-    await command(['apt-get', '--quiet', ...own, 'update'], { failing });
-    // Only the upstream archive, not Debian's changes to it.
-    const download = ['source', '--download-only', '--tar-only', ...wanted];
-    await command(
-      ['sh', '-euc', 'cd "$1"; shift; exec "$@"', 'sh', folder, 'apt-get', '--quiet', ...own, ...download],
-      {
-        failing,
-      },
-    );
-    await keep(folder, wanted, present);
-  } finally {
-    await rm(folder, { recursive: true, force: true });
+  await using temporary = await mkdtempDisposable(join(sourcesFolder, 'fetch-'));
+  const folder = temporary.path;
+  for (const name of ['lists/partial', 'cache/archives/partial', 'parts']) {
+    await mkdir(join(folder, name), { recursive: true });
   }
+  const list = join(folder, 'sources.list');
+  await writeFile(list, `${aptSource(await machineMirror(), release)}\n`);
+  const own = [
+    `Dir::Etc::SourceList=${list}`,
+    `Dir::Etc::SourceParts=${join(folder, 'parts')}`,
+    `Dir::State::Lists=${join(folder, 'lists')}`,
+    `Dir::Cache=${join(folder, 'cache')}`,
+    // apt's unprivileged user may not write here.
+    'APT::Sandbox::User=root',
+    'Acquire::Retries=3',
+  ].flatMap((option) => ['-o', option]);
+  const failing = "could not fetch the upstream sources from Debian's source packages";
+  await command(['apt-get', '--quiet', ...own, 'update'], { failing });
+  // Only the upstream archive, not Debian's changes to it.
+  const download = ['source', '--download-only', '--tar-only', ...wanted];
+  await command(
+    ['sh', '-euc', 'cd "$1"; shift; exec "$@"', 'sh', folder, 'apt-get', '--quiet', ...own, ...download],
+    {
+      failing,
+    },
+  );
+  await keep(folder, wanted, present);
 }
 
 async function keep(

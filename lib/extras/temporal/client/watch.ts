@@ -6,8 +6,7 @@ import { failedError, messageOf, PlayError } from '../../../util/errors.ts';
 import { noWorker, OTHER_CODE, WORKER_WAIT } from '../protocol.ts';
 import { inTime } from '../sdk.ts';
 import type { HistoryEvent } from './history.ts';
-import type { Reached } from './reach.ts';
-import { withAddress } from './reach.ts';
+import { type Reached, withAddress } from './reach.ts';
 
 /** How long a task of the workflow may stay with a worker that was lost, in seconds. */
 const TASK_SECONDS = 12;

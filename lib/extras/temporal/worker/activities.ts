@@ -1,3 +1,4 @@
+import { attempts } from '../../../util/attempts.ts';
 import type { VaultOptions } from '../../../vault/identities.ts';
 import type { ClaimOrder } from '../claims.ts';
 import {
@@ -17,7 +18,6 @@ import type { Heartbeats } from './heartbeats.ts';
 import { Snapshot } from './kept/snapshot.ts';
 import type { Ending } from './process/messages.ts';
 import { RunProcesses } from './process/run-processes.ts';
-import { awaitSlot } from './stalled-run.ts';
 import { copyPages, storeOutline, ticketFor } from './stored-outline.ts';
 
 /** Work in a run, without what its ticket adds. */
@@ -26,6 +26,27 @@ type Order =
   | { kind: 'claims'; order: ClaimOrder }
   | { kind: 'part'; part: Part }
   | { kind: 'relay'; request: RelayRequest };
+
+/** A run gets no renewal once its parts have waited for a slot for so many worker timeouts: ten minutes by default. */
+const TIMEOUTS = 30;
+const LOOK_SECONDS = 1;
+/** The state of an activity that no worker has. */
+const SCHEDULED = 1;
+
+/** Lets the claims of a run expire while it gets no slot. The runs in the slots may be waiting for its hosts. */
+async function awaitSlot(beats: Heartbeats): Promise<void> {
+  const limitMs = TIMEOUTS * (beats.context.info.heartbeatTimeoutMs ?? 0);
+  const signals = Object.values(beats.stops).map(({ signal }) => signal);
+  for await (const _ of attempts({ pause: LOOK_SECONDS, signals })) {
+    const pending = (await beats.describeRun().catch(() => undefined))?.raw.pendingActivities ?? [];
+    const parts = pending.filter(({ activityType }) => activityType?.name === 'tsPlayPart');
+    const isStalled = parts.every(
+      ({ state, scheduledTime }) =>
+        state === SCHEDULED && Date.now() - Number(scheduledTime?.seconds) * 1000 > limitMs,
+    );
+    if (parts.length === 0 || !isStalled) return;
+  }
+}
 
 /** The activities of the workflow, and what ends their processes. @param leaving aborts when the worker shuts down */
 export function fleetActivities(

@@ -19,8 +19,7 @@ import type { OwnClaims } from './own-claims.ts';
 import { runPart } from './part.ts';
 import type { Permits } from './permits.ts';
 import type { Zone } from './routes.ts';
-import type { StepCheckpoint, StepPlace } from './step-checkpoint.ts';
-import { checkpointSteps } from './step-checkpoint.ts';
+import { checkpointSteps, type StepCheckpoint, type StepPlace } from './step-checkpoint.ts';
 import { authorOf, takeOver } from './take-over.ts';
 
 /** A part that ends its worker would otherwise end all of them, again and again. */

@@ -7,7 +7,7 @@ import type { Task } from '../../../model/task.ts';
 import { replyOf } from '../../../run/converge/continuation.ts';
 import { CONTROLLER } from '../../../run/prepare/hosts-of.ts';
 import { counted } from '../../../util/counted.ts';
-import { failedError, PlayError } from '../../../util/errors.ts';
+import { failedError, type PlayError } from '../../../util/errors.ts';
 import { digest } from '../fingerprint.ts';
 import { checkpointLimit } from '../protocol.ts';
 import type { Attempt } from './attempt.ts';
@@ -203,21 +203,21 @@ export class Finished {
     this.batches.refuseDropped(play, host);
     if (!this.#replies.isLost(prefix) || this.#refused.has(host)) return;
     this.#refused.add(host);
-    throw new PlayError({
-      kind: 'failed',
-      what: 'its outcome is unknown: a result of withResult was lost with its worker, and later tasks may depend on it',
-      why: 'it had a secret, was too large, is encrypted for another worker, or its host or its task is gone',
-      next: 'check what is left to do, then run the playbook again; give all workers the same TS_PLAY_HASH_KEY',
-    });
+    throw failedError(
+      'its outcome is unknown: a result of withResult was lost with its worker, and later tasks may depend on it',
+      {
+        why: 'it had a secret, was too large, is encrypted for another worker, or its host or its task is gone',
+        next: 'check what is left to do, then run the playbook again; give all workers the same TS_PLAY_HASH_KEY',
+      },
+    );
   }
 }
 
 function withoutRest(): PlayError {
-  return new PlayError({
-    kind: 'failed',
-    what: 'its outcome is unknown: its worker was lost in a step, which now makes other tasks from the changed host',
-    next: 'check which tasks of the step are missing on the host, then run the playbook again',
-  });
+  return failedError(
+    'its outcome is unknown: its worker was lost in a step, which now makes other tasks from the changed host',
+    { next: 'check which tasks of the step are missing on the host, then run the playbook again' },
+  );
 }
 
 function withoutVerdict(): PlayError {
@@ -233,11 +233,10 @@ function withoutRecord({ task, isBehind }: Once): StepCheckpoint {
     task,
     applying() {
       if (!isBehind()) return;
-      throw new PlayError({
-        kind: 'failed',
-        what: 'its outcome is unknown: a worker of an earlier ts-play has come past it, and now it needs a change',
-        next: 'check the host, then run the playbook again',
-      });
+      throw failedError(
+        'its outcome is unknown: a worker of an earlier ts-play has come past it, and now it needs a change',
+        { next: 'check the host, then run the playbook again' },
+      );
     },
   };
 }

@@ -1,8 +1,7 @@
 import { featuresWith } from '../../../features/index.ts';
 import type { Listener } from '../../../model/results/events.ts';
 import type { Feature, Features } from '../../../run/feature.ts';
-import type { RunSetup } from '../../../run/open-running.ts';
-import { closeRunning, openRunning, runEvent } from '../../../run/open-running.ts';
+import { closeRunning, openRunning, type RunSetup, runEvent } from '../../../run/open-running.ts';
 import type { Connect } from '../../../run/options.ts';
 import { HostOutcomes } from '../../../run/outcomes.ts';
 import type { PlannedPlay } from '../../../run/prepare/plan.ts';

@@ -3,8 +3,7 @@
 import type { Connection } from '../../../connection/connection.ts';
 import { withConnectionVars } from '../../../connection/host-login.ts';
 import type { Vars } from '../../../inventory/inventory.ts';
-import type { PreparedRun } from '../../../run/prepare/check-input.ts';
-import { connectionsOf } from '../../../run/prepare/check-input.ts';
+import { connectionsOf, type PreparedRun } from '../../../run/prepare/check-input.ts';
 import { CONTROLLER } from '../../../run/prepare/hosts-of.ts';
 import { PlayError, unreachableError } from '../../../util/errors.ts';
 import { controlQueue, QUEUE_VARIABLE } from '../protocol.ts';

@@ -9,8 +9,7 @@ import {
 } from '../../../../lib/index.ts';
 import { resource } from '../../resources.ts';
 import { haproxySettings } from '../../settings/haproxy.ts';
-import { clientAddress } from '../client-address.ts';
-import { BACKEND, serverName } from '../names.ts';
+import { BACKEND, clientAddress, serverName } from '../names.ts';
 import { answerOf, askFunction } from '../socket.ts';
 
 /** The administrative state of a server: `drain` takes no new connections, `maint` also ends those it has. */

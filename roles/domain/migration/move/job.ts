@@ -2,11 +2,11 @@ import {
   action,
   defineTask,
   lines,
-  PlayError,
   type Secret,
   type Task,
   type TaskOptions,
 } from '../../../../lib/index.ts';
+import { failedError } from '../../errors.ts';
 import { brokerWriter, hiding } from '../../rabbitmq/erlang/call.ts';
 import type { ErlangFunction } from '../../rabbitmq/erlang/program.ts';
 import { type Answer, brokerReader } from '../../rabbitmq/erlang/reader.ts';
@@ -50,7 +50,7 @@ const jobEnded = defineTask<Pick<Job, 'title' | 'next'>, Answer<JobState>>({
       'why' in answer
         ? `the broker does not answer, and may still be running the migration job: ${answer.why}`
         : (job?.why ?? 'the broker has stopped or restarted meanwhile');
-    throw new PlayError({ kind: 'failed', what: `could not ${title}`, why, next });
+    throw failedError(`could not ${title}`, { why, next });
   },
   apply() {
     throw new Error('a wait changes nothing');

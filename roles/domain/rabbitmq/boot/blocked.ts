@@ -1,4 +1,4 @@
-import { PlayError } from '../../../../lib/index.ts';
+import { inputError } from '../../../../lib/index.ts';
 import type { Evidence } from './evidence.ts';
 
 type Disk = readonly [host: string, evidence: Evidence];
@@ -133,9 +133,8 @@ export function lastStopped(disks: readonly Disk[], newest?: string): readonly [
     return [first, ...others].every(([, disk]) => isIntact(disk)) ? [first] : [first, ...others];
   const named = [first, ...others].find(([host, { node }]) => [host, node].includes(newest));
   if (named) return [named];
-  throw new PlayError({
-    kind: 'input',
-    what: `newest names "${newest}", which is not an available disc node that may have stopped last`,
-    next: `choose from ${[first, ...others].map(([host]) => host).join(', ')}`,
-  });
+  throw inputError(
+    `newest names "${newest}", which is not an available disc node that may have stopped last`,
+    { next: `choose from ${[first, ...others].map(([host]) => host).join(', ')}` },
+  );
 }

@@ -10,8 +10,8 @@ import {
 import { resourceNames } from '../../resources.ts';
 import { combined } from './combined.ts';
 import { decoded, parsedJson } from './definitions-text.ts';
+import { isRecordPart } from './edits.ts';
 import { type Entity, leftOut, type WantedUser } from './entity.ts';
-import { isRecordPart } from './managed-item.ts';
 import { definedParameter, definedPolicy, exportedParameter } from './parameter.ts';
 import { permission, topicPermission } from './permission.ts';
 import { binding, exchange, queue } from './topology.ts';

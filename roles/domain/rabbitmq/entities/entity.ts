@@ -11,7 +11,7 @@ import {
 } from '../../../../lib/index.ts';
 import { resource } from '../../resources.ts';
 import { writer } from '../erlang/writer.ts';
-import type { MetadataEdit, Removed } from './edits.ts';
+import type { ManagedItem, MetadataEdit, Removed } from './edits.ts';
 import {
   type Entities,
   type EntityQuery,
@@ -20,7 +20,6 @@ import {
   type ReportedEntities,
   readEntities,
 } from './entities.ts';
-import type { ManagedItem } from './managed-item.ts';
 
 export interface WantedUser {
   readonly name: string;

@@ -6,9 +6,8 @@ import type { Cluster } from '../membership/cluster-step.ts';
 import { kindsOf } from '../policies/apply-to.ts';
 import { reaches } from '../versions/capabilities.ts';
 import type { MetadataEdit } from './edits.ts';
-import type { Entities, Named, Policy } from './entities.ts';
+import { type Entities, entityName, type Named, type Policy } from './entities.ts';
 import type { Entity } from './entity.ts';
-import { entityName } from './entity-name.ts';
 
 /** A policy to set, or the name of a policy to remove. */
 export type PolicyChange = Policy | Named;

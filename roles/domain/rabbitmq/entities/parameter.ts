@@ -2,10 +2,16 @@ import { createHash } from 'node:crypto';
 import { resource } from '../../resources.ts';
 import { isMigrated } from '../queues/migrated.ts';
 import { partsThatDiffer, same, shown, withSecrets } from './compare.ts';
-import type { DefinedPolicy, Entities, GlobalParameter, Named, Parameter } from './entities.ts';
+import type { ManagedItem } from './edits.ts';
+import {
+  type DefinedPolicy,
+  type Entities,
+  entityName,
+  type GlobalParameter,
+  type Named,
+  type Parameter,
+} from './entities.ts';
 import { absent, type Entity } from './entity.ts';
-import { entityName } from './entity-name.ts';
-import type { ManagedItem } from './managed-item.ts';
 
 /** A runtime parameter, such as a shovel or a federation upstream. */
 export function parameter(wanted: Parameter): Entity {

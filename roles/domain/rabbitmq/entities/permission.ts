@@ -3,9 +3,8 @@ import { resource } from '../../resources.ts';
 import type { Permission } from '../node/snapshot.ts';
 import { isClosedByPermissions } from '../versions/capabilities.ts';
 import { partsThatDiffer } from './compare.ts';
-import type { TopicPermission } from './entities.ts';
+import { entityName, type TopicPermission } from './entities.ts';
 import { absent, type Entity } from './entity.ts';
-import { entityName } from './entity-name.ts';
 
 export function permission(wanted: Permission): Entity {
   const { user, vhost } = wanted;

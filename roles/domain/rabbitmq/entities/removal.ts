@@ -1,10 +1,7 @@
 import { resource } from '../../resources.ts';
-import type { MetadataEdit } from './edits.ts';
-import type { Entities } from './entities.ts';
-import { queueType } from './entities.ts';
+import type { ManagedItem, MetadataEdit } from './edits.ts';
+import { type Entities, entityName, queueType } from './entities.ts';
 import type { Entity } from './entity.ts';
-import { entityName } from './entity-name.ts';
-import type { ManagedItem } from './managed-item.ts';
 import { globalParameterAbsent, limitsOf, parameter, parameterAbsent, policyAbsent } from './parameter.ts';
 import { permissionAbsent, topicPermissionAbsent } from './permission.ts';
 import { bindingAbsent, exchangeAbsent, queueAbsent } from './topology.ts';

@@ -1,6 +1,6 @@
 import type { HostView } from '../../../../lib/index.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
-import { entityName } from './entity-name.ts';
+import { entityName } from './entities.ts';
 
 /** Whether something else manages the item that a resource names. */
 export type IsTaken = (item: string) => boolean;

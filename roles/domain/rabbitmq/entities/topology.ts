@@ -9,12 +9,12 @@ import {
   type Ends,
   type Entities,
   type Exchange,
+  entityName,
   type Named,
   type Queue,
   queueType,
 } from './entities.ts';
 import { absent, type Entity } from './entity.ts';
-import { entityName } from './entity-name.ts';
 
 export type WantedQueue = Omit<Queue, 'type'> & { readonly type?: string | undefined };
 

@@ -4,9 +4,8 @@ import type { BrokerUser } from '../node/snapshot.ts';
 import { hasPassword } from '../users/password.ts';
 import { sorted } from './compare.ts';
 import type { MetadataEdit } from './edits.ts';
-import type { Entities, LimitedUser } from './entities.ts';
+import { type Entities, entityName, type LimitedUser } from './entities.ts';
 import { absent, type Entity, type WantedUser } from './entity.ts';
-import { entityName } from './entity-name.ts';
 
 /**
  * A user in the broker's internal database. Omitted properties stay unchanged. A new user without a password can't log

@@ -2,10 +2,9 @@ import type { Change } from '../../../../lib/index.ts';
 import { resource } from '../../resources.ts';
 import { type Held, keptFor } from '../erlang/default-queue-type.ts';
 import { asWritten, sorted } from './compare.ts';
-import { defaultTypeResources, type Entities, queueType, type Vhost } from './entities.ts';
+import type { ManagedItem } from './edits.ts';
+import { defaultTypeResources, type Entities, entityName, queueType, type Vhost } from './entities.ts';
 import { absent, type Entity } from './entity.ts';
-import { entityName } from './entity-name.ts';
-import type { ManagedItem } from './managed-item.ts';
 
 export interface WantedVhost {
   readonly name: string;

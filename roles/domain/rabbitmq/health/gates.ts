@@ -1,8 +1,7 @@
 import type { Gate, GateContext } from '../../../../lib/index.ts';
 import { PARTIAL_CLUSTER } from '../../self-contained-steps.ts';
 import type { Playbook } from '../states/reactions.ts';
-import { readStates } from '../states/read.ts';
-import { stateRefusals } from '../states/refusals.ts';
+import { readStates, stateRefusals } from '../states/read.ts';
 import { askHealth, type Health } from './health.ts';
 import { clusterProblems, lossOfRestart } from './safety.ts';
 

@@ -1,7 +1,6 @@
 import { defineFact, type Fact, sh } from '../../../../lib/index.ts';
 import { fieldsOf } from '../../fields.ts';
 import { BROKER_SERVICE } from '../node/commands.ts';
-import { CURRENT } from './paths.ts';
 
 /** The package that all other packages of Erlang need in the same version, by package manager. */
 export const ERLANG = { apt: 'erlang-base', dnf: 'erlang' } as const;
@@ -20,6 +19,15 @@ export interface Installed {
   readonly erlang: string | undefined;
   /** Whether {@link ERLANG} is installed. */
   readonly isErlangPackaged: boolean;
+}
+
+/** The home of unpacked brokers: one folder for each version, and a link to the one in use. */
+export const ROOT = '/opt/rabbitmq';
+export const CURRENT = `${ROOT}/current`;
+
+/** The folder of an unpacked version. */
+export function versionFolder(version: string): string {
+  return `${ROOT}/rabbitmq_server-${version}`;
 }
 
 /** @param name the broker's package */

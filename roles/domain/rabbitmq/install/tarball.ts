@@ -15,7 +15,7 @@ import { keepUnmanaged, onlyOwnFiles } from '../../own-files.ts';
 import { configSettings } from '../../settings/rabbitmq/config.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { BROKER_HOME, BROKER_SERVICE, BROKER_USER } from '../node/commands.ts';
-import { CURRENT, ROOT, versionFolder } from './paths.ts';
+import { CURRENT, ROOT, versionFolder } from './installed.ts';
 
 /** The folder in which the other roles expect the broker's programs, as with packages. */
 const PROGRAMS = '/usr/lib/rabbitmq';

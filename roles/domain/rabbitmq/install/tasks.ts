@@ -10,8 +10,7 @@ import {
 } from '../../../../lib/index.ts';
 import { layoutByHost } from '../../per-host.ts';
 import { orProblem } from './erlang.ts';
-import { askInstalled, ERLANG, type Installed } from './installed.ts';
-import { CURRENT, versionFolder } from './paths.ts';
+import { askInstalled, CURRENT, ERLANG, type Installed, versionFolder } from './installed.ts';
 import { onHost, type Wanted, wantedBroker, wantedSeries } from './source.ts';
 import { systemTasks, unpackTasks } from './tarball.ts';
 

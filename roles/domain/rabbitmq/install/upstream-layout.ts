@@ -1,7 +1,6 @@
 // RabbitMQ's own repositories, as rabbitmq.com/docs/install-rpm and install-debian describe them.
 import type { PackageRepositoryWant } from '../../../../lib/index.ts';
-import { isRedHat, type Platform } from '../../build/platform.ts';
-import { distributionOf } from '../../build/platform-table.ts';
+import { distributionOf, isRedHat, type Platform } from '../../build/platform.ts';
 import type { Upstream } from '../../settings/rabbitmq/install.ts';
 import { seriesOf } from '../../versions.ts';
 import { erlangSeries } from '../versions/erlang-versions.ts';

@@ -3,10 +3,9 @@ import { isRunning, type Live, type Snapshot } from '../node/snapshot.ts';
 import { sentenceOf } from '../states/explain.ts';
 import { reactionOf } from '../states/reactions.ts';
 import type { Brokers } from '../states/state.ts';
-import type { Cluster } from './clusters.ts';
+import { type Cluster, matchUnreachable } from './clusters.ts';
 import { divergence } from './divergence.ts';
 import { describeSplit, splitOf, wayOut } from './partition.ts';
-import { matchUnreachable } from './unreachable-members.ts';
 
 export interface ObservedCluster {
   /** What the hosts answered, by host. */

@@ -1,8 +1,8 @@
 import { type RoleHost, type Step, type StepContext, step, type Task } from '../../../../lib/index.ts';
+import { failedError } from '../../errors.ts';
 import { isRunning, type Live, type Snapshot } from '../node/snapshot.ts';
-import { brokersOf } from './brokers.ts';
 import { foundingOf } from './founding.ts';
-import { actingHost } from './founding-node.ts';
+import { actingHost, brokersOf } from './founding-node.ts';
 
 /** A cluster, and the host that reads and changes what belongs to all of it. */
 export interface Cluster<H> {
@@ -80,4 +80,11 @@ export function firstHostOr(warning: string) {
     if (check) warn(warning);
     return check ? undefined : among[0];
   };
+}
+
+/** For work that needs a running member. @param more continues the sentence */
+export function refuseStoppedCluster(more = ''): never {
+  throw failedError(`no member of the cluster runs${more}`, {
+    next: 'ts-play start-cluster.ts -i INVENTORY',
+  });
 }

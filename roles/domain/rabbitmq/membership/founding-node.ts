@@ -1,6 +1,6 @@
 import { defineHandoff, type HostView, type StepContext } from '../../../../lib/index.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
-import { isRunning, knownMembers, type Snapshot } from '../node/snapshot.ts';
+import { askBroker, isRunning, knownMembers, type Snapshot } from '../node/snapshot.ts';
 import { clustersOf, foundingCluster } from './clusters.ts';
 import { type Founding, foundingOf } from './founding.ts';
 
@@ -107,4 +107,16 @@ export function ordered<T>(
       return answer === undefined ? [] : [[name, answer] as const];
     }),
   );
+}
+
+/**
+ * The brokers of all hosts of a play, by host, with the preferred founding host first. Hosts that don't answer are
+ * missing.
+ * @param fresh query again even if nothing has changed
+ */
+export async function brokersOf(
+  context: Pick<StepContext<unknown>, 'playHosts' | 'query' | 'received'>,
+  fresh = false,
+): Promise<ReadonlyMap<string, Snapshot>> {
+  return context.query(await preferredHosts(context), { ...askBroker, fresh });
 }

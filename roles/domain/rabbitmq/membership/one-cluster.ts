@@ -2,16 +2,14 @@ import type { Gate, GateContext, HostView } from '../../../../lib/index.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import { askSpace, diskLimitOf, settingsOf } from '../health/disk-space.ts';
 import { isRunning, type Snapshot } from '../node/snapshot.ts';
-import { statesFrom } from '../states/read.ts';
-import { stateRefusals } from '../states/refusals.ts';
+import { stateRefusals, statesFrom } from '../states/read.ts';
 import { type Brokers, statesOf } from '../states/state.ts';
-import { brokersOf } from './brokers.ts';
 import { classify } from './classify.ts';
 import { clusterFaults } from './cluster-faults.ts';
 import { clustersOf, foundingCluster, undecided } from './clusters.ts';
 import { readCookie } from './cookie.ts';
 import { type Founding, foundingOf } from './founding.ts';
-import { chooseFounder, founderView } from './founding-node.ts';
+import { brokersOf, chooseFounder, founderView } from './founding-node.ts';
 import { conflictOf, describeConflict, forgottenWithQueues, remediesFor } from './remedies.ts';
 
 type Nodes = ReadonlyMap<string, Snapshot>;

@@ -1,8 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { defineFact, sh } from '../../../../lib/index.ts';
-import { pathOf } from '../../certificates/chain.ts';
 import { dateFlaw } from '../../certificates/dates.ts';
-import { asChains, readableCertificates, subjectOf } from '../../certificates/pem.ts';
+import { asChains, pathOf, readableCertificates, subjectOf } from '../../certificates/pem.ts';
 import { askCertificates } from '../../certificates/renewal.ts';
 
 const DIRECTORY = '/etc/rabbitmq';

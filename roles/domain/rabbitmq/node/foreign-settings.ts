@@ -1,8 +1,7 @@
 // Settings in the broker's files that ts-play did not write. They override those that it manages, at the next restart.
 import { defineFact, type HostView, type Reply, sh } from '../../../../lib/index.ts';
 import { hasFastFailover } from '../../settings/failover.ts';
-import { keepsConf } from '../../settings/rabbitmq/config.ts';
-import { keepsPartitionHandling } from '../../settings/rabbitmq/partition-handling.ts';
+import { keepsConf, keepsPartitionHandling } from '../../settings/rabbitmq/config.ts';
 import { setConfigFiles } from './config-files.ts';
 
 /** A key of rabbitmq.conf in one of the broker's files. */

@@ -1,10 +1,13 @@
-import { defineTask, lines, type Task, until } from '../../../../lib/index.ts';
+import { defineTask, lines, sh, type Task, until } from '../../../../lib/index.ts';
 import { resource, resourceNames } from '../../resources.ts';
+import { brokerWriter } from '../erlang/call.ts';
 import { askQueues, type Health, queueTitle } from '../health/health.ts';
 import { underLock } from '../node/commands.ts';
+import { retried } from '../node/retry.ts';
 import { caughtUp, growthScript, parseGrowth } from './growth.ts';
 import { addMembers } from './members.ts';
 import { missingMembers, type NewMember } from './placement.ts';
+import { groupTitle, hasMajority, type MemberFault, memberFaults } from './raft.ts';
 
 export interface MembersWant {
   /** Add members only on this node. Default: on all nodes. */
@@ -55,3 +58,27 @@ export function membersReady(node: string): Task {
     next: 'check the listed queues, then run it again',
   });
 }
+
+const repair = brokerWriter<[faults: readonly MemberFault[]]>('raft_repair:repair');
+
+/** A group without a majority can't change its members. */
+function repairable(health: Health): readonly MemberFault[] {
+  return memberFaults(health).filter(({ group }) => hasMajority(group));
+}
+
+/**
+ * Restarts the stopped members of Raft groups, and gives the stream coordinator a member on each node. A quorum queue's
+ * member that has lost its data is removed, so run `membersComplete` afterwards.
+ */
+export const membersRunning = defineTask<Record<never, never>, Health>({
+  name: 'raft-members',
+  title: () => 'the members of Raft groups run',
+  fact: () => askQueues,
+  diff: (health) =>
+    repairable(health).map(({ group, node, fault }) => ({
+      what: `${groupTitle(group)} on ${node}`,
+      from: fault,
+      to: fault === 'obsolete' ? 'removed' : 'running',
+    })),
+  apply: (_want, _changes, health) => lines(underLock, retried(sh`( ${repair(repairable(health))} )`)),
+});

@@ -12,8 +12,10 @@ import {
   type Snapshot,
   snapshotScript,
 } from '../node/snapshot.ts';
+import { sentenceOf } from './explain.ts';
+import { type Playbook, reactionOf } from './reactions.ts';
 import { askStartConditions } from './start-conditions.ts';
-import { type Brokers, type Outlook, statesOf } from './state.ts';
+import { type Broker, type Brokers, type Outlook, statesOf } from './state.ts';
 
 type Asking = Pick<StepContext<unknown>, 'query'>;
 type Hosts = readonly { readonly name: string }[];
@@ -74,4 +76,21 @@ export async function statesFrom(
 /** A broker that answers has a valid certificate, and a new host has none. */
 function mayHaveExpired(own: Snapshot | undefined): boolean {
   return own !== undefined && !own.live && (!isAlone(own) || own.silent !== undefined);
+}
+
+/** The row of the table for each host; undefined for a host that does not count. */
+type RowOf = (host: string) => Playbook | undefined;
+
+/**
+ * The brokers in a state that the playbook refuses, one sentence each. The peers' view decides about a broker that gives no answer:
+ * it may serve clients although ts-play can't ask it.
+ */
+export function stateRefusals(brokers: Brokers, rowOf: RowOf): readonly string[] {
+  const isSeenUp = ({ snapshot }: Broker) =>
+    brokers.values().some((each) => each.snapshot?.live?.up?.includes(snapshot?.node ?? ''));
+  return [...brokers].flatMap(([host, broker]) => {
+    const [row, { state }] = [rowOf(host), broker];
+    const isUnknown = state === 'unreachable' || (state === 'silent' && isSeenUp(broker));
+    return row && !isUnknown && reactionOf(row, state) === 'refuses' ? sentenceOf(host, broker) : [];
+  });
 }

@@ -10,7 +10,7 @@ import {
 } from '../../markers/out-of-service.ts';
 import { restartUnit, startUnit, stopUnit } from '../../rabbitmq/boot/boot.ts';
 import { writer } from '../../rabbitmq/erlang/writer.ts';
-import { enterMaintenance, leaveMaintenance, maintenanceMode } from '../../rabbitmq/maintenance/mode.ts';
+import { enterMaintenance, leaveMaintenance, maintenanceMode } from '../../rabbitmq/maintenance/task.ts';
 import { BROKER_SERVICE, underLock } from '../../rabbitmq/node/commands.ts';
 import { isRunning, parseSnapshot, type Snapshot, snapshotScript } from '../../rabbitmq/node/snapshot.ts';
 import { forgetOutdated } from '../../rabbitmq/rollback/previous-settings.ts';

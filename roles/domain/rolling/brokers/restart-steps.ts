@@ -10,16 +10,23 @@ import {
   step,
   type Task,
 } from '../../../../lib/index.ts';
+import { epmdSocket } from '../../host-names/epmd.ts';
+import { askHostsFile } from '../../host-names/hosts-file.ts';
+import { movesOf } from '../../host-names/moves.ts';
+import { entryTask, templateTasks } from '../../host-names/names.ts';
 import { byHost } from '../../per-host.ts';
 import { type RestartedWant, restarted } from '../../rabbitmq/boot/restarted.ts';
 import { askHealth } from '../../rabbitmq/health/health.ts';
 import { noteRestarts } from '../../rabbitmq/leaders/steps.ts';
+import { askPrivatePorts } from '../../rabbitmq/network/private-ports.ts';
+import { hostOfNode } from '../../rabbitmq/node/names.ts';
+import { askBroker } from '../../rabbitmq/node/snapshot.ts';
 import { namesOn } from '../../routes/links.ts';
 import { configSettings } from '../../settings/rabbitmq/config.ts';
-import { asFollowUp, restartSequence } from '../sequence.ts';
+import { joinSettings } from '../../settings/rabbitmq/join.ts';
+import { asFollowUp, type Phases, restartSequence } from '../sequence.ts';
 import { type Baseline, baselineOf, warnAboutCycles } from './baseline.ts';
 import { afterProxies, type Wants } from './both-sides.ts';
-import { type Moving, movingOf } from './moving.ts';
 import { type Due, dueOf, orderOf } from './order.ts';
 import { brokerPhases, deadLetterRefusal, runOn, standalonePhases } from './phases.ts';
 import { recoverForRole } from './recovery.ts';
@@ -202,4 +209,39 @@ function proxyGroupOf<V>({ hosts }: StepContext<V>): string {
     hosts[0]?.setting(configSettings, 'rabbit_config_proxy_group') ??
     configSettings.vars.properties.rabbit_config_proxy_group.default
   );
+}
+
+/** Adapts the phases of a broker's restart. */
+type Moving = (host: string, phases: Phases) => Phases;
+
+/** For brokers that get a new address with their restart: their name and epmd change directly before it, and back in a rollback. */
+export async function movingOf<V>(context: StepContext<V>, brokers: readonly HostView[]): Promise<Moving> {
+  const moves = await movesOf(context, brokers);
+  if (moves.size === 0) return (_, phases) => phases;
+  const writing = context.playHosts.filter(({ setting }) => setting(joinSettings, 'rabbit_hosts_entries'));
+  const [files, nodes, ports] = await Promise.all([
+    context.query(writing, askHostsFile),
+    context.query(brokers, askBroker),
+    context.query(brokers, askPrivatePorts),
+  ]);
+  return (name, phases) => {
+    const [move, node] = [moves.get(name), nodes.get(name)?.node];
+    // Without the role rabbit-config, the broker keeps its address.
+    if (!move || !node || !(context.check || ports.get(name)?.misplaced.length)) return phases;
+
+    const tasksFor = (address: string) => [
+      ...runOn(name, [epmdSocket({ address })]),
+      ...writing.flatMap((host) => {
+        const file = files.get(host.name);
+        const entry = { name, hostname: hostOfNode(node), address };
+        const tasks = file ? [entryTask(host, file.rows, entry), ...templateTasks(host, file, entry)] : [];
+        return runOn(host.name, tasks);
+      }),
+    ];
+    return {
+      ...phases,
+      change: [...tasksFor(move.to), ...(phases.change ?? [])],
+      rollback: [...tasksFor(move.from), ...(phases.rollback ?? [])],
+    };
+  };
 }

@@ -1,15 +1,13 @@
 import { defineFact, type HostView, sh } from '../../../../lib/index.ts';
-import { hasSigned } from '../../certificates/chain.ts';
-import { readableCertificates, readPem } from '../../certificates/pem.ts';
+import { hasSigned, readableCertificates, readPem } from '../../certificates/pem.ts';
 import { readCookie } from '../../rabbitmq/membership/cookie.ts';
 import { askNodeTls, type NodeTls, nodePath, normalized } from '../../rabbitmq/network/node-tls.ts';
 import { WRITTEN } from '../../rabbitmq/node/config-files.ts';
 import { askBroker } from '../../rabbitmq/node/snapshot.ts';
 import { BROKER_CONFIG, COOKIE } from '../../role-parts.ts';
 import { FAILOVER_FILE, FAST, hasFastFailover } from '../../settings/failover.ts';
-import { configSettings } from '../../settings/rabbitmq/config.ts';
+import { configSettings, lineOf } from '../../settings/rabbitmq/config.ts';
 import { cookieSettings } from '../../settings/rabbitmq/cookie.ts';
-import { lineOf } from '../../settings/rabbitmq/partition-handling.ts';
 import { factOf, type Side, writtenSide } from '../model.ts';
 
 const DIRECTORY = '/etc/rabbitmq';

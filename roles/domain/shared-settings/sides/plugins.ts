@@ -8,6 +8,7 @@ import { askBroker } from '../../rabbitmq/node/snapshot.ts';
 import { can } from '../../rabbitmq/versions/capabilities.ts';
 import { BROKER_CONFIG, ENTITIES, JOIN, LEFTOVERS, type Part } from '../../role-parts.ts';
 import { pluginsFor } from '../../routes/wanted-plugins.ts';
+import { lineOf } from '../../settings/rabbitmq/config.ts';
 import { entitiesSettings } from '../../settings/rabbitmq/entities.ts';
 import { joinSettings } from '../../settings/rabbitmq/join.ts';
 import {
@@ -17,7 +18,6 @@ import {
   pluginListeners,
   portOf,
 } from '../../settings/rabbitmq/listeners.ts';
-import { lineOf } from '../../settings/rabbitmq/partition-handling.ts';
 import { type Context, factOf, NOTHING, type Side } from '../model.ts';
 import { askManagedSettings, LISTENER_KEYS } from './brokers.ts';
 

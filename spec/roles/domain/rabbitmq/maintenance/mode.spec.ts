@@ -3,7 +3,7 @@ import {
   enterMaintenance,
   leaveMaintenance,
   maintenanceMode,
-} from '../../../../../roles/domain/rabbitmq/maintenance/mode.ts';
+} from '../../../../../roles/domain/rabbitmq/maintenance/task.ts';
 import { inEveryShell } from '../../../../support/sandbox.ts';
 
 inEveryShell("a broker's maintenance mode", (box) => {

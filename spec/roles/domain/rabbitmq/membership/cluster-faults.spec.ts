@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
 import { clusterFaults } from '../../../../../roles/domain/rabbitmq/membership/cluster-faults.ts';
-import { clustersOf, foundingCluster } from '../../../../../roles/domain/rabbitmq/membership/clusters.ts';
+import {
+  clustersOf,
+  foundingCluster,
+  matchUnreachable,
+} from '../../../../../roles/domain/rabbitmq/membership/clusters.ts';
 import { divergence } from '../../../../../roles/domain/rabbitmq/membership/divergence.ts';
 import { foundingOf } from '../../../../../roles/domain/rabbitmq/membership/founding.ts';
 import { sidesOf } from '../../../../../roles/domain/rabbitmq/membership/partition.ts';
-import { matchUnreachable } from '../../../../../roles/domain/rabbitmq/membership/unreachable-members.ts';
 import type { Live, Snapshot } from '../../../../../roles/domain/rabbitmq/node/snapshot.ts';
 import { statesOf } from '../../../../../roles/domain/rabbitmq/states/state.ts';
 import { appStopped, down, live, running, user } from '../nodes.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Health } from '../../../../../roles/domain/rabbitmq/health/health.ts';
 import { risksOfDrain, risksOfRestart } from '../../../../../roles/domain/rabbitmq/health/safety.ts';
-import { membersRunning } from '../../../../../roles/domain/rabbitmq/queues/members-running.ts';
+import { membersRunning } from '../../../../../roles/domain/rabbitmq/queues/members-complete.ts';
 import { missingMembers } from '../../../../../roles/domain/rabbitmq/queues/placement.ts';
 import { packed } from '../packed.ts';
 import { a, b, c, health, queue } from '../views.ts';
