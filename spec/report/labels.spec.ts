@@ -22,9 +22,12 @@ async function dryRun(tasks: readonly Task[], options: Partial<RunOptions> = {},
 describe('the label of a task @ci', () => {
   it('replaces the title in the log and in drift, but not in events', async () => {
     const { text, tasks } = await dryRun([takeOut(broker)]);
-    assert.match(text, /^~ change: +drain the broker$/m);
+    assert.match(text, /^~ change: +drain the broker \(NO UNDO\)$/m);
     assert.equal(tasks[0]?.task, "take out the broker's clients (maintenance mode)");
-    assert.match((await dryRun([takeOut(broker)], {}, driftReporter)).text, /^~ change: +drain the broker$/m);
+    assert.match(
+      (await dryRun([takeOut(broker)], {}, driftReporter)).text,
+      /^~ change: +drain the broker \(NO UNDO\)$/m,
+    );
   });
 
   it('names a failed task', async () => {
@@ -33,11 +36,14 @@ describe('the label of a task @ci', () => {
   });
 
   it('names the host to which the task is delegated', async () => {
-    assert.match((await dryRun([takeOut(broker, { on: 'b' })])).text, /: +drain the broker \(on b\)$/m);
+    assert.match(
+      (await dryRun([takeOut(broker, { on: 'b' })])).text,
+      /: +drain the broker \(on b\) \(NO UNDO\)$/m,
+    );
   });
 
   it('does not replace a title from the options', async () => {
-    assert.match((await dryRun([takeOut(broker, { title: 'mine' })])).text, /: +mine$/m);
+    assert.match((await dryRun([takeOut(broker, { title: 'mine' })])).text, /: +mine \(NO UNDO\)$/m);
   });
 
   for (const startAtTask of ['drain the broker', 'drain the*', 'take out the*'])

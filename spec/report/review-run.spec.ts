@@ -85,7 +85,7 @@ export default t.definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: ({ n
     const marked = (await check('--limit', 'a1')).match(/\w+(?= — .*\(NO UNDO\))/g);
     assert.deepEqual(marked, ['replaced', 'migrate']);
     await run('site.mjs', '--limit', 'a1');
-    const text = await run('undo', '--check');
+    const text = await run('undo', '--check', '--diff');
     assert.match(text, /KEEP: \/a1\/replaced/);
     assert.equal(text.match(/KEEP:/g)?.length, 1);
     assert.deepEqual(text.match(/(?<=NO UNDO: ).*/g), ['"migrate"']);
@@ -104,6 +104,22 @@ export default t.definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: ({ n
   it('shows a carriage return on the last line of a diff', async () => {
     write(`t.file({ path: at('x'), content: 'one\\r\\n' })`, { x: 'one\n' });
     assert.match(await check('--diff'), /^ -one\n \+one␍$/m);
+  });
+
+  it('counts a removed directory once, and names its first contents', async () => {
+    for (const host of HOSTS) mkdirSync(place.path(`${host}/d`));
+    const files = Object.fromEntries(Array.from({ length: 42 }, (_, at) => [`d/f${at}`, '']));
+    write(`t.directory({ path: at('d'), state: 'absent', recurse: true })`, files);
+    assert.match(await check(), /^ - including f0\n.*^ - … and 17 more\n\n3 hosts, 3 to remove, /ms);
+  });
+
+  it('shows of a second long content only where it differs from the first', async () => {
+    const content = `Array.from({ length: 900 }, (_, at) => odd && at === 700 ? 'odd' : 'line ' + at).join('\\n')`;
+    write(`t.file({ path: at('x'), content: ${content} })`, { x: 'old\n' });
+    const [usual = '', odd = ''] = (await check('--diff')).split('[only a3]');
+    assert.match(usual, /line 700\n.*line 899\n/s);
+    assert.match(odd, /lines as above\n.*line 699\n \| odd\n/s);
+    assert.ok(odd.split('\n').length < 30, odd);
   });
 
   for (const failing of [

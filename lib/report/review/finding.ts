@@ -83,7 +83,7 @@ function withSubject(event: TaskEvent): TaskEvent {
 function removalOf(event: TaskEvent, removals: readonly Change[], verbosity: number): Finding {
   const changes = removals.map((change) =>
     change.to === 'removed' && change.from
-      ? { what: `${change.what} ${change.from}` }
+      ? { what: nameOfLoss(change.what, change.from) }
       : withoutPresence(change),
   );
   const isInline = changes.length <= MAX_INLINE;
@@ -99,6 +99,12 @@ function removalOf(event: TaskEvent, removals: readonly Change[], verbosity: num
       ? undefined
       : changes.flatMap((each) => describeChanges([each], { title: label, isVerbose: true }) || []),
   };
+}
+
+/** The last entry of a long list only counts the rest. */
+function nameOfLoss(what: string, name: string): string {
+  if (/^and \d+ more$/.test(name)) return `… ${name}`;
+  return what === 'contents' ? `including ${name}` : `${what} ${name}`;
 }
 
 function changeOf(event: TaskEvent, given: readonly Change[], verbosity: number): Finding {

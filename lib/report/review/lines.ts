@@ -1,4 +1,5 @@
 // Draws the sections of a review. Marks and words say everything, and colors only repeat them.
+import { diffArrays } from 'diff';
 import { withoutName } from '../text/alike.ts';
 import { describeError } from '../text/describe.ts';
 import { paintDiffLine, visibleDiff } from '../text/diff.ts';
@@ -50,6 +51,8 @@ const WIDE = 70;
 /** Characters for the names of hosts in a title, and in an entry. */
 const TITLE_NAMES = 60;
 const ENTRY_NAMES = 200;
+/** In lines: what stays around a repeated passage, the shortest one to leave out, and the most differences to search for. */
+const [CONTEXT, MIN_REPEATED, MAX_EDITS] = [3, 10, 200];
 const DIFF_HEAD = /^--- (.*)\tnow\n\+\+\+ \1\twanted\n/m;
 /** Keeps words together while a line is folded. It has no other use, because control characters are removed. */
 const JOINER = '\0';
@@ -114,16 +117,31 @@ function entryLines(entry: Entry, section: Section, look: Look): readonly string
 /** The previews and diffs of an entry. If they differ between its hosts, each names its hosts. */
 export function detailLines({ variants, hosts, text }: Entry, look: Look): readonly string[] {
   const { paint } = look;
-  return variants.flatMap((variant) => {
+  const [usual = [], ...others] = variants.map((variant) => variantLines(variant, text, paint));
+  const shown = [usual, ...others.map((lines) => withoutRepeats(lines, usual, paint))];
+  return variants.flatMap((variant, at) => {
     const differing = differingHosts(variant.hidden, look);
     const lines = [
-      ...variantLines(variant, text, paint),
+      ...(shown[at] ?? []),
       ...(differing ? [paint(['bold', 'cyan'], `content that is not shown differs on ${differing}`)] : []),
     ];
     if (variants.length === 1) return lines;
     const scope = scopeOf(variant.hosts, hosts, look, false);
     return [paint(['bold', 'cyan'], `[${scope}]`), ...(lines.length > 0 ? lines : ['no diff'])];
   });
+}
+
+/** Replaces each long passage that the first variant has, too, with one line. */
+function withoutRepeats(lines: readonly string[], first: readonly string[], paint: Paint): readonly string[] {
+  const parts = diffArrays([...first], [...lines], { maxEditLength: MAX_EDITS });
+  return (
+    parts?.flatMap(({ value, added, removed }) => {
+      const count = value.length - 2 * CONTEXT;
+      if (removed) return [];
+      if (added || count < MIN_REPEATED) return value;
+      return value.toSpliced(CONTEXT, count, paint('dim', `… ${count} lines as above`));
+    }) ?? lines
+  );
 }
 
 /** Equal lines can stand for different contents. Names the hosts outside the largest group; empty for a single group. */

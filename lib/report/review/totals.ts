@@ -1,5 +1,6 @@
 // The last line of a review.
 
+import type { Change } from '../../model/task.ts';
 import { counted } from '../../util/counted.ts';
 import { countTroubled, countUnknown, hostTasks, type RecapEvent, type TaskEvent } from '../state.ts';
 import type { Paint, Style } from '../text/paint.ts';
@@ -23,6 +24,9 @@ const COUNTED: readonly (readonly [key: string, text: (count: number) => string,
     ['irreversible', (count) => `${count} without undo`, ['bold', 'red']],
   ];
 
+/** A directory counts once, whatever it contains. */
+const isCounted = (change: Change) => isRemoval(change) && change.what !== 'contents';
+
 /** `2 to add`, `1 to remove` and so on, summed over all hosts. */
 export function changeCounts({ plays }: Tracker, verbosity: number, paint: Paint): readonly string[] {
   const counts = new Map<string, number>();
@@ -32,7 +36,7 @@ export function changeCounts({ plays }: Tracker, verbosity: number, paint: Paint
     if (listed.length < findings.length && findings[0]?.kind !== 'ok') counted(counts, 'minor');
     if (listed.some(({ alert }) => alert)) counted(counts, 'irreversible');
     for (const { kind } of listed) {
-      const amount = kind === 'remove' ? task.changes.filter(isRemoval).length || 1 : 1;
+      const amount = kind === 'remove' ? task.changes.filter(isCounted).length || 1 : 1;
       counts.set(kind, (counts.get(kind) ?? 0) + amount);
     }
   };

@@ -112,6 +112,12 @@ describe('the plan of a rollback @ci', () => {
       /^\/d\/f file > absent \| run make \| lost the new directory \/d: [^|]*$/,
       { children },
     ],
+    'a new directory with the records of pruned': [
+      [['', directoryAt('/ts-play-pruned'), { lost: ['make'] }]],
+      directoryAt('/ts-play-pruned'),
+      'lost make',
+      { children: new Map([['/ts-play-pruned', ['/ts-play-pruned/other']]]) },
+    ],
     'a foreign file after the last build': [
       [
         ['', '', { lost: ['make'] }],

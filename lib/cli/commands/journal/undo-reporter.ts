@@ -1,4 +1,3 @@
-import { isPruningRecord } from '../../../features/pruning/location.ts';
 import type { UndoneRun, UndoProposal } from '../../../features/undo/restore/options.ts';
 import { describeResults, type UndoResult } from '../../../features/undo/restore/result.ts';
 import { describeRun } from '../../../features/undo/restore/run-order.ts';
@@ -40,7 +39,7 @@ export function proposalText(proposals: readonly UndoProposal[], stream: Stream,
     })),
     handlers: handlers.map(mask),
     refused: refused.map(mask),
-    lost: lost.filter(isOfUser).map(mask),
+    lost: lost.map(mask),
   }));
   const look = { paint: painter(hasColour(stream)), columns: columnsOf(stream), verbosity, diff: false };
   const sum = (key: 'changes' | 'refused' | 'lost') =>
@@ -77,15 +76,12 @@ export function undoReporter(options: ReporterOptions, selection: EventTarget): 
   /** @returns the event, if it is shown at once */
   function take(event: RunEvent): RunEvent | undefined {
     if (event.type === 'run') check = event.check;
-    if (event.type === 'report') {
-      const result = event.data as UndoResult;
-      results.push({ ...result, irreversible: result.irreversible.filter(isOfUser) });
-    }
+    if (event.type === 'report') results.push(event.data as UndoResult);
     if (event.type === 'task' && event.status !== 'failed' && !isRecordsUpdate(event)) tasks.push(event);
     if (event.type === 'warning') {
       const [, host, verb, text = ''] = LISTED_WARNING.exec(event.text) ?? [];
       if (host === undefined) return event.code === 'role' ? { ...event, code: undefined } : event;
-      if (verb === "can't roll back" && isOfUser(text)) lost.getOrInsert(host, []).push(text);
+      if (verb === "can't roll back") lost.getOrInsert(host, []).push(text);
       return undefined;
     }
     if (event.type !== 'recap') return event;
@@ -126,12 +122,6 @@ export function undoReporter(options: ReporterOptions, selection: EventTarget): 
       await print(stderr, closingLines(results, failed, check));
     },
   };
-}
-
-/** False for the directory with the records of `pruned`, which stays without any effect. */
-function isOfUser(lost: string): boolean {
-  const directory = /^the new directory (.+?): it stays/.exec(lost)?.[1];
-  return directory === undefined || !isPruningRecord(`${directory}/`);
 }
 
 /** What the finished tasks of a host have done. */

@@ -41,6 +41,7 @@ export function undoCommand({ args, exit }: CommandContext): Command {
       integer,
     )
     .option('-C, --check', 'only show what would be restored')
+    .option('-D, --diff', 'accepted as in a run; the list has no contents, because old ones may be secret')
     .option(
       '--within <seconds>',
       'timeout of a rollback that may affect logins; default: at least 60',
@@ -55,7 +56,7 @@ export function undoCommand({ args, exit }: CommandContext): Command {
     .option('--queue <name>', "the task queue of hosts without ts_play_queue; default: the run's queue")
     .action(async (run: string | undefined, given: Omit<AdHocFlags, 'temporal'> & UndoFlags) => {
       const { yes, force, within, loginUser: user, loginPort: port, loginAddress: address, ...rest } = given;
-      const { temporal: server, namespace, queue, serial, ...flags } = rest;
+      const { temporal: server, namespace, queue, serial, diff: _diff, ...flags } = rest;
       const temporal =
         (server ?? namespace ?? queue) === undefined
           ? undefined

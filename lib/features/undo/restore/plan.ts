@@ -109,9 +109,12 @@ function buildOutputOf({ paths, entries }: History, { children }: Current, force
   const contents = paths.filter(({ path }) => whole.some((each) => path.startsWith(`${each}/`)));
   return {
     paths: new Set([...directories, ...contents.map(({ path }) => path)]),
-    descriptions: output.map(
-      (path) =>
-        `the new directory ${posix.dirname(path)}: it stays, because a command or another program created ${posix.basename(path)} in it`,
-    ),
+    // A directory with the records of `pruned` stays without any effect.
+    descriptions: output
+      .filter((path) => !isPruningRecord(path))
+      .map(
+        (path) =>
+          `the new directory ${posix.dirname(path)}: it stays, because a command or another program created ${posix.basename(path)} in it`,
+      ),
   };
 }
