@@ -214,7 +214,7 @@ for (const [image, count] of [
       await on('hadoop002', `sed -i '$d' /etc/rabbitmq/rabbitmq.conf ${files}`);
       assert.match(
         await drift(),
-        /^! RESTART: restart the broker.*\[only hadoop002\]\n\d hosts, 1 with drift, 1 to restart, \S+ s\n$/,
+        /^! RESTART: restart the broker.*\[only hadoop002\]\n\d hosts, 1 with drift, 1 to restart, 1 without undo, \S+ s\n$/,
       );
     });
 
