@@ -1,4 +1,4 @@
-import { defineRole, type HostView, type RoleHost, step, validateAll } from '../../lib/index.ts';
+import { defineRole, step } from '../../lib/index.ts';
 import { ownClusterAddress } from '../domain/cluster-address/gate.ts';
 import { recordAddresses } from '../domain/cluster-address/record-step.ts';
 import { managesFirewall } from '../domain/firewall/step.ts';
@@ -9,13 +9,12 @@ import { excludeFromUpdates } from '../domain/ownership/automatic-updates.ts';
 import { brokerPlatforms } from '../domain/platforms/gates.ts';
 import { canInstall, compatibleVersions } from '../domain/rabbitmq/install/gate.ts';
 import { ownUnit } from '../domain/rabbitmq/install/tarball.ts';
-import { validateInstallation } from '../domain/rabbitmq/install/tasks.ts';
 import { keepsData } from '../domain/rabbitmq/location/index.ts';
 import { oneCluster } from '../domain/rabbitmq/membership/one-cluster.ts';
 import { unpackagedExpected } from '../domain/rabbitmq/node/unpackaged-gates.ts';
 import { restartSteps } from '../domain/rolling/brokers/restart-steps.ts';
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
-import { joinSettings, type Vars } from '../domain/settings/rabbitmq/join.ts';
+import { joinSettings } from '../domain/settings/rabbitmq/join.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { together } from '../domain/together.ts';
 import { sameAdministrator } from './administrator.ts';
@@ -24,6 +23,7 @@ import { limitFile } from './limit.ts';
 import { lintCluster } from './lint.ts';
 import { spreadRecord } from './record.ts';
 import { enablePlugins, hostNames, install, join, nameAndUsers, openPorts, start } from './steps.ts';
+import { validate } from './validate.ts';
 
 export { withOptionalProxies } from '../domain/cluster-groups.ts';
 
@@ -79,40 +79,3 @@ export const rabbitPorts = defineRole({
     ),
   ],
 });
-
-type Hosts = readonly RoleHost<Vars>[];
-
-/** Checks the variables of all brokers together, before any host is contacted. @throws Error */
-export function validate(hosts: Hosts, { playHosts }: { readonly playHosts: readonly HostView[] }): void {
-  validateAll([
-    ...hosts.map((host) => () => validateInstallation(host, host.vars.rabbit_packages)),
-    ...[validateTypes, validateNames, validatePassword].map((check) => () => check(hosts, playHosts)),
-  ]);
-}
-
-function validateTypes(hosts: Hosts, playHosts: readonly HostView[]): void {
-  if (hosts.length === playHosts.length && hosts.every((host) => host.vars.rabbit_node_type === 'ram')) {
-    throw new Error(
-      'every node is a ram node: at least one must be a disc node, or a restart loses everything',
-    );
-  }
-}
-
-function validateNames(hosts: Hosts, playHosts: readonly HostView[]): void {
-  const [first] = hosts;
-  const { rabbit_seed: seed, rabbit_allow_data_loss: allowed = [] } = first?.vars ?? {};
-  for (const name of [...allowed, ...(seed === undefined ? [] : [seed])]) {
-    if (!playHosts.some((host) => host.name === name)) throw new Error(`${name} is not a host of this play`);
-  }
-  if (hosts.find(({ name }) => name === seed)?.vars.rabbit_node_type === 'ram') {
-    throw new Error(`rabbit_seed is ${seed}, a ram node: only a disc node can be the seed node`);
-  }
-}
-
-function validatePassword(hosts: Hosts): void {
-  if (hosts.some(({ vars }) => /^\s|\s$|[\r\n]/.test(vars.rabbit_admin_password.reveal()))) {
-    throw new Error(
-      'rabbit_admin_password begins or ends with whitespace, or has several lines: remove the whitespace, such as the newline that ends a YAML block',
-    );
-  }
-}

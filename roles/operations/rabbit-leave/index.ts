@@ -9,14 +9,12 @@ import {
   type Task,
 } from '../../../lib/index.ts';
 import { brokerNamed } from '../../domain/haproxy/facts/servers.ts';
-import { serverDrained, serverReady } from '../../domain/haproxy/tasks/server-drained.ts';
-import { drainStates } from '../../domain/markers/drained.ts';
+import { serverDrained } from '../../domain/haproxy/tasks/server-drained.ts';
 import { brokerStopped } from '../../domain/rabbitmq/boot/broker-stopped.ts';
 import { deadLettersHandedOver } from '../../domain/rabbitmq/dead-letters/handover.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/entities/definitions-saved.ts';
 import type { Health } from '../../domain/rabbitmq/health/health.ts';
-import type { Reasons } from '../../domain/rabbitmq/health/safety.ts';
-import { hasMaintenance, maintenance, maintenanceEnded } from '../../domain/rabbitmq/maintenance/task.ts';
+import { hasMaintenance, maintenance } from '../../domain/rabbitmq/maintenance/task.ts';
 import { forgotten } from '../../domain/rabbitmq/membership/forgotten.ts';
 import { BROKER_SERVICE } from '../../domain/rabbitmq/node/commands.ts';
 import { isRunning } from '../../domain/rabbitmq/node/snapshot.ts';
@@ -24,16 +22,15 @@ import { restartable } from '../../domain/rabbitmq/node/unpackaged-gates.ts';
 import { membersReady } from '../../domain/rabbitmq/queues/members-complete.ts';
 import { withoutMembers } from '../../domain/rabbitmq/queues/without-members.ts';
 import { notTheLastServer } from '../../domain/rolling/brokers/last-server.ts';
-import { proxyStates } from '../../domain/rolling/brokers/proxies.ts';
 import { CLUSTER_ROLE, selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { warnAboutOthers } from '../../domain/settings/haproxy.ts';
-import { verdict } from '../../domain/verdict.ts';
 import { forgetDrain, refuseInPlay } from '../support/leaving.ts';
 import { leavesDeadLetters, readLeavingNode } from './gates.ts';
 import { isOurs, type LeavingNode } from './leaver.ts';
 import { membersKept } from './members-kept.ts';
 import { appStopped, reset } from './membership.ts';
 import { reasonsAgainst, transientQueueWarnings } from './reasons.ts';
+import { stay } from './stay.ts';
 
 export { inventoryPlay } from '../../../lib/index.ts';
 export { mayLeave } from './gates.ts';
@@ -191,28 +188,4 @@ function warnOf(leavingNode: LeavingNode, cluster: readonly string[], { warn }: 
   } else if (!isOurs(leavingNode, cluster)) {
     warn(`${host} runs a standalone broker, which is not changed`);
   }
-}
-
-/** Puts the node back into service unless drain.ts has drained it, then fails with the reasons why it can't leave. */
-export async function stay(
-  context: StepContext<NoVars>,
-  { host, node, snapshot }: LeavingNode,
-  reasons: Reasons,
-  proxyGroup: string,
-): Promise<readonly Task[]> {
-  if ((await drainStates(context, [{ name: host }])).get(host))
-    return [rejection(host, reasons, 'stays drained')];
-  const broker = brokerNamed(context, host);
-  const proxies = [...(await proxyStates(context, proxyGroup)).keys()];
-  const drained = snapshot && isRunning(snapshot) && hasMaintenance(snapshot.live?.version);
-  return [
-    ...(drained && node !== undefined ? [maintenanceEnded({ node }, { on: host })] : []),
-    ...proxies.map((on) => serverReady(broker, { on, title: `new clients for ${host} again on ${on}` })),
-    rejection(host, reasons, 'is in service again'),
-  ];
-}
-
-function rejection(host: string, reasons: Reasons, state: string): Task {
-  const next = `${host} ${state}: fix the problem, then run this again`;
-  return verdict({ that: `${host} can still leave the cluster without a loss`, next }, reasons);
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { Gate } from '../../../../lib/index.ts';
 import { reportPlay } from '../../../../roles/operations/rabbit-blue-green/report.ts';
 import { readyToGrow } from '../../../../roles/operations/rabbit-grow/index.ts';
-import { stay } from '../../../../roles/operations/rabbit-leave/index.ts';
+import { stay } from '../../../../roles/operations/rabbit-leave/stay.ts';
 import { migrationPlays } from '../../../../roles/operations/rabbit-migrate/index.ts';
 import { canUpgrade } from '../../../../roles/operations/rabbit-upgrade/gate.ts';
 import { proofRun, proofVerdict } from '../../../../roles/proof/index.ts';

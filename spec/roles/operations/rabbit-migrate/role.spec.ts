@@ -3,7 +3,8 @@ import type { GateContext, NoVars, Reply, Report, RoleHost, Task } from '../../.
 import type { ClusterState } from '../../../../roles/domain/migration/report/cluster-state.ts';
 import { SILENT } from '../../../../roles/domain/rabbitmq/erlang/evaluate.ts';
 import type { Snapshot } from '../../../../roles/domain/rabbitmq/node/snapshot.ts';
-import { canMigrate, migrationPlays } from '../../../../roles/operations/rabbit-migrate/index.ts';
+import { canMigrate } from '../../../../roles/operations/rabbit-migrate/gates.ts';
+import { migrationPlays } from '../../../../roles/operations/rabbit-migrate/index.ts';
 import { jobOf } from '../../domain/migration/job-data.ts';
 import { queue } from '../../domain/migration/surveyed.ts';
 import { answer, context, down, known, running } from '../../domain/rabbitmq/nodes.ts';
