@@ -1,7 +1,8 @@
 import type { FrameReader, OnLine } from '../connection/shell/frame.ts';
-import { type Script, sh } from '../util/sh.ts';
+import type { Script } from '../util/sh.ts';
 import type { Reply } from '../util/shell/reply.ts';
-import type { Part } from './payload.ts';
+import { END_SEGMENT, type Part, type RequiredReply } from './payload.ts';
+import type { Segment } from './session-options.ts';
 
 /** What a reply is about: a task's probe before its change, the change, or the probe after it. */
 export type Phase = 'found' | 'apply' | 'left';
@@ -16,15 +17,20 @@ interface Receiver {
 export interface Member {
   /** Identifies it. */
   readonly index: number;
-  readonly probe: Script;
-  /** What the probe has printed. The host goes on only if it still prints that. */
-  readonly found: string;
+  readonly probe: Pick<Part, 'script' | 'as' | 'isPrivate'>;
+  /** The reply for which it was planned. The host goes on only if the probe has that reply. */
+  readonly found: RequiredReply;
+  /** Whether the segment of the earlier changes ends before its probe. */
+  readonly endsSegment: boolean;
+  /** Set if its change begins a segment. */
+  readonly segment?: Segment | undefined;
   /** Undefined if the task needs no change. */
   readonly change?: {
     readonly before: Script | undefined;
     readonly script: Script;
-    /** A pattern for what the probe must print afterwards. */
-    readonly expected: Script;
+    readonly as: string | undefined;
+    /** The probe afterwards. Undefined for a task without a state. */
+    readonly left: (Pick<Part, 'script'> & { readonly required: RequiredReply }) | undefined;
   };
 }
 
@@ -37,6 +43,7 @@ export class ChangeSequence {
   /** The parts after the first change. */
   readonly parts: readonly Part[];
   readonly changeCount: number;
+  readonly segments: readonly Segment[];
   readonly #members: readonly Member[];
   readonly #receiver: Receiver;
   #frames: FrameReader | undefined;
@@ -45,20 +52,28 @@ export class ChangeSequence {
     this.#members = members;
     this.#receiver = receiver;
     this.changeCount = members.filter(({ change }) => change).length;
-    const all = members.flatMap(partsOf);
-    const start = all.findIndex(({ id }) => id.startsWith('left.'));
-    this.parts = all.slice(start, -1).map((part, at) => ({
-      ...part,
-      // The host has accepted a reply when it begins the next part.
-      onBegin: (frames) => {
-        this.#frames = frames;
-        const previous = all[start + at - 1]?.id ?? '';
-        const [phase, index] = previous.split('.');
-        const reply = frames.reply(at === 0 ? 'apply' : previous);
-        if (reply && (phase === 'found' || phase === 'apply' || phase === 'left'))
-          receiver.put(phase, Number(index), reply);
-      },
-    }));
+    this.segments = members.flatMap(({ segment }) => segment ?? []);
+    let previous = `apply.${members[0]?.index}`;
+    this.parts = members
+      .flatMap((member, at) => [
+        ...(at > 0 ? changeParts(member) : []),
+        ...(at < members.length - 1 ? verifyingParts(member) : []),
+      ])
+      .map((part) => {
+        if (part.aside) return part;
+        const accepted = previous;
+        previous = part.id;
+        // The host has accepted a reply when it begins the next part.
+        return { ...part, onBegin: (frames) => this.#pass(accepted, frames) };
+      });
+  }
+
+  #pass(id: string, frames: FrameReader): void {
+    this.#frames = frames;
+    const [phase, index] = id.split('.');
+    const reply = frames.reply(id === `apply.${this.#members[0]?.index}` ? 'apply' : id);
+    if (reply && (phase === 'found' || phase === 'apply' || phase === 'left'))
+      this.#receiver.put(phase, Number(index), reply);
   }
 
   /** After the payload: passes on the reply of the last change, or of what has prevented it. */
@@ -78,13 +93,33 @@ export class ChangeSequence {
   }
 }
 
-function partsOf({ index, probe, found, change }: Member): readonly Part[] {
-  const precondition = { id: `found.${index}`, script: probe, mustPrint: sh`${found}` };
-  if (change === undefined) return [precondition];
+function changeParts({ index, probe, found, endsSegment, segment, change }: Member): readonly Part[] {
   return [
-    precondition,
-    ...(change.before ? [{ id: `before.${index}`, script: change.before, apply: true }] : []),
-    { id: `apply.${index}`, script: change.script, apply: true },
-    { id: `left.${index}`, script: probe, mustPrint: change.expected },
+    ...(endsSegment ? [END_SEGMENT] : []),
+    { ...probe, id: `found.${index}`, required: found },
+    ...(segment ? segmentParts(segment) : []),
+    ...(change?.before ? [{ id: `before.${index}`, script: change.before, apply: true }] : []),
+    ...(change ? [{ id: `apply.${index}`, script: change.script, as: change.as, apply: true }] : []),
   ];
+}
+
+function verifyingParts({ index, probe, change }: Member): readonly Part[] {
+  return change?.left ? [{ ...probe, ...change.left, id: `left.${index}` }] : [];
+}
+
+/** The parts that precede the changes of a segment. */
+export function segmentParts({ as, recording, atExit }: Segment): readonly Part[] {
+  return [
+    ...(recording ? [{ id: 'record', script: recording.before, aside: 'now' } as const] : []),
+    ...(recording?.after ? [{ id: 'recorded', script: recording.after, aside: 'exit' } as const] : []),
+    ...(atExit ? [{ id: 'finish', script: atExit.script, as, aside: 'exit' } as const] : []),
+  ];
+}
+
+/** A notice does not tell its segment, and all segments of a step treat it alike. So one listener of each kind gets it. */
+export function passNotices(notices: Iterable<string>, segments: readonly Segment[]): void {
+  const listeners = (['recording', 'atExit'] as const).map(
+    (kind) => segments.find((segment) => segment[kind]?.onNotice)?.[kind],
+  );
+  for (const notice of notices) for (const listener of listeners) listener?.onNotice?.(notice);
 }

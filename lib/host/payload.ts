@@ -3,6 +3,7 @@ import type { FrameReader } from '../connection/shell/frame.ts';
 import { checkNeeds } from '../connection/shell/needs.ts';
 import type { Repetition } from '../connection/shell/repetition.ts';
 import { END_AS_USER, limited } from '../connection/shell/time-limit.ts';
+import type { Expectation } from '../model/task.ts';
 import { checkingPipes } from '../model/user-pipes.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
@@ -20,10 +21,13 @@ export interface Part {
   readonly as?: string | undefined;
   /** True for an apply: it runs with `set -eu`, and when it fails, the rest of the payload is skipped. */
   readonly apply?: boolean;
-  /** A pattern of `case`: if the output is another, or the payload is older than {@link SEQUENCE_SECONDS}, its rest is skipped. */
-  readonly mustPrint?: Script;
-  /** For a script without a reply, whose failure changes nothing. `exit` runs when the payload ends, also after a failure, and its lines become notices. `notices` may call `mark`. */
-  readonly aside?: 'now' | 'exit' | 'notices';
+  /** If its reply is another, or the payload is older than {@link SEQUENCE_SECONDS}, the rest of the payload is skipped. */
+  readonly required?: RequiredReply;
+  /**
+   * For a script without a reply, whose failure changes nothing. `exit` runs at {@link END_SEGMENT} or when the payload ends, also
+   * after a failure, and its lines become notices. `inline` runs in the payload's own shell, and may call `mark`.
+   */
+  readonly aside?: 'now' | 'exit' | 'inline';
   /** Its script and its output may have secrets that the run does not know, so no listener gets them. */
   readonly isPrivate?: boolean;
   /** Whether it runs with the `PATH` and the umask of the host's login, instead of the fixed values. */
@@ -36,6 +40,18 @@ export interface Part {
   readonly repetition?: Repetition;
 }
 
+/** The reply that a probe must have. */
+export interface RequiredReply {
+  readonly output: Expectation;
+  /** Default 0. */
+  readonly code?: number;
+  /** Whether it must print no error. */
+  readonly isSilent?: boolean;
+}
+
+/** Runs the scripts that wait for the end of the payload now. */
+export const END_SEGMENT: Part = { id: 'end', aside: 'inline', script: sh`eval "\${at_exit-}"; at_exit=` };
+
 /** For how many seconds a payload begins further changes. So each of them has its whole time limit. */
 export const SEQUENCE_SECONDS = 30;
 
@@ -43,13 +59,16 @@ export const SEQUENCE_SECONDS = 30;
 const saveHostSettings = sh`host_path=$PATH; host_umask=$(umask)
 with_host_settings() { PATH=$host_path; umask "$host_umask"; "$@"; }`;
 
-/** Defines `answer ID CODE`: it is like `frame`, sets `$answer` to the output, and fails if the payload must end. */
-const defineAnswer = sh`clock() { { read -r clock </proc/uptime; } 2>/dev/null || clock=0; clock=\${clock%%.*}; }
-clock; begun=$clock
-answer() {
-  mark begin "$1"; answer=$(here "$2" </dev/null); code=$?; printf '%s\n' "$answer"; mark end "$1" "$code"
-  clock; [ "$code" = 0 ] && [ $((clock - begun)) -lt ${SEQUENCE_SECONDS} ]
+/** Defines `answers CODE EXIT TEST`, which prints the output of the code, and ends like it. It ends with 255 if the test fails. */
+const defineAnswers = sh`answers() {
+  answer=$(code=$1; set --; eval "$code" </dev/null); [ $? = "$2" ] && eval "$3" || return 255
+  printf '%s\n' "$answer"; return "$2"
 }`;
+
+/** Defines `is_accepted`, which follows `answers`. */
+const defineIsAccepted = sh`clock() { { read -r clock </proc/uptime; } 2>/dev/null || clock=0; clock=\${clock%%.*}; }
+clock; begun=$clock
+is_accepted() { clock; [ "$code" != 255 ] && [ $((clock - begun)) -lt ${SEQUENCE_SECONDS} ] && [ "$code" = "$1" ]; }`;
 
 /**
  * Combines the scripts of a payload into one. Each runs in a subshell of its own with an empty stdin, between lines with
@@ -79,7 +98,7 @@ export function payloadScript(
         parts.map(({ script }) => script),
         needs === 'all',
       ),
-    parts.some(({ mustPrint }) => mustPrint) && defineAnswer,
+    parts.some(({ required }) => required) && lines(defineAnswers, defineIsAccepted),
     ...parts.map((part) => partScript(part, password)),
   );
 }
@@ -140,14 +159,13 @@ ${end}`;
 }
 
 function partScript(
-  { id, script: given, as, apply, mustPrint, aside, hasHostSettings, repetition }: Part,
+  { id, script: given, as, apply, required, aside, hasHostSettings, repetition }: Part,
   password: Secret | undefined,
 ): Script {
   const script = checkingPipes(given, !apply);
-  if (aside === 'notices') return script;
+  if (aside === 'inline') return script;
   if (aside === 'now') return sh`( here ${script.quoted()} ) </dev/null >/dev/null 2>&1`;
-  if (mustPrint)
-    return sh`answer ${id} ${script.quoted()} || exit 0; case $answer in (${mustPrint}) ;; *) exit 0 ;; esac`;
+  if (required) return requiring(id, script, required, as, password);
   const code = apply ? lines(sh`set -eu`, script) : script;
   const run = as === undefined ? sh`here ${code.quoted()}` : callAs(as, code.quoted(), password);
   if (aside === 'exit')
@@ -156,6 +174,25 @@ at_exit="\${at_exit-}"${` exit_${id};`}; trap 'eval "$at_exit"' EXIT`;
   if (hasHostSettings) return sh`frame ${id} with_host_settings ${run}`;
   if (repetition) return repetition.script(run);
   return apply ? sh`frame ${id} ${run}; [ "$code" = 0 ] || exit 0` : sh`frame ${id} ${run}`;
+}
+
+function requiring(
+  id: string,
+  probe: Script,
+  { output, code = 0, isSilent }: RequiredReply,
+  as: string | undefined,
+  password: Secret | undefined,
+): Script {
+  const test =
+    'test' in output
+      ? lines(sh`(`, output.test, sh`) </dev/null >/dev/null 2>&1`)
+      : sh`case $answer in (${output}) ;; *) false ;; esac`;
+  const call = sh`answers ${lines(isSilent === true && sh`exec 2>&1`, probe).quoted()} ${code} ${test.quoted()}`;
+  const framed =
+    as === undefined
+      ? sh`mark begin ${id}; ${call}; code=$?; mark end ${id} "$code"`
+      : sh`frame ${id} ${callAs(as, lines(defineAnswers, call).quoted(), password)}`;
+  return sh`${framed}; is_accepted ${code} || exit 0`;
 }
 
 /** Sets the environment of a payload, and defines its functions. */
@@ -172,7 +209,7 @@ group() { { read -r stat </proc/$$/stat && stat=\${stat##*) } && set -- $stat; }
 const NEEDS_LINUX = /\bstat +(?:-[Lf] )?-c |\/proc\/(?!sys\/kernel\/hostname)|\bgetent /;
 
 /** Homebrew's directory on Apple silicon. On Intel it uses /usr/local, which every payload searches. */
-const HOMEBREW: Part = { id: 'path', aside: 'notices', script: sh`PATH=/opt/homebrew/bin:$PATH` };
+const HOMEBREW: Part = { id: 'path', aside: 'inline', script: sh`PATH=/opt/homebrew/bin:$PATH` };
 
 /**
  * The line that runs a payload on a controller without Linux. It needs no log, because a local connection is never lost, and

@@ -138,7 +138,7 @@ export class HostPayloads {
     const stampsOf = shared && !shared.stamps ? author : undefined;
     const options = { limitSeconds, onLine, signal, record, password, stampsOf };
     const notices = this.count === 1 ? this.#options.notices : undefined;
-    const extra: Part[] = notices ? [{ id: 'notices', script: notices.script, aside: 'notices' }] : [];
+    const extra: Part[] = notices ? [{ id: 'notices', script: notices.script, aside: 'inline' }] : [];
     const result = await this.#complete([...parts, ...extra], options, restartSeconds);
     const { frames, ending } = result;
     if (shared) shared.stamps ??= frames.stamps;

@@ -3,9 +3,9 @@ import type { Apply } from '../model/task.ts';
 import type { Script } from '../util/sh.ts';
 import type { Reply } from '../util/shell/reply.ts';
 import type { Epoch } from './answer-cache.ts';
-import type { ChangeSequence } from './change-sequence.ts';
 import type { ChangesOptions } from './changes.ts';
 import type { Receipt } from './lease/receipt.ts';
+import type { Part } from './payload.ts';
 import type { PayloadsOptions } from './payloads.ts';
 import type { Answer, Cut } from './probe-set.ts';
 
@@ -30,7 +30,11 @@ export interface ApplyOptions {
   /** A script that runs as the play's user directly before the apply. The apply only runs if it succeeds. */
   readonly before?: Script | undefined;
   /** The changes that follow this one in its payload. */
-  readonly sequence?: Pick<ChangeSequence, 'parts' | 'changeCount'> & {
+  readonly sequence?: {
+    readonly parts: readonly Part[];
+    readonly changeCount: number;
+    /** Those that begin after this change. */
+    readonly segments?: readonly Segment[];
     /** Takes a line of output; `raw` still has its secrets. @returns false if `onLine` must get it */
     take(id: string, stream: 'stdout' | 'stderr', line: string, raw: string): boolean;
   };
@@ -42,10 +46,15 @@ export interface ApplyOptions {
   readonly onLine?: (stream: 'stdout' | 'stderr', line: string) => void;
 }
 
+/** The changes of a payload that share their records. To its features, each segment is like a payload of its own. */
+export type Segment = Pick<ApplyOptions, 'as' | 'recording' | 'atExit'>;
+
 /** The scripts that record the changes of a payload. They run as the play's user, and can't fail it. */
 export interface Recording {
   readonly before: Script;
   readonly after: Script | undefined;
+  /** Called if the payload has ended before these changes, so that neither script has run. */
+  readonly onUnreached?: (() => void) | undefined;
   /** Gets each line that `after` prints. */
   readonly onNotice?: ((line: string) => void) | undefined;
 }

@@ -9,6 +9,7 @@ import type { Redactor } from '../util/secrets/redact.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
 import type { Reply } from '../util/shell/reply.ts';
 import { AnswerCache, type CacheView } from './answer-cache.ts';
+import { passNotices, segmentParts } from './change-sequence.ts';
 import { type ChangeOptions, HostChanges, newShared, Waited, type WaitOptions } from './changes.ts';
 import { type Held, HostCommands } from './commands.ts';
 import { keepLog } from './lease/apply-log.ts';
@@ -188,8 +189,6 @@ export class HostSession {
       as,
       before,
       sequence,
-      recording,
-      atExit,
       onTransfer,
       receipt,
       hasSecretOutput = false,
@@ -200,6 +199,8 @@ export class HostSession {
     const onLine = hasSecretOutput ? () => {} : this.#linesOfApply(options);
     const timeLimit = (options.timeLimit ?? APPLY_SECONDS) + (isSequence ? SEQUENCE_SECONDS : 0);
     const uploads = apply.uploads ?? [];
+    const segments = [options, ...(sequence?.segments ?? [])];
+    const records = segmentParts(options);
     // The title may contain a secret that is known only from this script.
     this.#redactor.add(...apply.script.secrets);
     // A task that shows its output must not take the result of a secret one.
@@ -237,11 +238,6 @@ export class HostSession {
           isPrivate,
         },
       ];
-      const records: Part[] = [
-        ...(recording ? [{ id: 'record', script: recording.before, aside: 'now' } as const] : []),
-        ...(recording?.after ? [{ id: 'recorded', script: recording.after, aside: 'exit' } as const] : []),
-        ...(atExit ? [{ id: 'finish', script: atExit.script, as, aside: 'exit' } as const] : []),
-      ];
       const all = [...records, ...steps, ...(sequence?.parts ?? folder?.removal ?? []), ...probeSet.parts];
       const { restartSeconds } = apply;
       const result =
@@ -250,8 +246,7 @@ export class HostSession {
             await this.#changes.make(all, timeLimit, options)
           : await this.#changes.restart(all, restartSeconds, options);
       if (result === undefined) return { reply: { code: 0, stdout: '', stderr: '' }, answers: [] };
-      for (const notice of result.frames.notices)
-        for (const listener of [recording, atExit]) listener?.onNotice?.(notice);
+      passNotices(result.frames.notices, segments);
       const failed = steps.map(({ id }) => result.frames.reply(id)).find((r) => r && r.code !== 0);
       const reply = failed ?? result.frames.reply('apply') ?? cutIn(result);
       if (folder?.removal.every(({ id }) => result.frames.reply(id))) folder = undefined;

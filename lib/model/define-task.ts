@@ -93,6 +93,7 @@ export function defineTask<Want, State>(
       resources,
       sideEffects: type.sideEffects && ((changes) => type.sideEffects?.(want, changes)),
       isVerifiable: expects !== undefined,
+      ...(type.assumes && { canAssume: true }),
       ...(type.deferral && deferralFields(type.deferral, want)),
       ...(type.removal && { [REMOVAL]: () => type.removal?.(want) }),
       ...(type.builtInRemoval && {
@@ -143,6 +144,7 @@ export function defineTask<Want, State>(
             return next === undefined ? undefined : { state: next };
           },
           expected: () => expects?.(state),
+          assumed: () => type.assumes?.(want, state, left ? fact.parse(reply) : read),
           undo: () => type.undo?.(want, state),
           leaves: () => [
             ...resources,
@@ -184,6 +186,7 @@ const UNKNOWN = [
   'resources',
   'sideEffects',
   'isVerifiable',
+  'canAssume',
   'predicts',
   'accounts',
   'probe',

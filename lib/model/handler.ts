@@ -167,6 +167,7 @@ export function handlerTask(
       ...(oneAtATime === undefined ? {} : { oneAtATime }),
     },
     resources,
+    isVerifiable: !handlerTasks(handler),
     probe: { script: markers.probe },
     handler,
     notifier: () => tasks.find((task) => notifies(task, title)),
@@ -188,6 +189,7 @@ export function handlerTask(
       return {
         state: paths.length > 0 ? 'pending' : '',
         changes: paths.length > 0 ? [{ what: 'pending', to: 'run' }] : [],
+        expected: () => sh`''`,
         discard: () => sh`rm -f -- ${paths}`,
         apply: () => ({
           // The subshell makes sure that the markers are removed even if the handler calls `exit 0`.

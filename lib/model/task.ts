@@ -101,8 +101,16 @@ export interface ApplyReport {
 /** @internal The part of a change in a script for many. */
 export interface JointApply {
   readonly item: unknown;
-  /** The same function for all that can be joined. It must pass the last, atomic step of each item through `around`, in order. */
-  script(items: readonly unknown[], around: (index: number, change: Script) => Script): Script;
+  /** With fewer changes after the first, the script saves nothing. Default 5. */
+  readonly minimum?: number;
+  /**
+   * The same function for all that can be joined. The script must stop if an item is no longer as it was found. It must pass the
+   * last, atomic step of each item, or of several, through `around`, in order.
+   */
+  script(
+    items: readonly unknown[],
+    around: (index: number | readonly number[], change: Script) => Script,
+  ): Script;
 }
 
 /**
@@ -263,10 +271,15 @@ export interface TaskType<Want, State> {
     exists(state: State): boolean;
   };
   /**
-   * Lets changes of unrelated resources share a round trip. The returned function gets the state before the change, and returns
-   * a pattern of the shell's `case` that the fact's output matches only in the wanted state.
+   * Lets adjacent changes share a round trip, because the host can verify each before it begins the next. The returned function gets
+   * the state before the change. Its result must hold only in the wanted state; without one, the change is sent alone.
    */
-  expects?(want: Want): ((state: State) => Script) | undefined;
+  expects?(want: Want): ((state: State) => Expectation | undefined) | undefined;
+  /**
+   * With `expects`: lets the change follow one that alters its state, as a key follows its user. `state` comes from `predict` or
+   * `after`, and `found` from the host. The result must hold only where the task needs the script of `apply` for that state.
+   */
+  assumes?(want: Want, state: State, found: State): Expectation | undefined;
   /** @internal Lets a task leave its change to the script of the next task, if both have the same key and the same fact. */
   readonly deferral?:
     | {
@@ -276,6 +289,12 @@ export interface TaskType<Want, State> {
       }
     | undefined;
 }
+
+/**
+ * A condition on the output of a fact that ends with 0, which the host tests: a pattern of the shell's `case`, or a read-only
+ * script that gets the output as `$answer`, and succeeds if the condition holds.
+ */
+export type Expectation = Script | { readonly test: Script };
 
 /** A task type of the library itself. */
 export interface BuiltInType<Want, State> extends TaskType<Want, State> {
@@ -467,6 +486,8 @@ export interface Task {
   readonly predicts?: boolean;
   /** Whether the host can verify its change, with the assessment's `expected`. */
   readonly isVerifiable?: boolean;
+  /** @internal Whether its assessments have `assumed`. */
+  readonly canAssume?: boolean;
   /** @internal The `key` of its type's `deferral`. */
   readonly deferralKey?: (() => string | undefined) | undefined;
   /** The accounts that its changes need, as in `user app`. */
@@ -530,8 +551,10 @@ export interface Assessment {
   deferred?(): Predicted | undefined;
   /** Returns all that is known of the task's resources after the changes. */
   leaves?(): readonly Resource[];
-  /** Returns the pattern for the output of the probe after the changes. */
-  expected?(): Script | undefined;
+  /** Returns the condition on the output of the probe after the changes. */
+  expected?(): Expectation | undefined;
+  /** @internal For a predicted state: returns the condition on the output of the probe before the changes. */
+  assumed?(): Expectation | undefined;
   /** Returns what must be recorded before the changes, if the task type says that. */
   undo?(): Undo | undefined;
   /** @internal For a handler: returns the script that removes its markers. */

@@ -1,6 +1,6 @@
 import { hasTrait } from '../../model/type-traits.ts';
 import { stillDiffers } from '../../run/converge/change.ts';
-import type { HostStep, TaskHooks } from '../../run/converge/step.ts';
+import type { TaskHooks } from '../../run/converge/step.ts';
 import type { Entry } from '../../run/converge/task-list.ts';
 import type { Feature } from '../../run/feature.ts';
 import { checkGuard, failingGuardCode, guardErrors } from './replies.ts';
@@ -28,22 +28,22 @@ export function guardHooks(): TaskHooks {
         return line ? { ...outcome, reason: `its guard printed: ${line}` } : outcome;
       });
     },
-    check(entry, { changes }, step) {
+    check(entry, { changes }) {
       if (!hasTrait(entry.task, 'hasGuard')) return;
-      if (entry.reply && changes.length > 0) return refuseFailingGuard(entry, step);
-      checkGuard(entry, step);
-      if (!entry.reply) printed.set(entry, guardErrors(entry, step)[0]);
+      if (entry.reply && changes.length > 0) return refuseFailingGuard(entry);
+      checkGuard(entry);
+      if (!entry.reply) printed.set(entry, guardErrors(entry)[0]);
     },
-    change(entry, _, step) {
-      for (const line of guardErrors(entry, step)) entry.progress.line('stderr', line);
+    change(entry) {
+      for (const line of guardErrors(entry)) entry.progress.line('stderr', line);
     },
   };
 }
 
 /** @throws PlayError `failed` if the guard does not hold after its command */
-function refuseFailingGuard(entry: Entry, step: HostStep): void {
-  const code = failingGuardCode(entry, step);
+function refuseFailingGuard(entry: Entry): void {
+  const code = failingGuardCode(entry);
   if (code === undefined) return;
   const cause = `the command has run, and its guard still fails, with exit code ${code}`;
-  throw stillDiffers(entry, [cause, ...guardErrors(entry, step)], NEXT);
+  throw stillDiffers(entry, [cause, ...guardErrors(entry)], NEXT);
 }

@@ -4,17 +4,16 @@ import { argumentsOf } from '../../model/arguments-of.ts';
 import { cannotRun, failureText } from '../../model/fact-failure.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { failed } from '../../run/converge/failures.ts';
-import type { HostStep } from '../../run/converge/step.ts';
 import type { Entry } from '../../run/converge/task-list.ts';
 import { declaredCodes } from '../../tasks/commands/guard-probe.ts';
 import { canHideFailure, isSingleCommand } from '../../util/shell/pipelines.ts';
 import type { Reply } from '../../util/shell/reply.ts';
 
 /** @throws PlayError `failed` if the task's guard is broken */
-export function checkGuard(entry: Entry, { answers }: HostStep): void {
+export function checkGuard(entry: Entry): void {
   const { task } = entry;
-  const reply = answers.known(entry);
-  const declared = typeof reply === 'object' && hasTrait(task, 'hasGuard') && declaredCodes(reply);
+  const reply = entry.assessed;
+  const declared = reply !== undefined && hasTrait(task, 'hasGuard') && declaredCodes(reply);
   if (!declared) return;
   const [how, repair] = faultOf(String(argumentsOf(task)['unless']), reply, declared) ?? [];
   if (how !== undefined)
@@ -50,15 +49,14 @@ function faultOf(
 }
 
 /** The exit code of the task's guard, if it does not hold. */
-export function failingGuardCode(entry: Entry, { answers }: HostStep): number | undefined {
-  const reply = answers.known(entry);
-  return typeof reply === 'object' && reply.code !== 0 && declaredCodes(reply) ? reply.code : undefined;
+export function failingGuardCode(entry: Entry): number | undefined {
+  const reply = entry.assessed;
+  return reply !== undefined && reply.code !== 0 && declaredCodes(reply) ? reply.code : undefined;
 }
 
 /** The last lines that the task's guard has written to standard error. */
-export function guardErrors(entry: Entry, { answers }: HostStep): readonly string[] {
-  const reply = answers.known(entry);
-  const isShown =
-    typeof reply === 'object' && !entry.task.probe.isPrivate && reply.stderr && declaredCodes(reply);
+export function guardErrors(entry: Entry): readonly string[] {
+  const reply = entry.assessed;
+  const isShown = reply !== undefined && !entry.task.probe.isPrivate && reply.stderr && declaredCodes(reply);
   return isShown ? reply.stderr.split('\n').filter(Boolean).slice(-10) : [];
 }

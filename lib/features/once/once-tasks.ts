@@ -54,7 +54,9 @@ export function onceTasks({
       if (task.options.once && changes.length > 0) beforeChange(task);
       return true;
     },
-    mayJoin: (task) => !(task.options.once && (running.options.finished || planned.play.serial)),
+    // The journal must announce an action before it runs.
+    mayJoin: (task) =>
+      !(task.options.once && (task.always || running.options.finished || planned.play.serial)),
     done(_, { status }) {
       if (status === 'failed') fail();
     },

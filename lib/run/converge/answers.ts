@@ -10,6 +10,8 @@ import type { Entry, TaskList } from './task-list.ts';
 const PROBES_AFTER_CHANGE = 2;
 /** How many tasks that are unlikely to change anything are probed in addition. */
 const MAX_CONVERGED = 8;
+/** The range of {@link Answers.#window}, and the factor by which it shrinks and grows. */
+const WINDOW = { min: 2, max: 100, factor: 4 };
 
 /**
  * The states of a list of tasks, as read from the hosts. The first round trip reads all of them. After a change all answers
@@ -24,6 +26,8 @@ export class Answers {
   readonly #known = new Map<Entry, { readonly answer: Answer; readonly changes: number }>();
   /** How many tasks the next round trip leaves out. Inserted tasks are therefore probed in addition. */
   #unprobed = 0;
+  /** How many scripts the probes for a change sequence may have. It keeps the probes of sequences that end early from being quadratic. */
+  #window = WINDOW.max;
 
   constructor(list: TaskList, hosts: StepHosts) {
     this.#list = list;
@@ -89,6 +93,13 @@ export class Answers {
     this.#unprobed = this.#list.entries.length - PROBES_AFTER_CHANGE;
   }
 
+  /** Call it with the number of tasks that were probed for a change sequence, and how many of them it has had. */
+  noteGroup(offered: number, used: number): void {
+    const { min, max, factor } = WINDOW;
+    if (2 * used < offered) this.#window = Math.max(min, 2 * used, Math.floor(this.#window / factor));
+    else if (used > 1) this.#window = Math.min(max, this.#window * factor);
+  }
+
   /** Sends a task's change. The same round trip then probes `also`, and the next tasks on that host from the index `from`. */
   async send(
     entry: Entry,
@@ -101,7 +112,10 @@ export class Answers {
     const next = this.#next(from);
     // Notified handlers run before a wait or a flush, and in their own order.
     const isFlushNear = next.some(({ kind }) => ['wait', 'flush', 'handler'].includes(kind.name));
-    const due = isFlushNear ? this.#list.handlers.filter((each) => each.isDue && !next.includes(each)) : [];
+    const later = isFlushNear ? this.#list.handlers.filter((each) => each.isDue && each.index >= from) : [];
+    const due = later
+      .filter((each) => !next.includes(each))
+      .slice(0, entry.kind.name === 'handler' ? 1 : undefined);
     const asked = [...also, ...[...next, ...due].filter(({ task }) => task.options.on === on)];
     // Each change is counted twice: at its beginning and at its end.
     const changes = this.#hosts.changes(on) + 2;
@@ -141,7 +155,11 @@ export class Answers {
       0,
       following.findIndex((entry) => !isLikelyConverged(entry)),
     );
-    const sequenceAt = (index: number) => sequenceCandidates(this.#list, index).length;
+    const sequenceAt = (index: number) => {
+      const all = sequenceCandidates(this.#list, index);
+      const beyond = all.filter(({ entry }) => !entry.task.probe.joint)[this.#window];
+      return beyond ? all.indexOf(beyond) : all.length;
+    };
     return Math.max(sequenceAt(from), converged && converged + Math.max(1, sequenceAt(from + converged)));
   }
 }

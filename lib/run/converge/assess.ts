@@ -44,17 +44,22 @@ export async function reassess(entry: Entry, step: HostStep): Promise<Assessment
   }
 }
 
-/** @param preview the fact that was read instead of the task's probe */
+/**
+ * @param preview the fact that was read instead of the task's probe
+ * @param pending the earlier changes that the answer lacks
+ */
 export function assessAnswer(
   answer: Answer,
   entry: Entry,
   step: HostStep,
   preview?: Fact<Predicted>,
+  pending = step.prediction.pending(entry.task),
 ): Assessment {
   const { task } = entry;
   if (typeof answer !== 'object')
     throw unanswered(answer, 'the state', step.shell(task.options.on).probeSeconds, task);
   refuseWithoutUser(answer, task, step.prediction.awaited(task) !== undefined);
+  entry.assessed = answer;
   const reply = step.markers.visible(task, answer);
   if (task.continuation && hasTrait(task, 'isCondition')) entry.reply = reply;
   const resources = (which?: 'all') =>
@@ -62,7 +67,7 @@ export function assessAnswer(
   const { originOf } = step;
   const origin = originOf && (() => originOf(task, step.list.tasks));
   try {
-    return task.assess(reply, step.prediction.pending(task), preview?.parse(reply), resources, origin);
+    return task.assess(reply, pending, preview?.parse(reply), resources, origin);
   } catch (thrown) {
     // A missing user explains the failure better than the probe's empty output.
     refuseWithoutUser(answer, task, false);

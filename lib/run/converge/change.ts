@@ -14,7 +14,7 @@ import type { Reply } from '../../util/shell/reply.ts';
 import { foresee } from '../predict/foresee.ts';
 import { whyRefused } from './approval.ts';
 import { assess, checkAssessment, reassess } from './assess.ts';
-import { checkUntil, cutShort, exitFailure, failed, interruptedApply } from './failures.ts';
+import { checkUntil, cutShort, exitFailure, failed, interruptedApply, withLaterTasks } from './failures.ts';
 import { sendChange } from './groups/changes.ts';
 import { describeChange, OK, type Outcome, skipped } from './outcome.ts';
 import { notifyHandlers } from './pending-handlers.ts';
@@ -44,8 +44,34 @@ export async function predictChange(entry: Entry, step: HostStep): Promise<Outco
 
 /** Runs the task's script if its probe finds a difference. */
 export async function applyChange(entry: Entry, step: HostStep, finish?: Finish): Promise<Outcome> {
-  const found = await assess(entry, step);
-  if (found.changes.length === 0) return OK;
+  try {
+    const found = await assess(entry, step);
+    return found.changes.length === 0 ? OK : await changeInTurn(entry, step, finish, found);
+  } catch (thrown) {
+    const { group, index, task } = entry;
+    group?.release();
+    const hasEnded = await group?.ended.catch(() => false);
+    const later = group?.members.filter((each) => each.index > index) ?? [];
+    // The host stops a task group at a failure, unless its own verification was too weak.
+    if (hasEnded && later.some((each) => group?.hasReached(each)))
+      step.warn(
+        `later tasks have run: the function expects of the type ${task.type} accepts a wrong state`,
+        'wrong-expectation',
+      );
+    // The next run finds out what has become of the others.
+    throw withLaterTasks(
+      thrown,
+      later.flatMap((each) => (each.task.always ? each.task : [])),
+    );
+  }
+}
+
+function changeInTurn(
+  entry: Entry,
+  step: HostStep,
+  finish: Finish | undefined,
+  found: Assessment,
+): Promise<Outcome> {
   const { on } = entry.task.options;
   const { drops } = step.answers;
   return step.hooks.turn(entry, step, () => {

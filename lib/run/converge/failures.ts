@@ -38,8 +38,8 @@ export function interruptedApply(thrown: unknown, task: Task): unknown {
   ).at({ task: task.title });
 }
 
-/** Adds the later calls of an interrupted task group to its error. */
-export function withLaterCalls(thrown: unknown, later: readonly Task[]): unknown {
+/** Adds the later tasks of an interrupted task group to its error. */
+export function withLaterTasks(thrown: unknown, later: readonly Task[]): unknown {
   if (!(thrown instanceof PlayError) || later.length === 0) return thrown;
   // Other errors, such as a busy host, come before the script begins.
   const cause = causeOf(thrown)?.name;

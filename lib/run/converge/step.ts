@@ -68,7 +68,7 @@ export interface Runner<Name extends Kind['name'] = Kind['name']> {
   apply(entry: Entry<Name>, step: HostStep): Outcome | Promise<Outcome>;
 }
 
-/** What one round trip is about to change. */
+/** What one round trip is about to change, or one segment of its change sequence. */
 export interface Payload {
   /** The task whose turn it is. */
   readonly entry: Entry;
@@ -98,7 +98,7 @@ export interface TaskHooks {
   change?(entry: Entry, apply: Apply, step: HostStep): void;
   /** Returns a script that the host runs before the change. Check mode calls it too. */
   prelude?(task: Task, assessment: Assessment): Script | undefined;
-  /** Adds to the scripts of a round trip. It is synchronous for the same reason. */
+  /** Adds to the scripts of a round trip; of later segments, only `recording` and `atExit` count. It is synchronous for the same reason. */
   payload?(options: ApplyOptions, payload: Payload, step: HostStep): ApplyOptions;
   /** Called when a result has been reported. */
   done?(task: Task, outcome: TaskOutcome): void;

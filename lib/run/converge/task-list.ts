@@ -22,6 +22,8 @@ export interface Entry<Name extends Kind['name'] = Kind['name']> extends Member 
   readonly isSelected: boolean;
   /** The first answer to its probe. Later changes don't discard it. */
   firstAnswer?: Reply;
+  /** The answer of its last assessment. */
+  assessed?: Reply;
   /** The last reply of its script; null if the task has run without one. */
   reply?: Reply | null;
   /** Set by a feature: what each attempt does instead of the work of its kind. */

@@ -14,7 +14,7 @@ export function hostCopy(task: Task, decorate: (task: Task) => Task): Task {
 /** The fields of a task that depend on the content of its sources. */
 export function sourceFields(task: Task): Partial<Task> {
   const { sources, probe, assess, resources, sideEffects, accounts } = task;
-  const { isVerifiable = false, hasUndo = false, predicts = false } = task;
+  const { isVerifiable = false, canAssume = false, hasUndo = false, predicts = false } = task;
   return {
     sources,
     probe,
@@ -23,6 +23,7 @@ export function sourceFields(task: Task): Partial<Task> {
     sideEffects,
     accounts,
     isVerifiable,
+    canAssume,
     hasUndo,
     predicts,
     ...(task.given && { given: task.given }),

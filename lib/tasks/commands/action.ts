@@ -3,6 +3,7 @@ import { unexpandedReferences } from '../../model/environment.ts';
 import type { GivenTaskOptions, TaskType } from '../../model/task.ts';
 import { fromUser } from '../../model/user-pipes.ts';
 import type { Script } from '../../util/sh.ts';
+import { sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { NO_STATE } from '../support/no-state.ts';
 import { judgeOf, type ResultRules, type ScriptTask } from './result-rules.ts';
@@ -31,6 +32,8 @@ export const actionType: TaskType<ActionWant, null> = {
   },
   fact: () => NO_STATE,
   diff: () => [{ what: 'run' }],
+  // Its exit code is all that can be verified.
+  expects: () => () => sh`''`,
   apply: (want) => inContext(fromUser(want.run), want),
 };
 

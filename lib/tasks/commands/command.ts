@@ -13,7 +13,7 @@ import type { WithUndefined } from '../../util/with-undefined.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { hostPath } from '../support/paths.ts';
 import { willExist } from '../support/pending.ts';
-import { endOfGuard, withoutDeclaredCodes } from './guard-probe.ts';
+import { endOfGuard, guardCodes, withoutDeclaredCodes } from './guard-probe.ts';
 import { judgeOf, type ResultRules, type ScriptTask } from './result-rules.ts';
 import { inContext, type ScriptContext, validateContext } from './script-context.ts';
 
@@ -130,6 +130,10 @@ export const commandType: TaskType<CommandWant, CommandState> = {
     return desiredStatesOf(earlier).some(({ kind, id }) => kind === 'file' && removes?.startsWith(`${id}/`));
   },
   after: () => ({ open: [] }),
+  expects:
+    ({ unless, unlessExitCodes }) =>
+    () =>
+      sh`${unless ? `asked\n${guardCodes(unlessExitCodes)}` : 'asked'}`,
   apply: (want) => inContext(fromUser(want.run), want),
 };
 

@@ -5,9 +5,14 @@ import type { Reply } from '../../util/shell/reply.ts';
 
 const DECLARED = /\nguard-codes((?: \d+)*)$/;
 
+/** The last line of such a probe. */
+export function guardCodes(declared: readonly number[] = []): string {
+  return ['guard-codes', ...declared].join(' ');
+}
+
 /** Ends a probe whose answer depends on its guard, with the guard's exit code. @param declared `unlessExitCodes` */
-export function endOfGuard(declared: readonly number[] = []): Script {
-  return sh`echo ${['guard-codes', ...declared].join(' ')}; exit "$unless_code"`;
+export function endOfGuard(declared?: readonly number[]): Script {
+  return sh`echo ${guardCodes(declared)}; exit "$unless_code"`;
 }
 
 /** The declared exit codes. Undefined if the reply does not depend on a guard. */

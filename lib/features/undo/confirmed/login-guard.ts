@@ -64,7 +64,16 @@ export class LoginGuard {
   }
 
   /** Adds the records for a rollback to a payload. If the host can't write them, the payload still runs. */
-  around(tasks: readonly RecordedTask[], phase: string, recording?: Recording): Recording | undefined {
+  around(tasks: readonly RecordedTask[], phase: string, recording?: Recording): Recording {
+    const [taskCount, entryCount] = [this.#tasks.length, this.#entries.length];
+    const onUnreached = () => {
+      this.#tasks.splice(taskCount);
+      this.#entries.splice(entryCount);
+    };
+    return { before: sh`:`, after: undefined, ...this.#withRecords(tasks, phase, recording), onUnreached };
+  }
+
+  #withRecords(tasks: readonly RecordedTask[], phase: string, recording?: Recording): Recording | undefined {
     const before = this.#tasks.length > 0 ? this.#needsSudo : undefined;
     this.#tasks.push(...tasks);
     if (this.#step.isLockOutAllowed) return recording;

@@ -53,6 +53,7 @@ async function writeEdits(
   const plain: ApplyOptions = {
     title: `${entry.task.title} (first of ${tasks.length} changes)`,
     apply,
+    as: entry.task.options.as,
     before: marks.length > 0 ? lines(...marks) : undefined,
     onLine: (...line) => entry.progress.line(...line),
   };
@@ -128,6 +129,7 @@ export function editKey(entry: Entry): readonly unknown[] | undefined {
   return [
     key,
     !options.ignoreFailure,
+    options.as,
     lines(probe.script, ...exportsOf(options.env ?? {})).reveal(),
     confirmed?.of,
   ];

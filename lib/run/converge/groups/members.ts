@@ -3,31 +3,45 @@ import { parentsOf } from '../../../model/resources/resource.ts';
 import type { Task } from '../../../model/task.ts';
 import type { Entry, TaskList } from '../task-list.ts';
 
-/** The tasks from this index on that the host can verify by itself, and whose resources are unrelated. */
-export function sequenceCandidates(list: TaskList, from: number): readonly Entry[] {
-  const found: Entry[] = [];
+/** A task that may be part of a change sequence. */
+export interface Candidate {
+  readonly entry: Entry;
+  /** `shared`: an earlier candidate has its probe or one of its resources. `account`: an earlier one manages an account that it needs. */
+  readonly relation: 'shared' | 'account' | undefined;
+}
+
+/** The tasks from this index on that the host can verify by itself. One that shares its state with an earlier one must predict it. */
+export function sequenceCandidates(list: TaskList, from: number): readonly Candidate[] {
+  const found: Candidate[] = [];
   const [taken, above] = [new Set<string>(), new Set<string>()];
   for (const entry of list.adjacent(from)) {
-    const { task } = entry;
-    if (!canJoinGroup(entry)) break;
+    const { task, kind } = entry;
+    // The markers of a handler are known only after all other tasks.
+    if (!canJoinGroup(entry) || (kind.name === 'handler') !== (list.entries[from]?.kind.name === 'handler'))
+      break;
     if (task.sources?.paths.some((path) => taken.has(`file ${path}`) || list.hasOutdatedSources(entry)))
       break;
-    const names = (task.resources ?? []).map((resource) => `${resource.kind} ${resource.id}`);
+    const resources = kind.name === 'handler' ? [] : (task.resources ?? []);
+    const names = resources.map((resource) => `${resource.kind} ${resource.id}`);
     const parents = names.flatMap(parentsOf);
-    if (parents.some((name) => taken.has(name)) || names.some((name) => taken.has(name) || above.has(name)))
-      break;
-    for (const name of names) taken.add(name);
+    const probe = task.always ? [] : [`${task.probe.as}\0${task.probe.script.reveal()}`];
+    const isShared =
+      [...names, ...parents, ...probe].some((name) => taken.has(name)) ||
+      names.some((name) => above.has(name));
+    if (isShared && !task.canAssume) break;
+    const needsAccount = task.accounts?.some((name) => taken.has(name));
+    found.push({ entry, relation: isShared ? 'shared' : needsAccount ? 'account' : undefined });
+    for (const name of [...names, ...probe]) taken.add(name);
     for (const name of parents) above.add(name);
-    found.push(entry);
   }
   return found;
 }
 
 /** Whether the change of a task may be made before its turn. */
 export function canJoinGroup({ task, kind }: Entry): boolean {
-  const { on, as = task.probe.as } = task.options;
-  if (kind.name !== 'state' || !task.isVerifiable || task.judge || (on ?? as) !== undefined) return false;
-  return !runsAlone(task) && !needsResult(task);
+  if (!['state', 'action', 'handler'].includes(kind.name) || !task.isVerifiable) return false;
+  if (task.judge || task.hasSecretOutput || task.flushesHandlers || task.temporary) return false;
+  return task.options.on === undefined && !runsAlone(task) && !needsResult(task);
 }
 
 export type Calls = readonly [Entry<'call'>, ...Entry<'call'>[]];

@@ -6,7 +6,7 @@ import type { Change, Task, TaskChange } from '../../../model/task.ts';
 import { reasonOf } from '../../../util/errors.ts';
 import { lines, sh } from '../../../util/sh.ts';
 import { whyRefused } from '../approval.ts';
-import { checkUntil, failed, interruptedApply, unansweredCall, withLaterCalls } from '../failures.ts';
+import { checkUntil, failed, interruptedApply, unansweredCall, withLaterTasks } from '../failures.ts';
 import { checkCalls, sendCalls } from '../groups/calls.ts';
 import { type Calls, callsFrom } from '../groups/members.ts';
 import { type Member, TaskGroup } from '../groups/task-group.ts';
@@ -84,7 +84,7 @@ async function receive(entry: CallEntry, group: TaskGroup, step: HostStep): Prom
   entry.group = undefined;
   try {
     const answer = await group.take(entry).catch((thrown: unknown) => {
-      throw withLaterCalls(interruptedApply(thrown, entry.task), later);
+      throw withLaterTasks(interruptedApply(thrown, entry.task), later);
     });
     if (answer === undefined) {
       const { reply } = await group.ended;

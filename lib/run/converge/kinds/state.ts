@@ -9,22 +9,9 @@ import type { Entry } from '../task-list.ts';
 export const state: Runner<'state'> = {
   predict: predictChange,
   async apply(entry, step) {
-    try {
-      const outcome = await applyChange(entry, step, verify);
-      if (outcome === OK && hasTrait(entry.task, 'recordsState')) await record(entry, step);
-      return outcome;
-    } catch (thrown) {
-      const { group, index, task } = entry;
-      group?.release();
-      const hasEnded = await group?.ended.catch(() => false);
-      // The host stops a task group at a failure, unless its own verification was too weak.
-      if (hasEnded && group?.members.some((later) => later.index > index && group.hasReached(later)))
-        step.warn(
-          `later tasks have run: the function expects of the type ${task.type} accepts a wrong state`,
-          'wrong-expectation',
-        );
-      throw thrown;
-    }
+    const outcome = await applyChange(entry, step, verify);
+    if (outcome === OK && hasTrait(entry.task, 'recordsState')) await record(entry, step);
+    return outcome;
   },
 };
 

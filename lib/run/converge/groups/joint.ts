@@ -1,0 +1,80 @@
+// One script for many changes, which pays their fixed costs once.
+
+import type { Member } from '../../../host/change-sequence.ts';
+import type { ApplyOptions } from '../../../host/session-options.ts';
+import type { TaskChange } from '../../../model/task.ts';
+import { lines, sh } from '../../../util/sh.ts';
+import type { Reply } from '../../../util/shell/reply.ts';
+import type { Entry } from '../task-list.ts';
+import type { TaskGroup } from './task-group.ts';
+
+/** With fewer changes, a joint script saves nothing. */
+const MIN_JOINT_CHANGES = 5;
+
+/** A member of a change sequence, with its task. */
+export interface Planned extends Member {
+  readonly entry: Entry;
+  /** The answer to its probe before the sequence. */
+  readonly reply: Reply;
+  /** Whether it was planned for the state that the earlier members leave. */
+  readonly isAssumed: boolean;
+  readonly sent?: TaskChange;
+}
+
+/**
+ * Where the members end that one script can change after the member `first`. Zero if they are too few.
+ * @param factor multiplies the number that they must reach
+ */
+export function jointEnd(members: readonly Planned[], first: number, factor = 1): number {
+  const { entry, sent } = members[first] ?? {};
+  let joint: TaskChange['apply']['joint'];
+  let [count, end] = [0, 0];
+  for (const [at, member] of sent ? members.slice(first + 1).entries() : []) {
+    const { options, type } = member.entry.task;
+    // The first change and the script have one record, and the script can't mark handlers as another user.
+    const isAlike =
+      (type === entry?.task.type || !member.endsSegment) && options.as === entry?.task.options.as;
+    if (!isAlike || member.isAssumed || (options.as !== undefined && member.change?.before)) break;
+    if (member.sent === undefined) continue;
+    joint ??= member.sent.apply.joint;
+    if (joint === undefined || member.sent.apply.joint?.script !== joint.script) break;
+    count += 1;
+    end = first + at + 2;
+  }
+  return count >= factor * (joint?.minimum ?? MIN_JOINT_CHANGES) ? end : 0;
+}
+
+/**
+ * One script for all changes but the first. It stops at a change that it can't make, and leaves the rest to their own scripts,
+ * which tell why. The probes after the task group verify each change, and that the other members still need none.
+ */
+export function jointScript(
+  [first, ...later]: readonly Planned[],
+  group: TaskGroup,
+): NonNullable<ApplyOptions['sequence']> {
+  const rest = later.filter(({ sent }) => sent);
+  const script = rest[0]?.sent?.apply.joint?.script(
+    rest.map(({ sent }) => sent?.apply.joint?.item),
+    (index, change) => {
+      const indexes = [index].flat();
+      const marks = indexes
+        .map((i) => rest[i]?.change?.before)
+        .map((each) => each && lines(sh`(`, each, sh`)`));
+      return lines(...marks, change, sh`printf 'made %s\n' ${indexes}`);
+    },
+  );
+  const part = { id: 'apply.joint', script: lines(sh`set -eu`, script), as: first?.change?.as };
+  const left = first?.change?.left;
+  return {
+    parts: left ? [{ ...first.probe, ...left, id: 'left' }, part] : [part],
+    changeCount: rest.length + 1,
+    take(id, stream, _, raw) {
+      const made = id === part.id && stream === 'stdout' && rest[Number(/^made (\d+)$/.exec(raw)?.[1])];
+      if (made) {
+        group.put('found', made.index, made.reply);
+        group.put('apply', made.index, { code: 0, stdout: '', stderr: '' });
+      }
+      return id === part.id;
+    },
+  };
+}

@@ -1,0 +1,180 @@
+// Plans the change sequence that begins with a task.
+
+import { isDeepStrictEqual } from 'node:util';
+import { isRefusal } from '../../../connection/shell/frame.ts';
+import { isHandlerTask } from '../../../model/handler.ts';
+import { desiredStatesOf } from '../../../model/resources/desired-state.ts';
+import { isReversible } from '../../../model/resources/reversible.ts';
+import type { Assessment, Pending, Task, TaskChange } from '../../../model/task.ts';
+import { hasTrait } from '../../../model/type-traits.ts';
+import { orUndefined } from '../../../util/or-undefined.ts';
+import { sh } from '../../../util/sh.ts';
+import type { Reply } from '../../../util/shell/reply.ts';
+import { assessAnswer, checkAssessment } from '../assess.ts';
+import { handlersBefore } from '../pending-handlers.ts';
+import type { HostStep } from '../step.ts';
+import type { Entry } from '../task-list.ts';
+import { editKey } from './edits.ts';
+import { jointEnd, type Planned } from './joint.ts';
+import { type Candidate, sequenceCandidates } from './members.ts';
+
+/** The characters of scripts at which a task group ends. */
+const MAX_SIZE = 4_000_000;
+/** The most tasks without a change between two changes. In a probe set, their probes would share one script. */
+const MAX_GAP = 10;
+
+export interface Plan {
+  /** Empty if the task is sent alone. Otherwise the first and the last have a change. */
+  readonly members: readonly Planned[];
+  /** Whether one script makes all changes but the first. */
+  readonly isJoint: boolean;
+  /** How many candidates were probed. */
+  readonly offered: number;
+}
+
+type SegmentChange = { readonly entry: Entry; readonly sent: TaskChange };
+export type SegmentChanges = readonly [SegmentChange, ...SegmentChange[]];
+
+/** Plans as far as the known answers allow. */
+export function planSequence(first: Entry, sent: TaskChange, step: HostStep): Plan {
+  const candidates = sequenceCandidates(step.list, first.index).filter(({ entry }) =>
+    step.answers.known(entry),
+  );
+  const all = candidates.length > 1 && isInTurn(first, step) ? planMembers(candidates, sent, step) : [];
+  const joint = step.hasJointFailed ? 0 : jointEnd(all, 0);
+  // A joint script is faster than a sequence, so it is worth another round trip.
+  const next =
+    joint || step.hasJointFailed ? -1 : all.findIndex((_, at) => at > 0 && jointEnd(all, at, 2) > 0);
+  const some = all.slice(0, joint || (next < 0 ? all.length : next));
+  const members = some.slice(0, some.findLastIndex((each) => each.sent) + 1);
+  return {
+    members: members.length > 1 ? members : [],
+    isJoint: joint > 0,
+    offered: next < 0 ? candidates.length : 0,
+  };
+}
+
+/** The changes that share their records. */
+export function segmentsOf(members: readonly Planned[], isJoint: boolean): readonly SegmentChanges[] {
+  const segments: [SegmentChange, ...SegmentChange[]][] = [];
+  let open: SegmentChange[] | undefined;
+  for (const { entry, sent, endsSegment } of members) {
+    if (endsSegment && !isJoint) open = undefined;
+    if (sent && open) open.push({ entry, sent });
+    else if (sent) open = segments[segments.push([{ entry, sent }]) - 1];
+  }
+  return segments;
+}
+
+/** False for a handler that runs before a wait or a flush, which may not run all others. */
+function isInTurn({ kind }: Entry, { list }: HostStep): boolean {
+  return (
+    kind.name !== 'handler' || list.entries.every((each) => each.reported || each.kind.name === 'handler')
+  );
+}
+
+function planMembers(candidates: readonly Candidate[], sent: TaskChange, step: HostStep): readonly Planned[] {
+  const members: Planned[] = [];
+  /** The changes so far, as check mode would have them. */
+  const pending: Pending[] = [];
+  const canAssume = candidates.some(({ relation }) => relation);
+  /** The first change of the open segment. */
+  let opening: Task | undefined;
+  let [size, end, hasWritten] = [0, 0, false];
+  const adjacent = step.list.adjacent(candidates[0]?.entry.index ?? 0).toArray();
+  for (const [at, candidate] of candidates.entries()) {
+    const { entry, relation } = candidate;
+    const { task } = entry;
+    if (entry !== adjacent[at] || size > MAX_SIZE || at - end > MAX_GAP || (hasWritten && task.sources))
+      break;
+    if (at > 0 && (entry.group?.hasReached(entry) || beginsEdits(entry, adjacent[at + 1]))) break;
+    const endsSegment = opening !== undefined && (relation === 'shared' || !canShareRecords(opening, task));
+    // The timer of `confirmed` must have all records before the first change.
+    if (endsSegment && (task.confirmed || sent.task.confirmed)) break;
+    // The task reports an error when its turn comes, if it is still so.
+    const member = orUndefined(() => planMember(candidate, at === 0 ? sent : undefined, pending, step));
+    if (member === undefined) break;
+    members.push({ ...member, endsSegment });
+    size += member.reply.stdout.length + (member.change?.script.reveal().length ?? 0);
+    if (endsSegment) opening = undefined;
+    if (member.sent) {
+      opening ??= task;
+      end = members.length;
+      hasWritten ||= !isReversible(task) && step.sources?.context.writeOf(task) !== undefined;
+      if (canAssume)
+        pending.push({ task: task.title, type: task.type, resources: member.sent.assessment.leaves?.() });
+    }
+    // The check that it inserts must directly follow it.
+    if (task.afterHandlers && handlersBefore(entry, step.list).length > 0) break;
+  }
+  return members;
+}
+
+/** Whether the task shares its write with the next one. */
+function beginsEdits(entry: Entry, next: Entry | undefined): boolean {
+  const key = editKey(entry);
+  return key !== undefined && next !== undefined && isDeepStrictEqual(key, editKey(next));
+}
+
+/** A record has the states before and after all changes of its segment, so no change may have effects that it does not declare. */
+function canShareRecords(first: Task, task: Task): boolean {
+  if (!isReversible(first) || !isReversible(task) || first.options.as !== task.options.as) return false;
+  return first.type === task.type || (!first.hasUndo && !task.hasUndo);
+}
+
+/** @param own for the first member: the change that is being sent */
+function planMember(
+  { entry, relation }: Candidate,
+  own: TaskChange | undefined,
+  pending: readonly Pending[],
+  step: HostStep,
+): Omit<Planned, 'endsSegment'> | undefined {
+  const { index, task } = entry;
+  const reply = step.answers.known(entry);
+  const hasGuard = hasTrait(task, 'hasGuard');
+  if (typeof reply !== 'object' || isRefusal(reply) || (hasGuard ? reply.stderr !== '' : reply.code !== 0))
+    return undefined;
+  // The paths that later tasks create are compared with a recursive task once it has finished.
+  if (desiredStatesOf(task).some(({ state }) => state['recurse'])) return undefined;
+  // A role that rolls back by itself decides before each script, and stored progress must precede an action.
+  const isScript = hasTrait(task, 'runsScript') || isHandlerTask(task);
+  if ((step.isSelfContained && isScript) || (step.hasCheckpoints && task.always)) return undefined;
+  const predicted = relation && task.canAssume ? predictedFor(entry, reply, pending, step) : undefined;
+  const assumed = predicted?.assumed?.();
+  if (relation === 'shared' && !assumed) return undefined;
+  const assessment = own?.assessment ?? ((assumed && predicted) || assessAnswer(reply, entry, step));
+  checkAssessment(entry, assessment, step);
+  const { script: read, as: reader, isPrivate = false } = task.probe;
+  const member = {
+    entry,
+    index,
+    reply,
+    isAssumed: assumed !== undefined,
+    probe: { script: read, as: reader, isPrivate },
+    found: assumed
+      ? { output: assumed }
+      : { output: sh`${reply.stdout}`, code: reply.code, isSilent: hasGuard },
+  };
+  if (assessment.changes.length === 0) return member;
+  const apply = own?.apply ?? assessment.apply();
+  const { script, uploads = [], probe = read, joint, report, identity, hasPlainSecrets, ...more } = apply;
+  const output = assessment.expected?.();
+  const isPlain = uploads.length === 0 && !Object.values(more).some(Boolean) && !assessment.consequences?.();
+  if (!output || !isPlain || !step.hooks.mayJoin(task, assessment.changes)) return undefined;
+  const left = task.always ? undefined : { script: probe, required: { output, isSilent: hasGuard } };
+  const before = own ? undefined : step.markers.before(task, assessment);
+  return {
+    ...member,
+    sent: { task, assessment, apply },
+    change: { before, script, as: task.options.as, left },
+  };
+}
+
+function predictedFor(
+  entry: Entry,
+  reply: Reply,
+  pending: readonly Pending[],
+  step: HostStep,
+): Assessment | undefined {
+  return orUndefined(() => assessAnswer(reply, entry, step, undefined, pending));
+}
