@@ -33,7 +33,10 @@ const RELAY_SECONDS = 7 * 24 * 3600;
 const MAX_UPLOADS = 10;
 
 /** What steps and tasks use of a host's session. */
-export type Shell = Pick<HostSession, 'ask' | 'poll' | 'apply' | 'outdate' | 'download' | 'probeSeconds'>;
+export type Shell = Pick<HostSession, 'ask' | 'poll' | 'apply' | 'outdate' | 'download' | 'probeSeconds'> & {
+  /** Set if the scripts of this user run in another shell than the others. */
+  readonly loginUser?: string;
+};
 
 /** A call of {@link HostSession.ask} that waits for its turn. */
 interface Request {

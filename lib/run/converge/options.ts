@@ -37,7 +37,7 @@ export interface ConvergeOptions {
   /** What the script of a call needs to know: whether the run shows diffs, and the host on which the task runs. */
   readonly callContext?: (task: Task) => { readonly hasDiffs: boolean; readonly host: CallHost };
   readonly originOf?: (task: Task, all: readonly Task[]) => TaskOrigin;
-  /** Why no further task may start, because of another host. If there is a reason, the step stops. */
+  /** Why no further task may start, because of another host. If there is a reason, the step stops. Undefined if none can stop it. */
   readonly whyStop?: (() => string | undefined) | undefined;
   /** The tasks that `withResult` makes of a task's result, followed by their new handlers. */
   readonly after?: (task: Task, result: ScriptResult, all: readonly Task[]) => Promise<readonly Task[]>;

@@ -16,9 +16,13 @@ function failedHost({ failing, hosts, ignored, running }: PlayBatch): string | u
   return failing ?? hosts.failed.find((host) => !ignored.includes(host) && running.pool.roundTrips(host) > 0);
 }
 
-/** Why a host must not continue its step. Undefined if no other host has failed, or if its play lets the hosts finish. */
-export function whyHalted(host: string, plannedStep: PlannedStep, batch: PlayBatch): string | undefined {
-  if (!plannedStep.planned.play.anyErrorsFatal || plannedStep.allow?.includes(RULE)) return undefined;
+/** Whether the failure of another host stops the step. */
+export function canHalt({ planned, allow }: PlannedStep): boolean {
+  return planned.play.anyErrorsFatal === true && !allow?.includes(RULE);
+}
+
+/** Why a host must not continue its step. Undefined if no other host has failed. */
+export function whyHalted(host: string, batch: PlayBatch): string | undefined {
   const other = failedHost(batch) ?? host;
   return other === host ? undefined : `${other} has failed, and the play has anyErrorsFatal`;
 }

@@ -6,7 +6,7 @@ import { combineHooks } from '../converge/step-hooks.ts';
 import type { Features } from '../feature.ts';
 import type { StepBuilds } from '../sources/step-builds.ts';
 import { noteFirstHost } from './first-host.ts';
-import { whyHalted } from './halt.ts';
+import { canHalt, whyHalted } from './halt.ts';
 import type { Shells } from './hosts/shells.ts';
 import type { LaidOutStep, PlayBatch } from './play-batch.ts';
 import { hostOptions, selectionOptions } from './step-options.ts';
@@ -41,13 +41,14 @@ export async function runHostStep(
   const report = stepReport(step);
   report.onInsert(tasks);
 
+  const whyStop = () => {
+    const reason = whyHalted(host.name, batch);
+    isStopped ||= reason !== undefined;
+    return reason;
+  };
   const options = {
     ...hostOptions(step),
-    whyStop() {
-      const reason = whyHalted(host.name, plannedStep, batch);
-      isStopped ||= reason !== undefined;
-      return reason;
-    },
+    whyStop: canHalt(plannedStep) && batch.planned.hosts.length > 1 ? whyStop : undefined,
     ...selectionOptions(step),
     ...report,
   };

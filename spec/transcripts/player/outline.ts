@@ -5,7 +5,7 @@ import { hash } from 'node:crypto';
 const WORD = String.raw`(?:'[^']*'|\\.|[^\s;'\\])+`;
 const PAYLOAD = new RegExp(String.raw`^(?:\{ )*printf '%s' (${WORD})`, 'm');
 const PART = new RegExp(
-  String.raw`^(?:(?:frame|answer) (\S+) (?:here |as \S+ )?|\( here |(exit_\w+)\(\) \{ \( here )(${WORD})`,
+  String.raw`^(?:(?:frame|mark begin) ([^\s;]+)(?: here | as \S+ |; answers )|\( here |(exit_\w+)\(\) \{ \( here )(${WORD})`,
   'gm',
 );
 const MAX_SHOWN = 70;

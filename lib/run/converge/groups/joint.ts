@@ -66,7 +66,7 @@ export function jointScript(
   const part = { id: 'apply.joint', script: lines(sh`set -eu`, script), as: first?.change?.as };
   const left = first?.change?.left;
   return {
-    parts: left ? [{ ...first.probe, ...left, id: 'left' }, part] : [part],
+    parts: left ? [{ ...first.probe, ...left, id: 'left.first' }, part] : [part],
     changeCount: rest.length + 1,
     take(id, stream, _, raw) {
       const made = id === part.id && stream === 'stdout' && rest[Number(/^made (\d+)$/.exec(raw)?.[1])];

@@ -93,7 +93,7 @@ function planMembers(candidates: readonly Candidate[], sent: TaskChange, step: H
     if (endsSegment && (task.confirmed || sent.task.confirmed)) break;
     // The task reports an error when its turn comes, if it is still so.
     const member = orUndefined(() => planMember(candidate, at === 0 ? sent : undefined, pending, step));
-    if (member === undefined) break;
+    if (member === undefined || !canShareShell({ ...member, endsSegment }, sent.task, step)) break;
     members.push({ ...member, endsSegment });
     size += member.reply.stdout.length + (member.change?.script.reveal().length ?? 0);
     if (endsSegment) opening = undefined;
@@ -108,6 +108,15 @@ function planMembers(candidates: readonly Candidate[], sent: TaskChange, step: H
     if (task.afterHandlers && handlersBefore(entry, step.list).length > 0) break;
   }
   return members;
+}
+
+/** A payload goes to one shell, and the login user's own shell writes no records or markers. */
+function canShareShell({ entry, endsSegment, change }: Planned, first: Task, step: HostStep): boolean {
+  const { loginUser } = step.shell(undefined);
+  if (loginUser === undefined) return true;
+  const isLogin = first.options.as === loginUser;
+  const isAlike = [entry.task.options.as, entry.task.probe.as].every((as) => (as === loginUser) === isLogin);
+  return isAlike && !(isLogin && (endsSegment || change?.before));
 }
 
 /** Whether the task shares its write with the next one. */
@@ -139,6 +148,8 @@ function planMember(
   // A role that rolls back by itself decides before each script, and stored progress must precede an action.
   const isScript = hasTrait(task, 'runsScript') || isHandlerTask(task);
   if ((step.isSelfContained && isScript) || (step.hasCheckpoints && task.always)) return undefined;
+  // After the failure of another host, nothing but files may still change.
+  if (step.whyStop && (task.hasUndo || !isReversible(task))) return undefined;
   const predicted = relation && task.canAssume ? predictedFor(entry, reply, pending, step) : undefined;
   const assumed = predicted?.assumed?.();
   if (relation === 'shared' && !assumed) return undefined;

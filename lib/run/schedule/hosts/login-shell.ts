@@ -11,6 +11,7 @@ export function withLoginShell(play: Shell, login: Shell, user: string): Shell {
   const isLogin = ({ as }: Pick<Probe, 'as'>) => as === user;
   const direct = (probe: Probe): Probe => (isLogin(probe) ? { ...probe, as: undefined } : probe);
   return {
+    loginUser: user,
     probeSeconds: play.probeSeconds,
     download: (...given) => play.download(...given),
     outdate: () => play.outdate(),

@@ -159,6 +159,23 @@ describe('a change sequence of different types', () => {
     assert.ok(many < 6 * few, `${few} and ${many} probes`);
   });
 
+  it('starts no script after another host has failed with anyErrorsFatal', async () => {
+    const inventory = parseInventory('all: { hosts: { a: {}, b: {} } }', 'hosts.yml');
+    const wait = sh`timeout 50 sh -c 'until [ -e "$0" ]; do sleep 0.02; done' ${at('failed')}`;
+    const tasks = (host: { name: string }) => [
+      action({ title: 'first', run: host.name === 'a' ? sh`false` : wait }),
+      action({ title: 'second', run: log('second') }),
+    ];
+    const onEvent = (event: RunEvent) =>
+      void (event.type === 'task' && event.status === 'failed' && writeFileSync(at('failed'), ''));
+    const result = await run(
+      { plays: [{ hosts: 'all', anyErrorsFatal: true, tasks }] },
+      { inventory, connect: async () => connectLocal(), onEvent },
+    );
+    assert.equal(result.exitCode, 2);
+    assert.ok(!existsSync(at('log')));
+  });
+
   describe('with handlers', () => {
     const notifying = (count: number, script = log) =>
       times(count, (i) => put(`f${i}`, { notify: { name: `h${i}`, script: script(i) } }));
