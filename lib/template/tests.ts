@@ -3,6 +3,7 @@ import { Secret } from '../util/secrets/secret.ts';
 import type { Operation } from './operations.ts';
 import { compares, contains, isEqual } from './python/compare.ts';
 import { isMatch, regexFlags } from './python/regex.ts';
+import { ValueSet } from './python/value-set.ts';
 import { isFloat, isMap, isTrue, itemsOf, kindOf, numberOf, text, Undefined } from './values.ts';
 
 const isText = (value: unknown) => typeof value === 'string' || value instanceof Secret;
@@ -63,8 +64,8 @@ export const tests: Readonly<Record<string, Operation>> = {
   falsy: ['', (value) => !isTrue(value)],
   any: ['', (value) => itemsOf(value).some(isTrue)],
   all: ['', (value) => itemsOf(value).every(isTrue)],
-  subset: ['other', (value, other) => itemsOf(value).every((item) => contains(other, item))],
-  superset: ['other', (value, other) => itemsOf(other).every((item) => contains(value, item))],
+  subset: ['other', (value, other) => isSubset(value, other)],
+  superset: ['other', (value, other) => isSubset(other, value)],
 };
 
 /** Whether a text that contains letters is in one case. */
@@ -99,4 +100,9 @@ function comparePart(left: string | number | undefined, right: string | number |
   throw inputError(
     `can't compare the versions: "${left}" and "${right}" are at the same position, but only one is a number`,
   );
+}
+
+function isSubset(part: unknown, whole: unknown): boolean {
+  const items = Array.isArray(whole) ? new ValueSet(whole) : undefined;
+  return itemsOf(part).every((item) => items?.has(item) ?? contains(whole, item));
 }

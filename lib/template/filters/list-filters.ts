@@ -5,6 +5,7 @@ import type { Operation } from '../operations.ts';
 import { calculate } from '../python/arithmetic.ts';
 import { isEqual, order } from '../python/compare.ts';
 import { PythonRandom, withoutSeed } from '../python/python-random.ts';
+import { ValueSet } from '../python/value-set.ts';
 import { isTrue, itemsOf, numberOf, plain, text, Undefined } from '../values.ts';
 import { attribute, member, withNames } from './paths.ts';
 
@@ -154,12 +155,13 @@ function missing(which: string): Undefined {
 }
 
 function isIn(list: unknown): (item: unknown) => boolean {
-  const items = itemsOf(list);
-  return (item) => items.some((each) => isEqual(each, item));
+  const items = new ValueSet(itemsOf(list));
+  return (item) => items.has(item);
 }
 
 function without(value: unknown, other: unknown): readonly unknown[] {
-  return itemsOf(value).filter((item) => !isIn(other)(item));
+  const isInOther = isIn(other);
+  return itemsOf(value).filter((item) => !isInOther(item));
 }
 
 /** The value to compare by: an attribute, and without regard to case. */
@@ -202,13 +204,8 @@ function groupBy(items: readonly unknown[], path: unknown, otherwise: unknown): 
 }
 
 function unique(items: readonly unknown[], isSensitive: boolean, path?: unknown): readonly unknown[] {
-  const seen = new Set<unknown>();
-  const deep: unknown[] = [];
-  return items.filter((item) => {
-    const key = keyOf(item, isSensitive, path);
-    if (typeof key !== 'object' || key === null) return !seen.has(key) && seen.add(key);
-    return !deep.some((other) => isEqual(other, key)) && deep.push(key);
-  });
+  const seen = new ValueSet();
+  return items.filter((item) => seen.add(keyOf(item, isSensitive, path)));
 }
 
 function extreme(value: unknown, which: 'min' | 'max', isSensitive: unknown, path: unknown): unknown {
