@@ -1,16 +1,16 @@
 // Loads the program together with V8's compiled code from an earlier run: compiling takes longer than checking a
 // converged host.
-const { accessSync, constants, existsSync, readFileSync, renameSync, rmSync, writeFileSync } =
-  process.getBuiltinModule('node:fs');
+const fs = process.getBuiltinModule('node:fs');
+const { accessSync, constants, existsSync, readFileSync, renameSync, rmSync, writeFileSync } = fs;
 const { createRequire } = process.getBuiltinModule('node:module');
-const { basename, dirname } = process.getBuiltinModule('node:path');
+const { basename, dirname, join } = process.getBuiltinModule('node:path');
 const { fileURLToPath } = process.getBuiltinModule('node:url');
 const { Script } = process.getBuiltinModule('node:vm');
 const { crc32 } = process.getBuiltinModule('node:zlib');
 
 const path = fileURLToPath(new URL('../../dist/bundle/cli.cjs', import.meta.url));
 /** Next to the program: a user who can write there could change the program itself. */
-const compiled = `${path}.${process.version}-${process.arch}`;
+const shared = `${path}.${process.version}-${process.arch}`;
 const FORMAT = 2;
 const DIGEST_BYTES = 8;
 /** Playbooks need different parts of the program, so the first run of each adds its code. Each sets one of these bytes. */
@@ -27,7 +27,9 @@ export async function start(args) {
     return 1;
   }
   const source = readFileSync(path);
-  const kept = readCompiled(source);
+  const compiled = isWritable(dirname(path)) ? shared : privatePath();
+  const kept =
+    readCompiled(source, compiled) ?? (compiled === shared ? undefined : readCompiled(source, shared));
   const cachedData = kept?.subarray(PLAYBOOK_BYTES);
   const wrapper = `(function (exports, require, module, __filename, __dirname) { ${source.toString('latin1')}\n})`;
   const script = new Script(wrapper, { filename: path, ...(cachedData ? { cachedData } : {}) });
@@ -35,7 +37,7 @@ export async function start(args) {
     kept && !script.cachedDataRejected ? kept.subarray(0, PLAYBOOK_BYTES) : Buffer.alloc(PLAYBOOK_BYTES);
   const slot = crc32(basename(args.find((word) => /\.[cm]?[jt]s$/.test(word)) ?? '')) % PLAYBOOK_BYTES;
   const isWorker = args[0] === 'worker';
-  const isMissing = !isWorker && playbooks[slot] === 0 && isWritable(dirname(path));
+  const isMissing = !isWorker && playbooks[slot] === 0 && compiled !== undefined;
   // During a long run, V8 would drop the code of the start, which the next run needs most.
   if (isMissing) setV8Flag('--no-flush-bytecode');
   else if (!isWorker) tuneForShortRuns();
@@ -49,7 +51,7 @@ export async function start(args) {
     // V8 accepts compiled code only with the flags that it was saved with.
     setV8Flag('--flush-bytecode');
     playbooks[slot] = 1;
-    keepCompiled(source, Buffer.concat([playbooks, script.createCachedData()]));
+    keepCompiled(source, compiled, Buffer.concat([playbooks, script.createCachedData()]));
   }
   return exitCode;
 }
@@ -106,20 +108,45 @@ function isWritable(folder) {
   }
 }
 
-function readCompiled(source) {
+/** The place for the code of a read-only installation, in the user's cache. Undefined if another user could write there. */
+function privatePath() {
   try {
-    const kept = readFileSync(compiled);
-    const code = kept.subarray(DIGEST_BYTES);
-    return digestOf(source, code).equals(kept.subarray(0, DIGEST_BYTES)) ? code : undefined;
+    const { TS_PLAY_CACHE, XDG_CACHE_HOME } = process.env;
+    const caches = () => XDG_CACHE_HOME || join(process.getBuiltinModule('node:os').homedir(), '.cache');
+    const folder = join(TS_PLAY_CACHE ?? join(caches(), 'ts-play'), 'program');
+    fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
+    if (!isPrivate(fs.lstatSync(folder)) || !isWritable(folder)) return undefined;
+    return join(folder, `${crc32(path)}.${basename(shared)}`);
   } catch {
     return undefined;
   }
 }
 
-function keepCompiled(source, code) {
+/** @param {import('node:fs').Stats} stats */
+function isPrivate({ uid, mode }) {
+  return uid === process.geteuid?.() && (mode & 0o022) === 0;
+}
+
+function readCompiled(source, compiled) {
+  let file;
+  try {
+    file = fs.openSync(compiled);
+    // The owner of a parent directory could have replaced the directory since its check.
+    if (compiled !== shared && !isPrivate(fs.fstatSync(file))) return undefined;
+    const kept = readFileSync(file);
+    const code = kept.subarray(DIGEST_BYTES);
+    return digestOf(source, code).equals(kept.subarray(0, DIGEST_BYTES)) ? code : undefined;
+  } catch {
+    return undefined;
+  } finally {
+    if (file !== undefined) fs.closeSync(file);
+  }
+}
+
+function keepCompiled(source, compiled, code) {
   const beside = `${compiled}.${process.pid}`;
   try {
-    writeFileSync(beside, Buffer.concat([digestOf(source, code), code]));
+    writeFileSync(beside, Buffer.concat([digestOf(source, code), code]), { flag: 'wx', mode: 0o644 });
     renameSync(beside, compiled);
   } catch {
     // The disk may be full: the next run compiles again.

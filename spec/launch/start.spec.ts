@@ -67,7 +67,7 @@ describe('start @ci', () => {
         encoding: 'utf8',
         // A folder that every user can access: the current one may be closed to `nobody`.
         cwd: root,
-        env: { ...process.env, NODE_OPTIONS: '' },
+        env: { ...process.env, NODE_OPTIONS: '', TS_PLAY_CACHE: join(root, 'cache') },
         ...(user === undefined ? {} : { uid: user, gid: user }),
       },
     );
@@ -184,7 +184,37 @@ describe('start @ci', () => {
     });
   }
 
-  it('runs without compiled code in a read-only folder', () => {
+  describe('in a read-only installation', () => {
+    const folder = () => join(root, 'cache/program');
+    const files = () => readdirSync(folder()).map((name) => join(folder(), name));
+    beforeEach(() => {
+      mkdirSync(join(root, 'cache'));
+      chmodSync(join(root, 'cache'), 0o777);
+      for (const each of [root, bundle()]) chmodSync(each, 0o555);
+      if (process.getuid?.() === 0) user = NOBODY;
+    });
+
+    it("keeps the code in a private directory of the user's cache, and uses it only while no one else can write it", () => {
+      assert.deepEqual(start('run'), fine('one run'));
+      const [path = ''] = files();
+      assert.equal(statSync(folder()).mode & 0o777, 0o700);
+      utimesSync(path, LONG_AGO, LONG_AGO);
+      assert.deepEqual(start('run'), fine('one run'));
+      assert.ok(isOld(path));
+      chmodSync(path, 0o666);
+      assert.deepEqual(start('run'), fine('one run'));
+      assert.ok(!isOld(path));
+    });
+
+    it('does not use a directory that others can write', () => {
+      mkdirSync(folder());
+      chmodSync(folder(), 0o777);
+      assert.deepEqual(start('run'), fine('one run'));
+      assert.deepEqual(files(), []);
+    });
+  });
+
+  it('runs without compiled code if the cache is read-only, too', () => {
     for (const folder of [root, bundle()]) chmodSync(folder, 0o555);
     if (process.getuid?.() === 0) user = NOBODY;
     assert.deepEqual(start('run'), fine('one run'));
