@@ -13,6 +13,7 @@ import { type Tsconfig, type TsconfigLookup, tsconfigFor } from '../util/tsconfi
 import { forModule } from '../validation/mistakes/ansible-names.ts';
 import { codeCache } from './code-cache.ts';
 import { loader, warnOnce } from './loader.ts';
+import { offerToNode } from './native-library.ts';
 import { importInRun, type RunModules } from './run-modules.ts';
 
 /** Modules by specifier. An entry may be a getter that loads its module. */
@@ -91,6 +92,7 @@ function loaderFor(
   // The code must use this copy of the library, wherever it is: its tasks are instances of our classes.
   const virtualModules = { 'ts-play': library };
   for (const each of modules) Object.defineProperties(virtualModules, Object.getOwnPropertyDescriptors(each));
+  offerToNode(virtualModules);
   return createJiti(pathToFileURL(path).href, {
     ...loaderOptions(tsconfig, codeCache(cacheDir)),
     moduleCache: false,

@@ -5,6 +5,7 @@ import { createRequire } from 'node:module';
 import { extname, join } from 'node:path';
 import type { Jiti, ModuleCache } from 'jiti';
 import { packageRoot } from '../util/package.ts';
+import { beforeImport } from './native-library.ts';
 import { isEdited, rejectOutdated } from './native-modules.ts';
 
 /** What a run has loaded. */
@@ -50,6 +51,7 @@ export async function importInRun(
     get(target, file: string) {
       const module = target[file];
       if (!module) requested.add(file);
+      beforeImport(file);
       return module;
     },
   });

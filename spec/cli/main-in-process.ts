@@ -85,6 +85,8 @@ function loadMain(
   const modules: Readonly<Record<string, object>> = {
     process: ownProcess,
     async_hooks: { ...requireFromBundle('node:async_hooks'), AsyncLocalStorage: TrackedStorage },
+    // Hooks would outlive this copy, so a JavaScript playbook imports the library's bundle.
+    module: { ...requireFromBundle('node:module'), registerHooks: () => ({}) },
     tty: { ...requireFromBundle('node:tty'), isatty: () => false },
   };
   const require = (name: string) => modules[name.replace(/^node:/, '')] ?? requireFromBundle(name);

@@ -74,7 +74,7 @@ export function layOutEarly(
       where: { host: host.name, ...ownPlace(thrown) },
       why: `not set: ${[...unset].join(', ')}`,
       next,
-      // With another copy of the library, as under the command line, released playbooks may fall back to a later value.
+      // With another copy of the library, released playbooks may fall back to a later value.
       cause: Object.getPrototypeOf(thrown) === UnsetValue.prototype ? MISTAKE : thrown,
     });
   }
