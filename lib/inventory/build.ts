@@ -9,6 +9,7 @@ import {
   withDescendants,
 } from './draft.ts';
 import type { GroupNode, Inventory, InventoryHost } from './inventory.ts';
+import { lazyHost } from './unparsed.ts';
 import { varsOf } from './vars/boolean-words.ts';
 import { overrideWarnings } from './vars/overrides.ts';
 import {
@@ -39,9 +40,18 @@ export function buildInventory(
   }
   const ofGroups = mergedGroups(depths(all), folders);
   const own = ownGroups(draft);
-  const hosts = [...draft.hosts.values()].map((host) =>
-    buildHost(host, ofGroups(own.get(host.name) ?? []), hostLayers(host, folders), folders),
-  );
+  const hosts = [...draft.hosts.values()].map((host) => {
+    const build = (layers: readonly Layer[]) =>
+      buildHost(host, ofGroups(own.get(host.name) ?? []), layers, folders);
+    const layers = hostLayers(host, folders);
+    const texts = layers.flatMap(({ lazyText }) => lazyText ?? []);
+    if (texts.length === 0) return build(layers);
+    const known = build(layers.filter(({ lazyText }) => lazyText === undefined));
+    if (known.vaultError) return build(layers);
+    return lazyHost({ known, mentions: (name) => texts.some((text) => text.includes(name)) }, () =>
+      build(layers),
+    );
+  });
   // The first layer has the defaults of ansible.cfg.
   const layersOf = (host: DraftHost) =>
     ofGroups(own.get(host.name) ?? [])

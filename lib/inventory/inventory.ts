@@ -47,6 +47,17 @@ export interface InventoryHost {
   readonly vaultError?: PlayError;
   /** @internal Identifies a login that differs from the inventory's login. */
   readonly loginId?: string;
+  /** @internal Set until the files of `host_vars` are parsed. */
+  readonly unparsed?: Unparsed | undefined;
+}
+
+/** @internal What is known of a host before its files are parsed. */
+export interface Unparsed {
+  /** The host without these files. */
+  readonly known: InventoryHost;
+  /** False if the files cannot set this variable. */
+  readonly mentions: (variable: string) => boolean;
+  afterParsing?: () => void;
 }
 
 /** One group without what it inherits. */

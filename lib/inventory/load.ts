@@ -51,6 +51,8 @@ export interface LoadOptions {
   readonly hashBehaviour?: HashBehaviour | undefined;
   /** @internal What `ansible.cfg` says. */
   readonly ansible?: AnsibleConfig | undefined;
+  /** @internal Whether a file of `host_vars` is parsed only when its host's variables are used. */
+  readonly isLazy?: boolean | undefined;
   /** The vault passwords for this inventory, and for its runs unless they have their own. */
   readonly vault?: VaultOptions | undefined;
   /** Variables that are not secret, although they are encrypted or have a credential's name, as in the configuration setting `publicVars`. */
@@ -100,7 +102,7 @@ async function readInventory(given: readonly InventorySource[], options: LoadOpt
   const parts = await withPlugins((await readAll(reading)).flat(), near, options);
   const draft = draftOf(parts);
   draft.warnings.push(...(ansible?.warnings ?? []));
-  const folders = await readFolders(draft, near, options.playbookFolder);
+  const folders = await readFolders(draft, near, options.playbookFolder, options.isLazy);
   const paths = sources.flatMap(({ given, files }) => (files === undefined ? [] : [given]));
   const isForAnsible =
     parts.every(({ kind }) => kind !== 'module' && kind !== 'data') && paths.every(isRegularPath);

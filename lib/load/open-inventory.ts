@@ -24,12 +24,14 @@ export function noInventory(usage: string): PlayError {
  * @param playbook its path, if the command has one: variables next to it override those next to the inventory. Without a
  * playbook, those in the current folder do, as in Ansible
  * @param user the login user of the options: templates must see it in place of `remote_user`
+ * @param isLimited whether the command has a limit, so that it needs only some `host_vars`
  * @throws PlayError `input`
  */
 export async function openInventory(
   given: InventorySource | readonly InventorySource[],
   playbook = '',
   user?: string,
+  isLimited = false,
 ): Promise<Inventory> {
   await Promise.all([given].flat().map(announceLarge));
   return loadInventory(given, {
@@ -37,6 +39,7 @@ export async function openInventory(
     playbookFolder: playbookFolder(playbook),
     loadModule: (file) => loadCode(resolve(file), 'inventory'),
     seconds: loadSeconds(),
+    isLazy: isLimited,
   });
 }
 

@@ -52,7 +52,7 @@ export async function readSources(
   requestedInventory().sources = own === undefined ? [request.inventory ?? []].flat() : [];
   duplicateKeys().areAllowed = isAnsiblePlaybook(request.playbook);
   const [inventory, extra] = await readAll([
-    isLoaded(source) ? source : openInventory(source, request.playbook, request.user),
+    isLoaded(source) ? source : openInventory(source, request.playbook, request.user, Boolean(request.limit)),
     parseExtraVars(request.extraVars ?? [], workingDirectory(), settings),
   ]);
   return { inventory, extra };

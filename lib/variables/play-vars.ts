@@ -1,6 +1,7 @@
 import { requireFacts } from '../inventory/facts/book.ts';
 import { addFacts } from '../inventory/facts/variables.ts';
 import type { Inventory, InventoryHost, Vars } from '../inventory/inventory.ts';
+import { hasVariable } from '../inventory/unparsed.ts';
 import { type ExtraVars, extraVarPlace } from '../inventory/vars/extra-vars.ts';
 import { overridden } from '../inventory/vars/merge.ts';
 import { overlay } from '../inventory/vars/templates.ts';
@@ -93,7 +94,7 @@ export function refuseUnknownExtraVars(
   const mistakes = new Mistakes();
   for (const name of Object.keys(extra.vars)) {
     if (declared.has(name) || RESERVED.test(name)) continue;
-    if (hosts.some((host) => Object.hasOwn(host.vars, name))) continue;
+    if (hosts.some((host) => hasVariable(host, name))) continue;
     mistakes.add(
       inputError(`unknown variable ${name}`, {
         where: extraVarPlace(extra, name),

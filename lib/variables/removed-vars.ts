@@ -1,4 +1,5 @@
 import type { Inventory } from '../inventory/inventory.ts';
+import { hasVariable } from '../inventory/unparsed.ts';
 import { type ExtraVars, extraVarPlace } from '../inventory/vars/extra-vars.ts';
 import type { Play } from '../model/play.ts';
 import { inputError, type Place } from '../util/errors.ts';
@@ -16,7 +17,7 @@ export function removedVarsOf(plays: readonly Play[]): ReadonlyMap<string, strin
 export function refuseRemovedVars(plays: readonly Play[], inventory: Inventory, extra: ExtraVars): void {
   const placeOf = (name: string): Place | undefined => {
     if (Object.hasOwn(extra.vars, name)) return extraVarPlace(extra, name);
-    const host = inventory.hosts.values().find(({ vars }) => Object.hasOwn(vars, name));
+    const host = inventory.hosts.values().find((each) => hasVariable(each, name));
     if (host) return host.place(name);
     const [group] = inventory.tree?.entries().find(([, { vars }]) => Object.hasOwn(vars, name)) ?? [];
     if (group) return inventory.groupPlaces?.get(group) ?? {};

@@ -6,6 +6,7 @@ import { workingDirectory } from '../../util/working-directory.ts';
 import type { Entry, HashBehaviour, Inventory, InventoryHost, VarDefinition, Vars } from '../inventory.ts';
 import { combineMistakes } from '../mistakes.ts';
 import { readInput } from '../sources/read-input.ts';
+import { mapHost } from '../unparsed.ts';
 import { readYaml } from '../yaml/yaml-file.ts';
 import { varsOf } from './boolean-words.ts';
 import { mergeMaps, overridden } from './merge.ts';
@@ -85,7 +86,7 @@ export function withExtraVars(inventory: Inventory, vars: Vars): Inventory {
     textOf: (variable) => (names.has(variable) ? undefined : host.textOf?.(variable)),
   });
   const hosts = new Map(
-    [...inventory.hosts].map(([name, host]) => [name, host.vaultError ? host : over(host)]),
+    [...inventory.hosts].map(([name, host]) => [name, host.vaultError ? host : mapHost(host, over)]),
   );
   return bindTemplates({ ...inventory, hosts });
 }

@@ -10,6 +10,8 @@ export interface Layer {
   readonly vars: ReadonlyMap<string, Definition>;
   /** Why the file could not be decrypted. Its variables are then unknown. */
   readonly vaultError?: PlayError;
+  /** The text of a file that is parsed when `vars` is first read. */
+  readonly lazyText?: string;
 }
 
 /** The variables of one folder with `group_vars` and `host_vars`: by name, one layer for each file. */

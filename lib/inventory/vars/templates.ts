@@ -53,7 +53,11 @@ export function guardVars(vars: Record<string, Value>, templates: ReadonlyMap<st
 /** Lets the templates of an inventory's hosts use `inventory_hostname`, `groups`, `hostvars` and the like. */
 export function bindTemplates(inventory: Inventory): Inventory {
   for (const host of inventory.hosts.values()) {
-    if (templated.has(host.vars)) hosts.set(host.vars, { host, inventory });
+    const bind = () => {
+      if (templated.has(host.vars)) hosts.set(host.vars, { host, inventory });
+    };
+    if (host.unparsed) host.unparsed.afterParsing = bind;
+    else bind();
   }
   return inventory;
 }

@@ -3,6 +3,8 @@ import { basename, extname, join, resolve } from 'node:path';
 import { codeOf, inputError, PlayError } from '../../util/errors.ts';
 import { isFolder, isRegularPath } from '../../util/files/folders.ts';
 import { readAll } from '../../util/mistakes.ts';
+import { mayHaveCredentials } from '../../util/secrets/credential-names.ts';
+import { wasEncrypted } from '../../vault/current.ts';
 import { isVaultText } from '../../vault/envelope.ts';
 import { type Definition, type Draft, define } from '../draft.ts';
 import { readInput } from '../sources/read-input.ts';
@@ -19,17 +21,20 @@ const COPY = /~$|\.(?:ya?ml|json)[._-](?!(?:ya?ml|json)$)/;
 
 /**
  * Reads `group_vars` and `host_vars` in the folders of an inventory's sources and of the playbook, for the groups and hosts
- * that exist. @throws PlayError `input` with the place of a mistake
+ * that exist.
+ * @param isLazy whether `host_vars` are parsed on first use, where possible
+ * @throws PlayError `input` with the place of a mistake
  */
 export async function readFolders(
   draft: Draft,
   sources: readonly string[],
   playbook: string | undefined,
+  isLazy = false,
 ): Promise<VarsFolders> {
   // The playbook is often next to the inventory.
   const known = new Map<string, Promise<FolderVars>>();
   const read = (folder: string) =>
-    known.getOrInsertComputed(resolve(folder), () => readFolder(folder, draft));
+    known.getOrInsertComputed(resolve(folder), () => readFolder(folder, draft, isLazy));
   const [inventory, ofPlaybook] = await readAll([
     readAll(sources.map(read)),
     readAll(playbook === undefined ? [] : [read(playbook)]),
@@ -37,10 +42,10 @@ export async function readFolders(
   return { inventory, playbook: ofPlaybook };
 }
 
-async function readFolder(folder: string, draft: Draft): Promise<FolderVars> {
+async function readFolder(folder: string, draft: Draft, isLazy: boolean): Promise<FolderVars> {
   const [group, host] = await readAll([
-    readKind(folder, 'group_vars', draft.groups.keys(), draft),
-    readKind(folder, 'host_vars', draft.hosts.keys(), draft),
+    readKind(folder, 'group_vars', draft.groups.keys(), draft, false),
+    readKind(folder, 'host_vars', draft.hosts.keys(), draft, isLazy),
   ]);
   const read = { groups: group.found, hosts: host.found };
   if (group.entries.size > 0) warnOfMisnamed(group.entries, folder, 'group', read, draft);
@@ -98,6 +103,7 @@ async function readKind(
   kind: 'group_vars' | 'host_vars',
   names: Iterable<string>,
   draft: Draft,
+  isLazy: boolean,
 ): Promise<{ entries: ReadonlySet<string>; found: ReadonlyMap<string, readonly Layer[]> }> {
   const entries = new Set(await entriesOf(join(folder, kind)));
   const found = new Map<string, Layer[]>();
@@ -119,7 +125,7 @@ async function readKind(
   for (let start = 0; start < files.length; start += AT_ONCE) {
     const layers = files
       .slice(start, start + AT_ONCE)
-      .map(async ({ name, path }) => ({ name, layer: await readLayer(folder, path, draft) }));
+      .map(async ({ name, path }) => ({ name, layer: await readLayer(folder, path, draft, isLazy) }));
     for (const { name, layer } of await readAll(layers)) {
       found.getOrInsert(name, []).push(layer);
     }
@@ -176,16 +182,34 @@ async function withoutBrokenLinks(
   return kept;
 }
 
-async function readLayer(folder: string, path: string, draft: Draft): Promise<Layer> {
+async function readLayer(folder: string, path: string, draft: Draft, isLazy: boolean): Promise<Layer> {
   const file = join(folder, path);
   const text = await readInput(file, 'variables').catch(async (error: unknown) => {
     const isEncrypted = isRegularPath(file) && isVaultText(await readFile(file, 'utf8').catch(() => ''));
     if (isEncrypted && error instanceof PlayError && error.kind === 'input') return error;
     throw error;
   });
+  if (text instanceof PlayError) return { from: path, vars: new Map(), vaultError: text };
+  if (isEmpty(text)) return { from: path, vars: new Map() };
+  if (!isLazy || mayHaveSecrets(text)) return { from: path, vars: definitionsOf(text, file, draft) };
+  let vars: Layer['vars'] | undefined;
+  return {
+    from: path,
+    lazyText: text,
+    get vars() {
+      vars ??= definitionsOf(text, file, draft);
+      return vars;
+    },
+  };
+}
+
+/** Any host may print another host's secret, so a run must know all of them. An escape can hide a name, and a tag marks a secret. */
+function mayHaveSecrets(text: string): boolean {
+  return wasEncrypted(text) || /\\|!\S/.test(text) || mayHaveCredentials(text);
+}
+
+function definitionsOf(text: string, file: string, draft: Draft): Layer['vars'] {
   const vars = new Map<string, Definition>();
-  if (text instanceof PlayError) return { from: path, vars, vaultError: text };
-  if (isEmpty(text)) return { from: path, vars };
   for (const { key, value, place, template, words } of readVars(text, file)) {
     define(vars, key, { value, place, template, words });
     if (key === 'ansible_group_priority') {
@@ -194,7 +218,7 @@ async function readLayer(folder: string, path: string, draft: Draft): Promise<La
       );
     }
   }
-  return { from: path, vars };
+  return vars;
 }
 
 /** Whether a YAML file has no variables. */

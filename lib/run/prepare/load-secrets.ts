@@ -1,5 +1,6 @@
 import { factBook } from '../../inventory/facts/book.ts';
 import type { InventoryHost, Vars } from '../../inventory/inventory.ts';
+import { knownPart } from '../../inventory/unparsed.ts';
 import { recordCredentials } from '../../inventory/vars/credentials.ts';
 import { hasTemplates, withoutTemplates, writtenVar } from '../../inventory/vars/templates.ts';
 import { renewed } from '../../model/flow/renewal.ts';
@@ -48,7 +49,11 @@ export async function loadUsedSecrets(playbook: Playbook, options: RunOptions): 
 /** A host may print a credential that the run does not read, so all are masked from the start. */
 function recordPlainCredentials({ plays }: Playbook, { inventory, extraVars }: RunOptions): void {
   const given = plays.flatMap(({ roles = [] }) => roles.map((use) => use.given as Vars));
-  for (const vars of [extraVars?.vars ?? {}, ...given, ...inventory.hosts.values().map((host) => host.vars)])
+  for (const vars of [
+    extraVars?.vars ?? {},
+    ...given,
+    ...inventory.hosts.values().map((host) => knownPart(host).vars),
+  ])
     for (const name of Object.keys(vars)) recordCredentials(name, writtenVar(vars, name).value);
 }
 

@@ -3,6 +3,7 @@ import { NAMES } from '../../connection/known-vars.ts';
 import { factBook } from '../../inventory/facts/book.ts';
 import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
 import { partsOf } from '../../inventory/parts.ts';
+import { hasVariable, knownPart } from '../../inventory/unparsed.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { numberWarnings, writtenVar } from '../../inventory/vars/templates.ts';
 import { requireDecrypted } from '../../inventory/vars/vault-errors.ts';
@@ -139,7 +140,8 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   for (const role of selection.roles ?? []) mistakes.attempt(() => refuseUnknownRole(role, uses));
   const views = new HostViews(inventory, extra, new RunSelection(selection));
   const hosts = [...inventory.hosts.values()];
-  const isSet = (name: string) => [extra, ...hosts].some(({ vars }) => Object.hasOwn(vars, name));
+  const isSet = (name: string) =>
+    Object.hasOwn(extra.vars, name) || hosts.some((host) => hasVariable(host, name));
   const matching = patternErrors(playbook, inventory, isSet, mistakes);
   const plays = playbook.plays.flatMap((play, index) => {
     const name = play.name || `play ${index + 1}`;
@@ -166,11 +168,12 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   const isExternal = (name: string) =>
     playbook.plays.some((play) => externalPlayOf(play)?.mayRead?.(name)) ||
     uses.some((use) => use.foreign?.mayRead?.(name, inventory.playbookFolder));
-  mistakes.attempt(() => refuseUnknownVars(uses, hosts, extra, taken, misspelled, isExternal));
+  const parsed = hosts.map((host) => knownPart(host));
+  mistakes.attempt(() => refuseUnknownVars(uses, parsed, extra, taken, misspelled, isExternal));
   for (const { variable, param } of formerParams)
     warn(`${variable} is now the parameter ${param}: replace it with -e ${param}=…`, 'deprecated');
-  for (const text of renamedVars(uses, hosts, extra)) warn(text, 'deprecated');
-  for (const text of new Set(hosts.flatMap(({ vars }) => numberWarnings(vars))))
+  for (const text of renamedVars(uses, parsed, extra)) warn(text, 'deprecated');
+  for (const text of new Set(parsed.flatMap(({ vars }) => numberWarnings(vars))))
     if (!playbook.plays.every(externalPlayOf)) warn(text, 'inventory');
   for (const play of plays) {
     const context = {

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { pythonLiteral } from '../../inventory/ini/python-literal.ts';
 import type { Doubt, InventoryHost, Value, Vars } from '../../inventory/inventory.ts';
+import { knownPart, mapHost } from '../../inventory/unparsed.ts';
 import { noExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { bindTemplates, overlay, writtenVar } from '../../inventory/vars/templates.ts';
 import type { Play, Playbook } from '../../model/play.ts';
@@ -46,7 +47,7 @@ export function withTypedTexts<T extends Pick<RunOptions, 'inventory' | 'extraVa
     if (typeof value !== 'string' || template || RESERVED.test(name)) return [];
     const earlier = extra.definitions?.get(name)?.map((each) => each.value) ?? [];
     const replaced = [
-      ...hosts.map(({ vars }) => throughAlias(vars, name)),
+      ...hosts.map((host) => throughAlias(host, name)),
       ...earlier.filter((each) => typeof each !== 'string'),
       ...types.inPlaybook(name),
     ];
@@ -68,7 +69,12 @@ export function withTypedTexts<T extends Pick<RunOptions, 'inventory' | 'extraVa
   };
 }
 
-function withTypedIni(host: InventoryHost, types: TextTypes, extra: Vars): InventoryHost {
+function withTypedIni(whole: InventoryHost, types: TextTypes, extra: Vars): InventoryHost {
+  const known = knownPart(whole);
+  const host = knownPart(
+    whole,
+    ...Object.keys(known.vars).filter((name) => known.textOf?.(name) !== undefined),
+  );
   const typed = Object.keys(host.vars).flatMap((name) => {
     const text = host.textOf?.(name);
     if (text === undefined || RESERVED.test(name) || Object.hasOwn(extra, name)) return [];
@@ -84,7 +90,8 @@ function withTypedIni(host: InventoryHost, types: TextTypes, extra: Vars): Inven
     ]);
     return converted === text ? [] : [[name, converted] as const];
   });
-  return typed.length === 0 ? host : { ...host, vars: overlay(host.vars, Object.fromEntries(typed)) };
+  if (typed.length === 0) return whole;
+  return mapHost(whole, (each) => ({ ...each, vars: overlay(each.vars, Object.fromEntries(typed)) }));
 }
 
 /** Converts the texts of one playbook's variables. */
@@ -146,10 +153,10 @@ class TextTypes {
 }
 
 /** The value as it is written, or that of the variable which it only names. No template is evaluated. */
-function throughAlias(vars: Vars, name: string): Value {
-  const { value, template } = writtenVar(vars, name);
+function throughAlias(host: InventoryHost, name: string): Value {
+  const { value, template } = writtenVar(knownPart(host, name).vars, name);
   const other = template && typeof value === 'string' ? /^\{\{ *(\w+) *\}\}$/.exec(value)?.[1] : undefined;
-  return other === undefined ? value : writtenVar(vars, other).value;
+  return other === undefined ? value : writtenVar(knownPart(host, other).vars, other).value;
 }
 
 /** The plan reports the other items of `roles`. */

@@ -1,6 +1,9 @@
 // Decides whether a variable that is not encrypted holds a credential. docs/guide/secrets.md states the rule.
 import { hasPrivateKey } from './private-key.ts';
 
+/** One of these is part of each name that can hold a credential. */
+const NAME_PART = /pass|pw|psk|secret|token|credential|key|cookie|salt/i;
+const URL_NAME_PART = /webhook|dsn/i;
 /** The end of a credential's name, whose words are joined with `_`. */
 const CREDENTIAL =
   /(?:password|passwd|passphrase|secret|token|apikey|(?:^|_)(?:db|root|admin|user|bind|require)?(?:pass|pwd?)|(?:^|_)psk|erlang_cookie|(?:api|secret|private|access|encryption|signing|master|license|auth|shared|tls|ssl)_?key)s?$/;
@@ -34,12 +37,17 @@ export function mapUrlPasswords(text: string, convert: (password: string) => str
   );
 }
 
+/** False if no name or value in a file's text can be a credential. The header of a private key has the word `key`. */
+export function mayHaveCredentials(text: string): boolean {
+  return NAME_PART.test(text) || URL_NAME_PART.test(text) || (text.includes('://') && text.includes('@'));
+}
+
 /** @param keys the variable's name, then the keys of nested maps */
 export function isCredential(keys: readonly string[], value: string): boolean {
   if (hasPrivateKey(value)) return true;
-  const token = /webhook|dsn/i.test(keys.join()) && URL_TOKEN.exec(value)?.[0];
+  const token = URL_NAME_PART.test(keys.join()) && URL_TOKEN.exec(value)?.[0];
   if (token && GENERATED.test(token)) return true;
-  if (!/pass|pw|psk|secret|token|credential|key|cookie|salt/i.test(keys.join())) return false;
+  if (!NAME_PART.test(keys.join())) return false;
   const names = keys.map((key) =>
     key
       .replaceAll(/(?<=[a-z])(?=[A-Z])|(?<=[A-Za-z])(?=\d+$)|[.-]/g, '_')
