@@ -107,10 +107,17 @@ function verifyingParts({ index, probe, change }: Member): readonly Part[] {
   return change?.left ? [{ ...probe, ...change.left, id: `left.${index}` }] : [];
 }
 
+/** Defines the functions that these segments share. */
+export function functionParts(segments: readonly Segment[]): readonly Part[] {
+  const all = segments.flatMap(({ recording }) => recording?.functions ?? []);
+  const distinct = new Map(all.map((script) => [script.reveal(), script]));
+  return [...distinct.values()].map((script) => ({ id: 'functions', script, aside: 'inline' }));
+}
+
 /** The parts that precede the changes of a segment. */
 export function segmentParts({ as, recording, atExit }: Segment): readonly Part[] {
   return [
-    ...(recording ? [{ id: 'record', script: recording.before, aside: 'now' } as const] : []),
+    ...(recording?.before ? [{ id: 'record', script: recording.before, aside: 'now' } as const] : []),
     ...(recording?.after ? [{ id: 'recorded', script: recording.after, aside: 'exit' } as const] : []),
     ...(atExit ? [{ id: 'finish', script: atExit.script, as, aside: 'exit' } as const] : []),
   ];

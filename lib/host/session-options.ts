@@ -51,8 +51,10 @@ export type Segment = Pick<ApplyOptions, 'as' | 'recording' | 'atExit'>;
 
 /** The scripts that record the changes of a payload. They run as the play's user, and can't fail it. */
 export interface Recording {
-  readonly before: Script;
-  readonly after: Script | undefined;
+  readonly before?: Script | undefined;
+  readonly after?: Script | undefined;
+  /** The shell functions that the scripts of its segment call. A payload has each definition once. */
+  readonly functions?: readonly Script[] | undefined;
   /** Called if the payload has ended before these changes, so that neither script has run. */
   readonly onUnreached?: (() => void) | undefined;
   /** Gets each line that `after` prints. */

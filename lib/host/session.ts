@@ -9,7 +9,7 @@ import type { Redactor } from '../util/secrets/redact.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
 import type { Reply } from '../util/shell/reply.ts';
 import { AnswerCache, type CacheView } from './answer-cache.ts';
-import { passNotices, segmentParts } from './change-sequence.ts';
+import { functionParts, passNotices, segmentParts } from './change-sequence.ts';
 import { type ChangeOptions, HostChanges, newShared, Waited, type WaitOptions } from './changes.ts';
 import { type Held, HostCommands } from './commands.ts';
 import { keepLog } from './lease/apply-log.ts';
@@ -203,7 +203,7 @@ export class HostSession {
     const timeLimit = (options.timeLimit ?? APPLY_SECONDS) + (isSequence ? SEQUENCE_SECONDS : 0);
     const uploads = apply.uploads ?? [];
     const segments = [options, ...(sequence?.segments ?? [])];
-    const records = segmentParts(options);
+    const records = [...functionParts(segments), ...segmentParts(options)];
     // The title may contain a secret that is known only from this script.
     this.#redactor.add(...apply.script.secrets);
     // A task that shows its output must not take the result of a secret one.

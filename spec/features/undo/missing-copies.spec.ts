@@ -19,7 +19,13 @@ describe('undo without the copy of a file @full', () => {
   const world = eachWorld();
   const at = (name: string) => world().at(name);
   /** Lowers the limit for a file to 8 KiB. */
-  const options = { connect: async () => rewriting(world(), [['-size -16385k', '-size -9k']]) };
+  const options = {
+    connect: async () =>
+      rewriting(world(), [
+        ['-size -16385k', '-size -9k'],
+        ['[0-9]'.repeat(8), '[0-9]'],
+      ]),
+  };
   const LARGE = 'seq 5000';
   const RELEASES = `for v in 1 2; do mkdir ../$v; echo $v >../$v/start; seq $v 5000 >../$v/app.jar; tar -cf ../$v.tar -C ../$v .; done`;
   const copy = () => download({ source: { onHost: at('old') }, to: at('new') });

@@ -4,7 +4,7 @@ import { footprintOf, secretPathsOf } from '../../../lib/features/undo/record/fo
 import type { RecordedStep } from '../../../lib/features/undo/recorded-step.ts';
 import type { StoredTask } from '../../../lib/features/undo/store/format.ts';
 import { customStore, undoSetting } from '../../../lib/features/undo/store/location.ts';
-import { action, command, confirmed, file, secret, sh, type Task } from '../../../lib/index.ts';
+import { action, command, confirmed, file, lines, secret, sh, type Task } from '../../../lib/index.ts';
 import { handlerTask } from '../../../lib/model/handler.ts';
 import { changeOf, SimulatedStep, writing } from './simulated-step.ts';
 
@@ -80,7 +80,9 @@ describe('the records of a step @ci', () => {
   /** The JSON line with this first key that the batch stores on the host. */
   function stored(key: string, { recording }: ReturnType<SimulatedStep['apply']>) {
     const [, json = 'null'] =
-      new RegExp(`'(\\{"${key}".*\\})' >`).exec(recording?.before.reveal() ?? '') ?? [];
+      new RegExp(`'(\\{"${key}".*\\})' >`).exec(
+        lines(recording?.before, ...(recording?.functions ?? [])).reveal(),
+      ) ?? [];
     return JSON.parse(json.replaceAll("'\\''", "'"));
   }
   const reload = (options = {}, more = {}) =>

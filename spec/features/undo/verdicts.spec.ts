@@ -309,7 +309,7 @@ describe('the guard of a login @ci', () => {
 
   it('gives up early on a login that may be closed, and does not try it again', async () => {
     const step = guarded({ isLockOutAllowed: true });
-    assert.equal(step.apply(script()).recording, undefined);
+    assert.equal(step.apply(script()).recording?.before, undefined);
     step.failures = Array(20).fill(SILENT);
     for (const isFinal of [false, true]) assert.equal(await step.records.verifyLogins(isFinal), undefined);
     assert.deepEqual(step.loginTimes, [0, 1, 3]);

@@ -13,7 +13,7 @@ import { customStore } from '../store/location.ts';
 import { accountValue, copyLoginFiles, reloadSshd, restoreLoginFiles } from './login-state.ts';
 import { controllerFault, logInBefore } from './new-login.ts';
 import { restoredKeysIn } from './restored-keys.ts';
-import { afterChange, beforeChange, decide, discard, type Timer, VERDICT_SECONDS } from './timer.ts';
+import { decide, discard, recordForTimer, type Timer, VERDICT_SECONDS } from './timer.ts';
 
 /** Longer than the 30 seconds for which `ufw limit` counts connections. */
 const RETRY_SECONDS = 40;
@@ -70,7 +70,7 @@ export class LoginGuard {
       this.#tasks.splice(taskCount);
       this.#entries.splice(entryCount);
     };
-    return { before: sh`:`, after: undefined, ...this.#withRecords(tasks, phase, recording), onUnreached };
+    return { ...this.#withRecords(tasks, phase, recording), onUnreached };
   }
 
   #withRecords(tasks: readonly RecordedTask[], phase: string, recording?: Recording): Recording | undefined {
@@ -80,7 +80,7 @@ export class LoginGuard {
     const recorded = this.#recorded(tasks, phase, recording);
     if (before === this.#needsSudo) return recorded;
     const copy = this.#privileged(copyLoginFiles(this.#step.host(this.#on).loginUser));
-    return { after: undefined, ...recorded, before: lines(silent(copy), recorded?.before) };
+    return { ...recorded, before: lines(silent(copy), recorded?.before) };
   }
 
   /** Whether only single tasks become root. */
@@ -102,11 +102,13 @@ export class LoginGuard {
     const own = entryOf(restorable, this.#step.tasks, phase);
     const reload = own.paths.some(({ path }) => path.startsWith('/etc/ssh/')) ? [reloadSshd] : [];
     const entry = { ...own, values: [...own.values, ...account], repeats: [...own.repeats, ...reload] };
+    const { before, after, functions } = recordForTimer(this.#timer, entry, this.#entries);
     this.#entries.push(entry);
     return {
       ...recording,
-      before: lines(silent(beforeChange(this.#timer, entry, this.#entries)), recording?.before),
-      after: lines(silent(afterChange(this.#timer, entry)), recording?.after),
+      before: lines(silent(before), recording?.before),
+      after: lines(after, recording?.after),
+      functions: [...functions, ...(recording?.functions ?? [])],
     };
   }
 

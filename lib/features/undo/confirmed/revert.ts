@@ -1,9 +1,10 @@
 // The script `revert`, which waits on the host and rolls back the entries of a `confirmed` without the controller.
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import type { Entry } from '../record/entry.ts';
+import { distinctValues } from '../record/scripts.ts';
 import { defineRestore, reloadUnits } from '../restore/scripts.ts';
 import { FORMAT } from '../store/format.ts';
-import { LISTS } from '../store/snapshot.ts';
+import { defineSnapshot, LISTS } from '../store/snapshot.ts';
 import { writtenAfter } from '../store/store.ts';
 import { printingRestoredKeys } from './restored-keys.ts';
 
@@ -18,9 +19,13 @@ const defineRestoreEntry = sh`paths() { sed -n 's|^[ac]:[^/]*||p' "$@"; }
 protects_later_file() {
   case $nl$later$nl in *"$nl$p"[/"$nl"]*) [ "$(stat -c %f:%u:%g "$p")" != "$2:$3:$4" ] ;; *) false ;; esac
 }
+take_snapshot() (
+${defineSnapshot}
+e=$1; eval "$(cat "$e.snapshot")"
+)
 restore_entry() {
-  acls=$1.acls later=$(${writtenAfter(sh`"$1.after"`)})
-  grep -qsx end "$1.after" || sh "$1.snapshot" || { failed=1; echo end >>"$1.after"; }
+  acls=$1.acls later=$(${writtenAfter(sh`"$1.ended"`)})
+  grep -qsx end "$1.after" || take_snapshot "$1" || { failed=1; echo end >>"$1.after"; }
   { echo end; paths "$1.before"; } >"$1.existed"
   { echo end; sed -n 's|^[aAcC]||p' "$1.list"; } >"$1.named"
   { echo end; sed -n 's|^unmanaged ||p' "$1.after"; } >"$1.ignored"
@@ -52,7 +57,7 @@ exec </dev/null >>"$run/log" 2>&1
 ${lines(LISTS, defineRestore(id), defineRestoreEntry)}
 clock() { read -r now </proc/uptime; now=\${now%%.*}; }
 is_busy() { read -r pid <"$run/busy" && read -r name <"/proc/$pid/comm" && [ "$name" = "ts-play-$pid" ]; } 2>/dev/null
-restore_values() { timeout ${SCRIPT_SECONDS} sh "$run/$e.values" "$store"/trash-${id}/"$e" "$@" || failed=1; }
+restore_values() { [ ! -e "$run/$e.values" ] || timeout ${SCRIPT_SECONDS} sh "$run/$e.values" "$store"/trash-${id}/"$e" "$@" || failed=1; }
 clock; deadline=$((now + ${within}))
 [ ! -e "$run/pid" ] || deadline=0
 echo $$ >"$run/pid"
@@ -85,8 +90,7 @@ fi`;
 }
 
 /** The script `ENTRY.values TRASH [again]`. With `again`, it skips a value that is as it was before the first change. */
-export function valuesScript({ values }: Entry): Script {
-  if (values.length === 0) return sh`:`;
+export function valuesScript(entry: Entry): Script {
   return lines(
     sh`trash=$1 again=\${2-} run=\${0%/*} code=0; set --
 is_original() {
@@ -94,7 +98,7 @@ is_original() {
   while read -r e; do [ ! -e "$run/$e.$1" ] || break; done <"$run/index"
   [ "$now" = "$(cat "$run/$e.$1")" ]
 }`,
-    ...values.map(
+    ...distinctValues(entry).map(
       ({ key, read, restore }) => sh`old=\${0%.*}.${key} now=$( ${lines(sh`(`, read, sh`) 2>/dev/null`)})
 [ "$now" = "$(cat "$old")" ] || is_original ${key} || { printf '%s\n' "$now" >>"$trash".${key}; sh -euc ${restore.quoted()} <"$old"; } || code=1`,
     ),

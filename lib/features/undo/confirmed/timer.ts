@@ -2,15 +2,16 @@
 // `revert`. A service runs that script, also after a boot. Whoever first creates the link `verdict` decides.
 
 import { posix } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import type { Recording } from '../../../host/session-options.ts';
 import { checkingPipes } from '../../../model/user-pipes.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
-import type { Entry } from '../record/entry.ts';
+import type { Entry, EntryHandler } from '../record/entry.ts';
 import { keyOf } from '../record/footprint.ts';
-import { recordAll, snapshotAfter } from '../record/scripts.ts';
+import { defineState, hasPatterns, recordAll, snapshotAfter } from '../record/scripts.ts';
 import { handlerScript } from '../restore/scripts.ts';
 import { handlerId, inRunOrder } from '../store/handler-order.ts';
-import { LISTS } from '../store/snapshot.ts';
-import { defineErase, findStore, openStore } from '../store/store.ts';
+import { defineErase, findStore, findStoreWith, openStore } from '../store/store.ts';
 import { defineIsDead, UNIT_PREFIX } from './pending.ts';
 import { revertScript, valuesScript } from './revert.ts';
 
@@ -42,7 +43,7 @@ set +f; erase "$run"/*.* "$run/revert"; true >"$run/done"`;
 }
 
 function writeRevert(timer: Timer): Script {
-  return sh`mkdir "$run" && true >"$run/index" && true >"$run/handlers" &&
+  return sh`mkdir "$run" && true >"$run/index" && true >"$run/handlers" && true >"$run/secret.paths" &&
   printf '%s\n' ${lines(revertScript(timer.id, timer.within), disarm(timer)).quoted()} >"$run/revert" ||
   { erase "$run"; echo "can't write the rollback timer to $store: free some disk space, and run again" >&2; exit 1; }`;
 }
@@ -102,45 +103,88 @@ export function askOthers(timer: Timer): Script {
 }
 
 /**
- * Runs before each change: starts the timer if this is the first one, and records what it takes to revert. If that fails, or
- * the time is over, so does this script.
- * @param entries all changes so far, including this one
+ * The scripts around a change. `before` starts the timer if this is the first change, and records what it takes to revert. If that
+ * fails, or the time is over, so does the script. It must run in a subshell.
+ * @param earlier the changes so far
  */
-export function beforeChange(timer: Timer, entry: Entry, entries: readonly Entry[]): Script {
-  const handlers = new Map(
-    inRunOrder(entries).map((each) => [
-      keyOf(handlerId(each)),
-      handlerScript(checkingPipes(each.script), each),
-    ]),
-  );
-  const snapshot = lines(sh`e=\${0%.*}`, LISTS, snapshotAfter({ ...entry, values: [] }));
-  return sh`( set +eu
+export function recordForTimer(timer: Timer, entry: Entry, earlier: readonly Entry[]) {
+  return {
+    functions: [defineState, defineTimer(timer)],
+    before: beforeChange(timer, entry, earlier),
+    after: afterChange(entry),
+  } satisfies Recording;
+}
+
+/** Defines `ts_play_timer_begin`, and `ts_play_timer_end ENTRY`, which fails if `revert` has got to the entry. Both set `$run`. */
+function defineTimer(timer: Timer): Script {
+  return sh`ts_play_timer_begin() {
 ${openStore(timer.store)}
 run=$store/${directoryOf(timer)}
 if [ ! -d "$run" ]; then ${timer.run === undefined ? arm(timer) : prepare(timer, timer.run)}; fi
 echo $$ >"$run/busy"
 [ -d "$run" ] && [ ! -L "$run/verdict" ] || { echo 'the time is over: the host reverts the changes' >&2; exit 1; }
-( ${recordAll(entry)}
-) || { echo "can't record the old state, so it could not be restored: it is too large, or the disk is full" >&2; exit 1; }
-printf '%s\n' ${snapshot.quoted()} >"$run"/${entry.name}.snapshot || exit
-printf '%s\n' ${valuesScript(entry).quoted()} >"$run"/${entry.name}.values || exit
-${lines(
-  ...[...handlers].map(
-    ([key, script]) =>
-      sh`[ -e "$run"/${key}.handler ] || { printf '%s\n' ${script.quoted()} >"$run"/${key}.handler && echo ${key} >>"$run/handlers"; } || exit`,
-  ),
-  handlers.size > 1 &&
-    sh`printf '%s\n' ${[...handlers.keys()]} >"$run/order" && mv "$run/order" "$run/handlers" || exit`,
-)}
-echo ${entry.name} >>"$run/index" || exit
-find "$run" '(' -type f -o -type d ')' -exec sync "$store" {} + 2>/dev/null
-exit 0 )`;
+}
+ts_play_timer_end() {
+${findStoreWith(timer.store, sh`${directoryOf(timer)}/"$1.snapshot"`)}
+run=$store/${directoryOf(timer)}; e=$run/$1
+[ -n "$store" ] && [ ! -e "$e.after" ] && true >"$e.ended"
+}`;
 }
 
-/** Runs after each change. If the change is killed, `revert` takes the snapshot instead. */
-export function afterChange(timer: Timer, { name }: Entry): Script {
-  return sh`${enter(timer)}
-[ -z "$store" ] || [ -e "$run"/${name}.after ] || sh "$run"/${name}.snapshot`;
+function beforeChange(timer: Timer, entry: Entry, earlier: readonly Entry[]): Script {
+  const handlers = handlersOf([entry]);
+  const files = [
+    'revert',
+    'pid',
+    'index',
+    'handlers',
+    'secret.paths',
+    ...handlers.keys().map((key) => `${key}.handler`),
+  ];
+  const sync = sh`{ cd "$run" && find "$e".* ${files} '(' -type f -o -type d ')' -exec sync "$store" . {} +; } 2>/dev/null`;
+  return lines(
+    sh`set +eu
+ts_play_timer_begin
+( ${recordAll(entry)}
+) || { echo "can't record the old state, so it could not be restored: it is too large, or the disk is full" >&2; exit 1; }
+e=$run/${entry.name}
+printf '%s\n' ${snapshotAfter({ ...entry, values: [] }).quoted()} >"$e.snapshot" || exit`,
+    entry.values.length > 0 && sh`printf '%s\n' ${valuesScript(entry).quoted()} >"$e.values" || exit`,
+    ...[...handlers].map(([key, each]) => {
+      const script = handlerScript(checkingPipes(each.script), each);
+      return sh`[ -e "$run"/${key}.handler ] || { printf '%s\n' ${script.quoted()} >"$run"/${key}.handler && echo ${key} >>"$run/handlers"; } || exit`;
+    }),
+    handlers.size > 0 && reorderHandlers(entry, earlier),
+    sh`echo ${entry.name} >>"$run/index" || exit`,
+    // Without a timer nothing reverts after a power failure, but an incomplete old state must not be restored later.
+    timer.run === undefined ? sync : sh`read -r line <"$e.before"; [ "$line" = end ] || ${sync}`,
+    sh`exit 0`,
+  );
+}
+
+/** By key, in the order in which they must run. */
+function handlersOf(entries: readonly Entry[]): ReadonlyMap<string, EntryHandler> {
+  return new Map(inRunOrder(entries).map((each) => [keyOf(handlerId(each)), each]));
+}
+
+/** Rewrites the list of handlers, unless it is right with those of the entry at its end. */
+function reorderHandlers(entry: Entry, earlier: readonly Entry[]): Script | false {
+  const keysOf = (entries: readonly Entry[]) => [...handlersOf(entries).keys()];
+  const order = keysOf([...earlier, entry]);
+  return (
+    !isDeepStrictEqual(order, [...new Set([...keysOf(earlier), ...keysOf([entry])])]) &&
+    sh`for key in ${order}; do [ ! -e "$run/$key.handler" ] || echo "$key"; done >"$run/order" && mv "$run/order" "$run/handlers" || exit`
+  );
+}
+
+/** `revert` takes the snapshot if the change is killed. It can do so for any entry that names all its paths. */
+function afterChange(entry: Entry): Script {
+  const end = sh`ts_play_timer_end ${entry.name}`;
+  if (!hasPatterns(entry)) return end;
+  return sh`${end} && (
+ts_play_state
+${snapshotAfter({ ...entry, values: [] })}
+)`;
 }
 
 /**

@@ -10,15 +10,7 @@ import type { HostLogin, RecordedStep } from '../recorded-step.ts';
 import { customStore } from '../store/location.ts';
 import { controllerFault, isRefusal, LOGIN_SECONDS, type LoginResult, logInBefore } from './new-login.ts';
 import { restoredKeysIn } from './restored-keys.ts';
-import {
-  afterChange,
-  askOthers,
-  beforeChange,
-  decide,
-  forget,
-  type Timer,
-  VERDICT_SECONDS,
-} from './timer.ts';
+import { askOthers, decide, forget, recordForTimer, type Timer, VERDICT_SECONDS } from './timer.ts';
 
 /** For how many seconds after the deadline the run tries to learn the verdict. A host may be booting. */
 const LATE_SECONDS = 90;
@@ -70,14 +62,15 @@ export class Transaction {
       );
     }
     if (!this.isBegun) this.#begin();
+    const own = recordForTimer(this.#timer, entry, this.#entries);
     this.#entries.push(entry);
     return {
       ...options,
-      before: lines(beforeChange(this.#timer, entry, this.#entries), before),
+      before: lines(sh`(`, own.before, sh`)`, before),
       recording: {
         ...recording,
-        before: recording?.before ?? sh`:`,
-        after: lines(afterChange(this.#timer, entry), recording?.after),
+        after: lines(own.after, recording?.after),
+        functions: [...own.functions, ...(recording?.functions ?? [])],
       },
     };
   }

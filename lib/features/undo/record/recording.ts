@@ -8,9 +8,9 @@ import { type About, FORMAT, type StoredHandler, type StoredRun } from '../store
 import { customStore } from '../store/location.ts';
 import { type Entry, type EntryHandler, ownHandlers, type RecordedTask } from './entry.ts';
 import { isRecordedFile } from './footprint.ts';
-import { appendEntry, recordAfter, recordBefore } from './scripts.ts';
+import { appendEntry, recordEntry } from './scripts.ts';
 
-/** By the first word of the lines that {@link recordAfter} prints. */
+/** By the first word of the lines that the script after a change prints. */
 const CAUSES: Readonly<Record<string, string>> = {
   secret: 'a task with secret: true keeps no copy',
   large: 'it exceeds the size limits of the records, or the disk is nearly full',
@@ -20,10 +20,8 @@ const CAUSES: Readonly<Record<string, string>> = {
 
 /** The scripts that record the changes of a payload for `ts-play undo`. */
 export function recordingOf(entry: Entry, step: RecordedStep, host: string): Recording {
-  const [run, store] = [runOf(step), customStore(step.setting)];
   return {
-    before: recordBefore(store, run, entry, aboutOf(entry, host)),
-    after: entry.paths.length + entry.values.length > 0 ? recordAfter(store, run, entry) : undefined,
+    ...recordEntry(customStore(step.setting), runOf(step), entry, aboutOf(entry, host)),
     onNotice(notice) {
       const [, cause = '', path] = /^(\w+) ?(.*)/.exec(notice) ?? [];
       if (!CAUSES[cause] || hasSelfContainedRole(step.playbook)) return;
@@ -45,7 +43,7 @@ export function continuationOf(entry: Entry, step: RecordedStep, host: string): 
     entry,
     aboutOf(entry, host),
   );
-  return { before, after: undefined };
+  return { before };
 }
 
 function hasSelfContainedRole({ plays }: RecordedStep['playbook']): boolean {

@@ -1,9 +1,11 @@
-// The scripts that write an entry. They run without `set -e`.
+// The scripts that write an entry. They run without `set -e`. What all entries have in common is in shell functions, which a payload
+// defines once. The user's scripts see these too, so their names begin with `ts_play_`.
+import type { Recording } from '../../../host/session-options.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import { recordAcls } from '../store/acls.ts';
 import { type About, FORMAT, type StoredRun } from '../store/format.ts';
 import { defineSnapshot, defineValue, LISTS, omitUnmanaged } from '../store/snapshot.ts';
-import { BOUNDS, defineErase, findStore, openStore, prune } from '../store/store.ts';
+import { BOUNDS, defineErase, findStore, findStoreWith, openStore, prune } from '../store/store.ts';
 import { type Entry, isUndo } from './entry.ts';
 
 /** What an entry takes apart from its copies, in KiB. */
@@ -40,15 +42,29 @@ copy() {
   [ $# != 0 ] || return 0
   # BusyBox's cp fails if a path is named twice.
   [ $# = 1 ] || { unique=$(printf '%s\n' "$@" | LC_ALL=C sort -u) || return; set -- $unique; }
-  size=$(du -kc -- "$@" | tail -n 1)
+  size=; for size in $(du -kc -- "$@"); do :; done
   size=$((\${size%%[!0-9]*} + 16))
   has_room "$size" || return
   used=$((used + size))
   mkdir "$e.old" && cd / && cp -a --parents -- $(printf '.%s\n' "$@") "$e.old" || { erase "$e.old"; return 1; }
 }
-specials() { for p in $(pick c c); do if [ -L "$p" ] || { [ ! -f "$p" ] && [ ! -d "$p" ]; }; then printf '%s\n' "$p"; fi; done; }`;
+specials() { for p in $(pick c c); do if [ -L "$p" ] || { [ ! -f "$p" ] && [ ! -d "$p" ]; }; then printf '%s\n' "$p"; fi; done; }
+contents() { for p in $(pick c c); do if [ -L "$p" ] || [ ! -d "$p" ]; then printf '%s\n' "$p"; fi; done; }`;
 
-const FUNCTIONS = lines(LISTS, defineErase, definePlace, defineSnapshot, defineValue, defineCopy);
+/** Defines `ts_play_state`, which defines the functions that record a state. */
+export const defineState = sh`ts_play_state() {
+${lines(LISTS, defineErase, definePlace, defineSnapshot, defineValue, defineCopy)}
+}`;
+
+/** Whether the entry has paths whose contents or backups only a snapshot can list. */
+export function hasPatterns({ paths }: Entry): boolean {
+  return paths.some(({ scope }) => !'acs'.includes(scope));
+}
+
+/** Several tasks may name one value. */
+export function distinctValues({ values }: Pick<Entry, 'values'>): Entry['values'] {
+  return [...new Map(values.map((value) => [value.key, value])).values()];
+}
 
 /** Sets `$list` to the physical paths of an entry. */
 function resolvePaths({ tasks, paths }: Entry): Script {
@@ -60,7 +76,8 @@ function resolvePaths({ tasks, paths }: Entry): Script {
 }
 
 /** Writes `$e.list`, `$e.before` and the old values. */
-function snapshotBefore({ paths, values, unmanaged }: Entry, onUnreadableValue: Script): Script {
+function snapshotBefore(entry: Entry, onUnreadableValue: Script): Script {
+  const [{ paths, unmanaged }, values] = [entry, distinctValues(entry)];
   return lines(
     unmanaged && omitUnmanaged(unmanaged, 'before'),
     sh`printf '%s\n' "$list" >"$e.list" || exit
@@ -71,50 +88,69 @@ echo end; } >"$e.before" || exit`,
   );
 }
 
-/** Writes `$e.after`. Its last line is `end` if it is complete. */
-export function snapshotAfter({ values, unmanaged }: Pick<Entry, 'values' | 'unmanaged'>): Script {
+/** Writes `$e.after`. Its last line is `end` if it is complete. It needs the functions `snapshot` and `value`. */
+export function snapshotAfter(entry: Pick<Entry, 'paths' | 'values' | 'unmanaged'>): Script {
+  const { paths, unmanaged } = entry;
   const print = lines(
-    sh`snapshot "$(cat "$e.list")" || exit`,
+    paths.length > 0 ? sh`snapshot "$(cat "$e.list")" || exit` : sh`:`,
     unmanaged &&
       sh`[ ! -f "$e.unmanaged" ] || sed -n 's|^[ac]:[^/]*||p' "$e.before" | grep -Fxf "$e.unmanaged" | sed 's/^/unmanaged /'
 rm -f "$e.unmanaged"`,
-    ...values.map(({ key, read }) => sh`value ${key} ${read.quoted()}`),
+    ...distinctValues(entry).map(({ key, read }) => sh`value ${key} ${read.quoted()}`),
   );
   return lines(
-    defineSnapshot,
-    values.length > 0 && defineValue,
     unmanaged && omitUnmanaged(unmanaged, 'after'),
     sh`{ ${print}
 echo end; } >"$e.after"`,
   );
 }
 
-/** Records the state before a change, as far as the limits allow. If it fails, the run is marked as incomplete. */
-export function recordBefore(store: string | undefined, run: StoredRun, entry: Entry, about: About): Script {
+/** The scripts that record the state before and after a change, as far as the limits allow. */
+export function recordEntry(
+  store: string | undefined,
+  run: StoredRun,
+  entry: Entry,
+  about: About,
+): Recording {
   const hasState = entry.paths.length + entry.values.length > 0;
-  const text = JSON.stringify(about);
-  return lines(
-    openStore(store),
-    hasState ? FUNCTIONS : lines(LISTS, defineErase),
-    sh`run=$store/${run.id} used=0; e=$run/${entry.name}
+  return {
+    functions: [defineBegin(store, run), ...(hasState ? [defineState, defineEnd(store, run)] : [])],
+    before: recordBefore(entry, JSON.stringify(about), hasState),
+    after: hasState ? recordAfter(entry) : undefined,
+  };
+}
+
+/** Defines `ts_play_begin ENTRY KIB`, which sets `$run`, `$e` and `$used`. If the script fails later, the run is marked as incomplete. */
+function defineBegin(store: string | undefined, run: StoredRun): Script {
+  return sh`ts_play_begin() {
+name=$1 size=$2
+${lines(openStore(store), LISTS, defineErase)}
+run=$store/${run.id} used=0; e=$run/$name
 if [ ! -d "$run" ]; then
 ${prune}
 mkdir "$run"; printf '%s\n' ${JSON.stringify(run)} >"$run/run"
 fi
 trap '[ $? = 0 ] || { true >"$run/incomplete"; true >"$run/kept"; }' EXIT
 read -r used <"$run/used"
-used=$((\${used:-0} + ${Math.ceil(text.length / 1024) + ENTRY_SIZE}))`,
-    hasState && resolvePaths(entry),
-    sh`[ "$used" -le ${BOUNDS.run} ] || exit`,
+used=$((\${used:-0} + size))
+[ "$used" -le ${BOUNDS.run} ] || exit
+}`;
+}
+
+function recordBefore(entry: Entry, about: string, hasState: boolean): Script {
+  return lines(
+    sh`ts_play_begin ${entry.name} ${Math.ceil(about.length / 1024) + ENTRY_SIZE}`,
     hasState &&
-      sh`has_room 0 || exit
+      sh`ts_play_state
+${resolvePaths(entry)}
+has_room 0 || exit
 true >"$run/kept"
 ${snapshotBefore(entry, sh`:`)}
 used=$((used + (\${#list} + \${#items}) / 100))
 # shellcheck disable=SC2046,SC2086
-[ -z "$items" ] || copy $files $(specials)`,
+case $nl$items in *"$nl"c*) copy $files $(specials) ;; esac`,
     sh`echo "$used" >"$run/used"
-printf '%s\n' ${text} >"$e.about" && echo ${entry.name} >>"$run/index"`,
+printf '%s\n' ${about} >"$e.about" && echo ${entry.name} >>"$run/index"`,
   );
 }
 
@@ -135,44 +171,55 @@ umask 077
 done`;
 }
 
-/** Prints `CAUSE PATH` for the first few changed paths that have no copy. */
-const printUncopied = sh`set --
-for line in $(grep -h '^!' "$e.before" "$e.after"; grep -Fxvf "$e.after" "$e.before"); do
-  p=/\${line#*/}
-  case $line in c:8*) [ ! -e "$e.old$p" ] && ! grep -qF -e ":\${line#c:*:*:*:}" "$e.after" ;; *) [ "$line" = "! $p" ] ;; esac || continue
-  if grep -qFx -e "s$p" -e "S$p" "$e.list"; then set -- "$@" "secret $p"; else set -- "$@" "large $p"; fi
-  [ $# -lt 10 ] || break
-done
-printf '%s\n' "$@"`;
+/** Defines `ts_play_end ENTRY`, which sets `$e`, and defines `uncopied`. That prints `CAUSE PATH` for the first few changed paths that have no copy. */
+function defineEnd(store: string | undefined, run: StoredRun): Script {
+  return sh`ts_play_end() {
+${findStoreWith(store, sh`${run.id}/"$1.about"`)}
+[ -n "$store" ] || { echo unrecorded; exit; }
+umask 077; e=$store/${run.id}/$1
+ts_play_state
+uncopied() {
+  read -r line <"$e.before"
+  case $line in end | 'value '*) case $nl$items in *"$nl!"*) ;; *) return ;; esac ;; esac
+  for line in $(grep -h '^!' "$e.before" "$e.after"; grep -Fxvf "$e.after" "$e.before"); do
+    p=/\${line#*/}
+    case $line in c:8*) [ ! -e "$e.old$p" ] && ! grep -qF -e ":\${line#c:*:*:*:}" "$e.after" ;; *) [ "$line" = "! $p" ] ;; esac || continue
+    if grep -qFx -e "s$p" -e "S$p" "$e.list"; then set -- "$@" "secret $p"; else set -- "$@" "large $p"; fi
+    [ $# -lt 10 ] || break
+  done
+  printf '%s\n' "$@"
+}
+}`;
+}
 
 /** Records the state after the change, prints what undo can't restore, and deletes the copies of unchanged files below a directory. */
-export function recordAfter(store: string | undefined, run: StoredRun, entry: Entry): Script {
+function recordAfter(entry: Entry): Script {
   return lines(
-    findStore(store),
-    sh`umask 077; e=$store/${run.id}/${entry.name}
-[ -n "$store" ] && [ -s "$e.about" ] || { echo unrecorded; exit; }`,
-    LISTS,
+    sh`ts_play_end ${entry.name}`,
     snapshotAfter(entry),
-    entry.paths.length > 0 && printUncopied,
+    entry.paths.length > 0 && sh`uncopied`,
     entry.paths.some(({ scope }) => scope === 'C') &&
       sh`# shellcheck disable=SC2046,SC2086
 cd "$e.old" && rm -f -- $(grep -Fxf "$e.after" "$e.before" | sed -n 's|^[0-9a-f]*  /|./|p')`,
   );
 }
 
-/** For `confirmed`: records a whole entry in `$run`, even with `secret: true`, or fails. An undo has no size limit. */
+/**
+ * For `confirmed`: records a whole entry in `$run`, even with `secret: true`, or fails. An undo has no size limit. It needs
+ * {@link defineState}.
+ */
 export function recordAll(entry: Entry): Script {
   return lines(
-    FUNCTIONS,
-    sh`e=$run/${entry.name} used=0`,
+    sh`ts_play_state
+e=$run/${entry.name} used=0`,
     resolvePaths(entry),
-    sh`printf '%s\n' "$list" | sed -n 's/^[sS]//p' >>"$run/secret.paths"
-list=$(printf '%s\n' "$list" | sed 's/^s/c/; s/^S/C/')
-${snapshotBefore(entry, sh`exit`)}
+    entry.paths.some(({ scope }) => scope === 's' || scope === 'S') &&
+      sh`printf '%s\n' "$list" | sed -n 's/^[sS]//p' >>"$run/secret.paths"
+list=$(printf '%s\n' "$list" | sed 's/^s/c/; s/^S/C/')`,
+    sh`${snapshotBefore(entry, sh`exit`)}
 case $nl$items in *"$nl!"*) exit 1 ;; esac
-contents() { for p in $(pick c c); do if [ -L "$p" ] || [ ! -d "$p" ]; then printf '%s\n' "$p"; fi; done; }
 has_room() { ${isUndo(entry) ? sh`:` : sh`[ "$1" -le ${BOUNDS.run} ]`}; }
 # shellcheck disable=SC2046,SC2086
-copy $(contents)`,
+case $nl$items in *"$nl"c*) copy $(contents) ;; esac`,
   );
 }

@@ -10,6 +10,9 @@ export const LISTS = sh`nl='
 '
 IFS=$nl; set -f`;
 
+/** The pattern of a number with as many digits as the size limit of a file, in bytes. */
+const LARGE_SIZE = sh`[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]`;
+
 /**
  * Defines `snapshot LIST`, which prints these lines, and fails if they are not complete:
  * `SCOPE:MODE:UID:GID:SIZE:TIME [#LINKS#INODE] PATH` for what exists, `link PATH` and then `to TARGET`, `SHA256  PATH`, and `! PATH` for a
@@ -35,20 +38,23 @@ expand() {
   done
 }
 pick() { for item in $items; do case $item in "$1"* | "$2"*) printf '%s\n' "\${item#?}" ;; esac; done; }
-hashed() { for p in $(pick c c); do [ ! -f "$p" ] || [ -L "$p" ] || [ ! -r "$p" ] || printf '%s\n' "$p"; done; }
+hashed() { for item in $items; do p=\${item#c}; [ "$p" = "$item" ] || [ ! -f "$p" ] || [ -L "$p" ] || [ ! -r "$p" ] || printf '%s\n' "$p"; done; }
 # shellcheck disable=SC2046,SC2086
 snapshot() {
   items= files=
   [ -z "$1" ] || items=$(expand "$1")
   [ -n "$items" ] || return 0
   case $nl$items in *"$nl"a*) TZ=UTC0 stat -c 'a:%f:%u:%g:%s:%y %n' -- $(pick a a) || return ;; esac
-  case $nl$items in *"$nl"[cs]*) TZ=UTC0 stat -c 'c:%f:%u:%g:%s:%y #%h#%i %n' -- $(pick c s) || return; files=$(hashed) ;; esac
+  case $nl$items in *"$nl"[cs]*)
+    stats=$(TZ=UTC0 stat -c 'c:%f:%u:%g:%s:%y #%h#%i %n' -- $(pick c s)) || return
+    printf '%s\n' "$stats"; files=$(hashed)
+    case $stats in *${LARGE_SIZE}:*) [ -z "$files" ] || files=$(find $files -prune -size -${BOUNDS.file + 1}k) ;; esac ;;
+  esac
   for item in $items; do
     p=\${item#?}
     case $item in '!'*) printf '! %s\n' "$p"; continue ;; esac
     [ ! -L "$p" ] || { to=$(readlink -- "$p"); printf 'link %s\nto %s\n' "$p" "\${to%%"$nl"*}"; [ ! -e "$p" ] || echo resolves; }
   done
-  [ -z "$files" ] || files=$(find $files -prune -size -${BOUNDS.file + 1}k)
   [ -z "$files" ] || sha256sum -- $files
 }`;
 
@@ -57,11 +63,12 @@ snapshot() {
  * only if it is short and simple.
  */
 export const defineValue = sh`value() {
-  text=$(printf %s "$2" | timeout 30 sh -c 'eval "$(cat)"' 2>/dev/null && echo .) || return
+  text=$(printf '{ :\n%s\n} </dev/null\n' "$2" | timeout 30 sh 2>/dev/null && echo .) || return
   text=\${text%.}
   [ \${#text} -le 1048576 ] || return
-  [ $# = 2 ] || printf %s "$text" >"$3" || return
-  sum=$(printf %s "$text" | sha256sum) text=\${text%"$nl"}
+  if [ $# = 2 ]; then sum=$(printf %s "$text" | sha256sum)
+  else printf %s "$text" >"$3" && sum=$(sha256sum <"$3"); fi || return
+  text=\${text%"$nl"}
   case $text in *[!A-Za-z0-9.[:blank:]_-]* | ?????????????????????????*) text= ;; esac
   printf 'value %s %s %s\n' "$1" "\${sum%% *}" "$text"
 }`;

@@ -32,12 +32,23 @@ export const UNSAFE = 'other users can write to the directory for records, or to
 
 /** Sets `$store`, or makes it empty if the user has none. @param directory replaces the usual places */
 export function findStore(directory: string | undefined): Script {
+  return lines(defineSafe, firstStore(directory, sh`safe "$store"`));
+}
+
+/**
+ * Like {@link findStore}, but starts no program. It finds the store that has a file with a random name, which this payload has
+ * written after `safe` accepted the store.
+ */
+export function findStoreWith(directory: string | undefined, file: Script): Script {
+  return firstStore(directory, sh`own "$store" && [ -s "$store"/${file} ]`);
+}
+
+function firstStore(directory: string | undefined, test: Script): Script {
   return lines(
     defineOwn,
-    defineSafe,
     setMachine,
     sh`unsafe= private=\${HOME-}/${USER_STORE}
-for store in ${directory ?? sh`${STORE} "$private"`} ''; do ! safe "$store" || break; done`,
+for store in ${directory ?? sh`${STORE} "$private"`} ''; do if [ -n "$store" ] && ${test}; then break; fi; done`,
   );
 }
 

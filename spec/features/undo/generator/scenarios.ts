@@ -49,6 +49,7 @@ export interface Place {
 /** 32 KiB for a file, 1,000 KiB for a run, 120 paths below a directory, and 64 KiB of free space. */
 export const LOW_LIMITS: Replacements = [
   ['-size -16385k', '-size -33k'],
+  ['[0-9]'.repeat(8), '[0-9]'],
   ['-le 65536 ]', '-le 1000 ]'],
   ['head -n 10001', 'head -n 121'],
   ['-gt 10000 ]', '-gt 120 ]'],
