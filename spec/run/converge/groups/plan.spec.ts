@@ -169,7 +169,7 @@ describe('a change sequence of different types', () => {
     const onEvent = (event: RunEvent) =>
       void (event.type === 'task' && event.status === 'failed' && writeFileSync(at('failed'), ''));
     const result = await run(
-      { plays: [{ hosts: 'all', anyErrorsFatal: true, tasks }] },
+      { plays: [{ name: root, hosts: 'all', anyErrorsFatal: true, tasks }] },
       { inventory, connect: async () => connectLocal(), onEvent },
     );
     assert.equal(result.exitCode, 2);
