@@ -1,7 +1,7 @@
 import type { FrameReader, OnLine } from '../connection/shell/frame.ts';
 import type { Script } from '../util/sh.ts';
 import type { Reply } from '../util/shell/reply.ts';
-import { END_SEGMENT, type Part, type RequiredReply } from './payload.ts';
+import { DROP_POSTPONED, END_SEGMENT, type Part, type RequiredReply } from './payload.ts';
 import type { Segment } from './session-options.ts';
 
 /** What a reply is about: a task's probe before its change, the change, or the probe after it. */
@@ -29,6 +29,10 @@ export interface Member {
     readonly before: Script | undefined;
     readonly script: Script;
     readonly as: string | undefined;
+    /** What it leaves to a later change. The host runs it if the payload ends before that change has succeeded. */
+    readonly postponed?: Script;
+    /** Whether it completes the earlier changes that have postponed something. */
+    readonly completes?: boolean;
     /** The probe afterwards. Undefined for a task without a state. */
     readonly left: (Pick<Part, 'script'> & { readonly required: RequiredReply }) | undefined;
   };
@@ -40,6 +44,8 @@ export interface Member {
  * probe are those of any payload.
  */
 export class ChangeSequence {
+  /** The parts before the first change. */
+  readonly opening: readonly Part[];
   /** The parts after the first change. */
   readonly parts: readonly Part[];
   readonly changeCount: number;
@@ -53,6 +59,7 @@ export class ChangeSequence {
     this.#receiver = receiver;
     this.changeCount = members.filter(({ change }) => change).length;
     this.segments = members.flatMap(({ segment }) => segment ?? []);
+    this.opening = postponedParts(members[0]?.change);
     let previous = `apply.${members[0]?.index}`;
     this.parts = members
       .flatMap((member, at) => [
@@ -99,8 +106,15 @@ function changeParts({ index, probe, found, endsSegment, segment, change }: Memb
     { ...probe, id: `found.${index}`, required: found },
     ...(segment ? segmentParts(segment) : []),
     ...(change?.before ? [{ id: `before.${index}`, script: change.before, apply: true }] : []),
+    ...postponedParts(change),
     ...(change ? [{ id: `apply.${index}`, script: change.script, as: change.as, apply: true }] : []),
+    ...(change?.completes ? [DROP_POSTPONED] : []),
   ];
+}
+
+function postponedParts(change: Member['change']): readonly Part[] {
+  if (!change?.postponed) return [];
+  return [{ id: 'postponed', script: change.postponed, as: change.as, aside: 'postponed' }];
 }
 
 function verifyingParts({ index, probe, change }: Member): readonly Part[] {

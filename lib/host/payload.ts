@@ -25,9 +25,10 @@ export interface Part {
   readonly required?: RequiredReply;
   /**
    * For a script without a reply, whose failure changes nothing. `exit` runs at {@link END_SEGMENT} or when the payload ends, also
-   * after a failure, and its lines become notices. `inline` runs in the payload's own shell, and may call `mark`.
+   * after a failure, and its lines become notices. `postponed` runs when the payload ends before {@link DROP_POSTPONED}.
+   * `inline` runs in the payload's own shell, and may call `mark`.
    */
-  readonly aside?: 'now' | 'exit' | 'inline';
+  readonly aside?: 'now' | 'exit' | 'postponed' | 'inline';
   /** Its script and its output may have secrets that the run does not know, so no listener gets them. */
   readonly isPrivate?: boolean;
   /** Whether it runs with the `PATH` and the umask of the host's login, instead of the fixed values. */
@@ -51,6 +52,10 @@ export interface RequiredReply {
 
 /** Runs the scripts that wait for the end of the payload now. */
 export const END_SEGMENT: Part = { id: 'end', aside: 'inline', script: sh`eval "\${at_exit-}"; at_exit=` };
+
+export const DROP_POSTPONED: Part = { id: 'drop', aside: 'inline', script: sh`at_end=` };
+
+const TRAP_EXIT = sh`trap 'eval "\${at_exit-}\${at_end-}"' EXIT`;
 
 /** For how many seconds a payload begins further changes. So each of them has its whole time limit. */
 export const SEQUENCE_SECONDS = 30;
@@ -170,7 +175,9 @@ function partScript(
   const run = as === undefined ? sh`here ${code.quoted()}` : callAs(as, code.quoted(), password);
   if (aside === 'exit')
     return sh`${`exit_${id}`}() { ( ${run} ) </dev/null 2>/dev/null | while read -r line; do [ -z "$line" ] || mark notice "$line"; done; }
-at_exit="\${at_exit-}"${` exit_${id};`}; trap 'eval "$at_exit"' EXIT`;
+at_exit="\${at_exit-}"${` exit_${id};`}; ${TRAP_EXIT}`;
+  if (aside === 'postponed')
+    return sh`run_postponed() { ( ${run} ) </dev/null >/dev/null 2>&1; }; at_end=run_postponed; ${TRAP_EXIT}`;
   if (hasHostSettings) return sh`frame ${id} with_host_settings ${run}`;
   if (repetition) return repetition.script(run);
   return apply ? sh`frame ${id} ${run}; [ "$code" = 0 ] || exit 0` : sh`frame ${id} ${run}`;

@@ -31,6 +31,8 @@ export interface ApplyOptions {
   readonly before?: Script | undefined;
   /** The changes that follow this one in its payload. */
   readonly sequence?: {
+    /** They precede this change. */
+    readonly opening?: readonly Part[];
     readonly parts: readonly Part[];
     readonly changeCount: number;
     /** Those that begin after this change. */

@@ -203,7 +203,7 @@ export class HostSession {
     const timeLimit = (options.timeLimit ?? APPLY_SECONDS) + (isSequence ? SEQUENCE_SECONDS : 0);
     const uploads = apply.uploads ?? [];
     const segments = [options, ...(sequence?.segments ?? [])];
-    const records = [...functionParts(segments), ...segmentParts(options)];
+    const records = [...functionParts(segments), ...segmentParts(options), ...(sequence?.opening ?? [])];
     // The title may contain a secret that is known only from this script.
     this.#redactor.add(...apply.script.secrets);
     // A task that shows its output must not take the result of a secret one.

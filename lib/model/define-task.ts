@@ -94,6 +94,7 @@ export function defineTask<Want, State>(
       sideEffects: type.sideEffects && ((changes) => type.sideEffects?.(want, changes)),
       isVerifiable: expects !== undefined,
       ...(type.assumes && { canAssume: true }),
+      ...(type.reads && { reads: type.reads(want) }),
       ...(type.deferral && deferralFields(type.deferral, want)),
       ...(type.removal && { [REMOVAL]: () => type.removal?.(want) }),
       ...(type.builtInRemoval && {
@@ -144,7 +145,7 @@ export function defineTask<Want, State>(
             return next === undefined ? undefined : { state: next };
           },
           expected: () => expects?.(state),
-          assumed: () => type.assumes?.(want, state, left ? fact.parse(reply) : read),
+          assumed: () => type.assumes?.(want, state, left ? fact.parse(reply) : read, changes),
           undo: () => type.undo?.(want, state),
           leaves: () => [
             ...resources,
@@ -187,6 +188,7 @@ const UNKNOWN = [
   'sideEffects',
   'isVerifiable',
   'canAssume',
+  'reads',
   'predicts',
   'accounts',
   'probe',

@@ -88,6 +88,11 @@ export interface Apply {
   readonly report?: (stdout: string) => ApplyReport;
   /** @internal Lets one script make this change together with adjacent ones. */
   readonly joint?: JointApply | undefined;
+  /**
+   * @internal A last step that the script omits if `$ts_play_postponed` is set, such as a reload. A later change of its type in the change
+   * sequence then takes that step for both. `probe` verifies the change until then.
+   */
+  readonly postponable?: { readonly script: Script; readonly probe?: Script | undefined } | undefined;
 }
 
 /** @internal Additional changes that a script has made, and its warnings. */
@@ -279,7 +284,14 @@ export interface TaskType<Want, State> {
    * With `expects`: lets the change follow one that alters its state, as a key follows its user. `state` comes from `predict` or
    * `after`, and `found` from the host. The result must hold only where the task needs the script of `apply` for that state.
    */
-  assumes?(want: Want, state: State, found: State): Expectation | undefined;
+  assumes?(
+    want: Want,
+    state: State,
+    found: State,
+    /** @internal */ changes?: readonly Change[],
+  ): Expectation | undefined;
+  /** @internal With `assumes`: the paths that its state depends on, although it does not manage them. */
+  reads?(want: Want): readonly string[];
   /** @internal Lets a task leave its change to the script of the next task, if both have the same key and the same fact. */
   readonly deferral?:
     | {
@@ -488,6 +500,8 @@ export interface Task {
   readonly isVerifiable?: boolean;
   /** @internal Whether its assessments have `assumed`. */
   readonly canAssume?: boolean;
+  /** @internal The `reads` of its type. */
+  readonly reads?: readonly string[] | undefined;
   /** @internal The `key` of its type's `deferral`. */
   readonly deferralKey?: (() => string | undefined) | undefined;
   /** The accounts that its changes need, as in `user app`. */

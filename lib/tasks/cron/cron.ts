@@ -18,6 +18,7 @@ import { textContent, writeContent } from '../files/support/content.ts';
 import { refuseExposure } from '../files/support/secret-mode.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
+import { inOrder } from '../support/in-order.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
 import { abort, printedLines, requireProgram } from '../support/programs.ts';
 import { isNew } from '../support/removable.ts';
@@ -74,8 +75,13 @@ const common = {
   ],
 };
 
-/** The state is the text of the table. */
-const crontabType: BuiltInType<CronWant, string> = {
+interface Crontab {
+  readonly text: string;
+  /** What the host still has, if earlier tasks have left their changes to this one. */
+  readonly onHost?: string;
+}
+
+const crontabType: BuiltInType<CronWant, Crontab> = {
   ...common,
   resources(want) {
     const { part, desired } = editOf(want);
@@ -85,9 +91,9 @@ const crontabType: BuiltInType<CronWant, string> = {
   fact: (want) => ({
     name: tableName(want),
     script: lines(defineTable(want), sh`table -l | base64`),
-    parse: (reply) => parseTable(reply, want),
+    parse: (reply) => ({ text: parseTable(reply, want) }),
   }),
-  diff(text, want) {
+  diff({ text }, want) {
     const { edit, change, lost, hasSecret } = editOf(want);
     const next = edit(text);
     if (next === text) return [];
@@ -95,7 +101,19 @@ const crontabType: BuiltInType<CronWant, string> = {
     const texts = !hasSecret && shownTexts(tableName(want), text, next, true);
     return [{ ...change, ...(from && { from }), ...texts }];
   },
-  after: (text, want) => editOf(want).edit(text),
+  after: ({ text }, want) => ({ text: editOf(want).edit(text) }),
+  deferral: {
+    key: (want) => `crontab ${editOf(want).hasSecret}`,
+    after: ({ text, onHost = text }, want) => ({ text: editOf(want).edit(text), onHost }),
+  },
+  expects:
+    (want) =>
+    ({ text }) => {
+      const next = editOf(want).edit(text);
+      // The output is also empty if the table can't be read.
+      return next === '' ? undefined : printedTable(next, want);
+    },
+  assumes: (want, { text }) => printedTable(text, want),
   undo: (want) => ({
     values: [
       {
@@ -113,17 +131,18 @@ if [ -z "$old" ]; then table -r; else printf '%s\n' "$old" | table -; fi`,
       },
     ],
   }),
-  apply(want, _changes, text) {
+  apply(want, _changes, { text, onHost = text }) {
     const { edit, hasSecret } = editOf(want);
-    const sum = sha256Of(bytesOf(text));
-    return sh`${requireUser(want)}
+    const next = edit(text);
+    // Also for a removal, because its script may add the jobs of earlier tasks.
+    const script = sh`${requireUser({ user: want.user })}
 ${defineTable(want)}
 new=$(mktemp)
 trap 'rm -f -- "$new"' EXIT
-${writeContent(textContent(edit(text), hasSecret), sh`"$new"`)}
-now=$(table -l 2>/dev/null | sha256sum)
-[ "\${now%% *}" = ${hasSecret ? new Secret(sum) : sum} ] || ${abort(`${tableName(want)} was changed by someone else in the meantime: run again`)}
+${writeContent(textContent(next, hasSecret), sh`"$new"`)}
+${hasText(onHost, hasSecret)} || ${abort(`${tableName(want)} was changed by someone else in the meantime: run again`)}
 table - <"$new"`;
+    return { script, joint: inOrder(script, lines(defineTable(want), hasText(next, hasSecret))) };
   },
 };
 
@@ -253,7 +272,7 @@ function accounts({ user, state }: CronWant): readonly string[] {
   return state === 'absent' ? [] : accountsOf({ owner: user });
 }
 
-function requireUser({ user, state }: CronWant): Script {
+function requireUser({ user, state }: Pick<CronEntry, 'user' | 'state'>): Script {
   if (user === undefined || state === 'absent') return sh`:`;
   return sh`id -u ${user} >/dev/null 2>&1 || ${abort(`the host has no user ${user}: add user({ name: '${user}' }) before it`)}`;
 }
@@ -276,6 +295,21 @@ function defineTable({ user }: CronWant): Script {
     requireProgram('crontab', 'cron'),
     sh`table() { ${call} || { echo 'crontab failed' >&2; false; }; }`,
   );
+}
+
+/** Succeeds if the table has this text. Needs {@link defineTable}. */
+function hasText(text: string, isSecret: boolean): Script {
+  const sum = sha256Of(bytesOf(text));
+  return sh`now=$(table -l 2>/dev/null | sha256sum)
+[ "\${now%% *}" = ${isSecret ? new Secret(sum) : sum} ]`;
+}
+
+/** The output of the probe for a table with this text. */
+function printedTable(text: string, want: CronWant): Script {
+  const rows = bytesOf(text)
+    .toString('base64')
+    .replace(/.{76}(?!$)/g, '$&\n');
+  return sh`${rows && editOf(want).hasSecret ? new Secret(rows) : rows}`;
 }
 
 /** The table of a removed user stays in the spool, where undo must find it. `crontab -l` omits Debian's header. */

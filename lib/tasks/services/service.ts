@@ -9,9 +9,20 @@ import { SHAPES } from '../support/argument-shapes.ts';
 import { willExist } from '../support/pending.ts';
 import { activity, enablement } from '../support/undo/service.ts';
 import { daemonReload, reload, restart } from './handlers.ts';
-import { installPending, isTemplate, unitFunctions, unitId, unitName, unitPending } from './unit.ts';
+import {
+  dropInFolders,
+  installPending,
+  isTemplate,
+  unitFiles,
+  unitFunctions,
+  unitId,
+  unitName,
+  unitPending,
+} from './unit.ts';
+import { expectedUnit } from './unit-expectation.ts';
+import { changeLinks, reloadAfterLinks, systemctl } from './unit-links.ts';
 import { checkingParts } from './unit-parts.ts';
-import { type UnitState, unitFact } from './unit-state.ts';
+import { FIXED, type UnitState, unitFact } from './unit-state.ts';
 import { inScope, type ScopedUnit, scopeSuffix, validateUnit } from './user-manager.ts';
 
 export { type UnitState, unitFact } from './unit-state.ts';
@@ -29,9 +40,6 @@ export interface ServiceWant extends ScopedUnit {
   /** Whether the unit is masked: nothing can start it. Default: unchanged. */
   readonly masked?: boolean | undefined;
 }
-
-/** A unit without an [Install] section can be neither enabled nor disabled: other units start it. */
-const FIXED = ['static', 'indirect', 'generated', 'transient', 'alias'];
 
 export const serviceType: BuiltInType<ServiceWant, UnitState> = {
   name: 'service',
@@ -70,7 +78,15 @@ export const serviceType: BuiltInType<ServiceWant, UnitState> = {
   },
   fact: (want) => unitFact(want.name, want),
   diff,
-  apply: (want, changes) => inScope(want, apply(want, changes)),
+  apply(want, changes) {
+    const isPostponable = want.scope !== 'user' && changes.some(({ what }) => what === 'enabled');
+    const script = inScope(want, apply(want, changes));
+    return isPostponable ? { script, postponable: reloadAfterLinks(want.name) } : script;
+  },
+  // What a target starts depends on the links that earlier tasks have made.
+  expects: (want) => (want.name.endsWith('.target') ? undefined : (state) => expectedUnit(want, state, [])),
+  assumes: (want, state, _found, changes = []) => expectedUnit(want, state, changes),
+  reads: (want) => (want.scope === 'user' ? [] : [...unitFiles(want), ...dropInFolders(want)]),
 };
 
 const lasting = defineTask(serviceType);
@@ -259,7 +275,6 @@ function apply({ name, scope, enabled, masked }: ServiceWant, changes: readonly 
       : goal === 'started'
         ? 'start'
         : undefined;
-  const run = (...verbs: readonly string[]) => sh`systemctl --no-ask-password ${verbs} -- "$unit" </dev/null`;
   const unmasks = change('masked') && !masked;
   // A mask hides whether the unit is enabled.
   const enables = change('enabled') || (unmasks && enabled === false);
@@ -268,17 +283,17 @@ function apply({ name, scope, enabled, masked }: ServiceWant, changes: readonly 
 ${unitFunctions({ name, scope })}
 is() { [ "$(systemctl show -p UnitFileState -- "$unit" </dev/null)" = "UnitFileState=$1" ]; }`,
     change('unit file') && sh`systemctl daemon-reload </dev/null`,
-    unmasks && lines(run('unmask'), sh`if is masked-runtime; then ${run('unmask', '--runtime')}; fi`),
+    unmasks &&
+      lines(systemctl('unmask'), sh`if is masked-runtime; then ${systemctl('unmask', '--runtime')}; fi`),
     // systemctl refuses to enable an alias, and disabling removes it.
     enables &&
       !isTemplate(name) &&
       sh`id=$(systemctl show -p Id -- "$unit" </dev/null); id=\${id#Id=}; unit=\${id:-$unit}`,
-    enables && run(enabled ? 'enable' : 'disable'),
-    enables && !enabled && sh`if is enabled-runtime; then ${run('disable', '--runtime')}; fi`,
+    enables && changeLinks({ name, scope }, enabled === true),
     verb && (verb === 'start' ? sh`launch ${verb}` : checkingParts(sh`launch ${verb}`)),
-    goal === 'stopped' && sh`${run('stop')} || { show_status; exit 1; }`,
+    goal === 'stopped' && sh`${systemctl('stop')} || { show_status; exit 1; }`,
     goal === 'stopped' && sh`settle inactive`,
-    change('masked') && masked && lines(sh`unit=${unitName(name)}`, run('mask')),
+    change('masked') && masked && lines(sh`unit=${unitName(name)}`, systemctl('mask')),
     sh`)`,
   );
 }

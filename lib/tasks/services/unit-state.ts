@@ -40,6 +40,9 @@ export interface UnitState {
   readonly enablement?: string;
 }
 
+/** A unit without an [Install] section can be neither enabled nor disabled: other units start it. */
+export const FIXED = ['static', 'indirect', 'generated', 'transient', 'alias'];
+
 const PROPERTIES =
   'LoadState,ActiveState,SubState,UnitFileState,FragmentPath,DropInPaths,NeedDaemonReload,Type,RemainAfterExit';
 

@@ -1,6 +1,6 @@
 import { defineTask } from '../../model/define-task.ts';
 import { pendingStates } from '../../model/resources/predicted.ts';
-import type { Change, Pending, TaskType } from '../../model/task.ts';
+import type { Change, Expectation, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { Integer } from '../../util/shapes/scalars.ts';
 import type { Reply } from '../../util/shell/reply.ts';
@@ -45,6 +45,8 @@ interface AlternativeState {
   readonly slaves: readonly (readonly string[])[];
 }
 
+const DEFAULT_PRIORITY = 50;
+
 const alternativeType: TaskType<AlternativeWant, AlternativeState> = {
   name: 'alternative',
   argumentShape: SHAPES.AlternativeWant,
@@ -69,6 +71,11 @@ const alternativeType: TaskType<AlternativeWant, AlternativeState> = {
   },
   diff,
   apply,
+  expects: (want) => (now) => expected(want, now),
+  // Only a new group has an answer that is known in advance.
+  assumes: ({ state }, now) =>
+    now.link === undefined && state !== 'absent' ? sh`'Path: exists'` : undefined,
+  reads: ({ path }) => [path],
 };
 
 /**
@@ -125,9 +132,25 @@ function diff(now: AlternativeState, want: AlternativeWant, pending: readonly Pe
   return changes.filter(({ from, to }) => from !== to);
 }
 
+function expected(want: AlternativeWant, now: AlternativeState): Expectation {
+  const { path, link = now.link, priority = now.priority ?? DEFAULT_PRIORITY, state = 'selected' } = want;
+  const choice = `Alternative: ${path}`;
+  const has = (rows: string) => sh`case ${'\n'}$answer${'\n'} in *${`\n${rows}\n`}*) ;; *) false ;; esac`;
+  if (state === 'absent') return { test: sh`! ${has(choice)}` };
+  const rows = ['Path: exists', `Link: ${link}`, `${choice}\nPriority: ${priority}`];
+  if (state === 'selected') rows.push('Status: manual', `Value: ${path}`);
+  return { test: lines(...rows.map((each) => sh`${has(each)} || exit 1`)) };
+}
+
 /** `--install` forgets the slaves that it is not given again. */
 function apply(want: AlternativeWant, changes: readonly Change[], now: AlternativeState): Script {
-  const { name, path, link = now.link ?? '', priority = now.priority ?? 50, state = 'selected' } = want;
+  const {
+    name,
+    path,
+    link = now.link ?? '',
+    priority = now.priority ?? DEFAULT_PRIORITY,
+    state = 'selected',
+  } = want;
   if (state === 'absent') return sh`update-alternatives --remove ${name} ${path}`;
   const slaves = now.slaves.flatMap((slave) => ['--slave', ...slave]);
   return lines(

@@ -5,6 +5,7 @@ import { lines, sh } from '../../util/sh.ts';
 import { linesOf, withOnly } from '../edits/edit.ts';
 import { type HostText, parseText, textProbe, writeText } from '../edits/host-text.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
+import { expectedText } from '../support/expected.ts';
 import { contentId, fileResource, leftText, textAfter } from '../support/path-resource.ts';
 import { printedLines } from '../support/programs.ts';
 
@@ -76,6 +77,10 @@ const hostnameType: TaskType<HostnameWant, HostnameState> = {
       { what: 'running name', from: running, to: name },
       { what: 'name at boot', from: linesOf(text).find(isName)?.trim(), to: name },
     ].filter(({ from }) => from !== name),
+  expects:
+    ({ name }) =>
+    ({ entry, text }) =>
+      sh`${`${name}\n`}${expectedText(entry, {}, withOnly(text, isName, name))}`,
   apply: ({ name }, changes, state) =>
     lines(
       state.running !== name &&

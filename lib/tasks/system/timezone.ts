@@ -47,6 +47,10 @@ if [ -f ${FILE} ]; then read -r zone <${FILE}; printf '%s\n' "\${zone:-unknown}"
   }),
   diff: (zones, { name }) =>
     Object.entries(zones).flatMap(([what, from]) => (from === name ? [] : [{ what, from, to: name }])),
+  expects:
+    ({ name }) =>
+    (zones) =>
+      sh`*${`/zoneinfo/${name}${FILE in zones ? `\n${name}` : ''}`}`,
   apply: ({ name }, changes) =>
     lines(
       ...changes.map(({ what }) =>

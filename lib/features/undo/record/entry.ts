@@ -3,7 +3,7 @@ import { storedOptions } from '../../../model/stored-handler.ts';
 import type { Handler, Task, TaskChange } from '../../../model/task.ts';
 import { hasTrait } from '../../../model/type-traits.ts';
 import { randomHex } from '../../../util/random-hex.ts';
-import { lines, type Script } from '../../../util/sh.ts';
+import { lines, type Script, sh } from '../../../util/sh.ts';
 import type { StoredHandler } from '../store/format.ts';
 import type { Footprint, RecordedPath, RecordedValue } from './footprint.ts';
 
@@ -44,7 +44,7 @@ export function entryOf(tasks: readonly RecordedTask[], step: readonly Task[], p
     phase,
     tasks,
     paths: tasks.flatMap(({ paths }) => paths),
-    values: tasks.flatMap(({ values }) => values),
+    values: distinctValues(tasks.flatMap(({ values }) => values)),
     unmanaged: unmanaged.length > 0 ? lines(...unmanaged) : undefined,
     handlers: [
       ...tasks.flatMap(ownHandlers),
@@ -56,6 +56,18 @@ export function entryOf(tasks: readonly RecordedTask[], step: readonly Task[], p
     repeats: repeatsOf(tasks),
     checks: [...tasks.flatMap(({ check }) => check ?? []), ...checksAfter(tasks, step)],
   };
+}
+
+/** An entry has one state of each value. If its tasks restore a value in different ways, each takes back its own change. */
+function distinctValues(all: readonly RecordedValue[]): readonly RecordedValue[] {
+  return [...Map.groupBy(all, ({ key }) => key).values()].flatMap((some) => {
+    const scripts = [...new Map(some.map(({ restore }) => [restore.reveal(), restore])).values()];
+    const restore = lines(
+      sh`before=$(cat; echo .)`,
+      ...scripts.toReversed().map((each) => lines(sh`printf %s "\${before%.}" | (`, each, sh`)`)),
+    );
+    return some.slice(0, 1).map((first) => (scripts.length > 1 ? { ...first, restore } : first));
+  });
 }
 
 /** A `repeat` with a `check` follows the task's own values, before the notified handlers. */

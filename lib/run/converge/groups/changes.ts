@@ -68,7 +68,7 @@ function startGroup(entry: Entry, sent: TaskChange, step: HostStep): TaskGroup {
   const { members, isJoint, offered } = planSequence(entry, sent, step);
   const plain: ApplyOptions = {
     title: task.title,
-    apply: sent.apply,
+    apply: { ...sent.apply, script: members[0]?.change?.script ?? sent.apply.script },
     hasSecretOutput: task.hasSecretOutput,
     as: task.options.as,
     timeLimit: task.options.timeLimit,

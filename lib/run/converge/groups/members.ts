@@ -6,7 +6,7 @@ import type { Entry, TaskList } from '../task-list.ts';
 /** A task that may be part of a change sequence. */
 export interface Candidate {
   readonly entry: Entry;
-  /** `shared`: an earlier candidate has its probe or one of its resources. `account`: an earlier one manages an account that it needs. */
+  /** `shared`: an earlier candidate has its probe or one of its resources. `account`: an earlier one manages an account that it needs, or a path that it reads. */
   readonly relation: 'shared' | 'account' | undefined;
 }
 
@@ -29,7 +29,9 @@ export function sequenceCandidates(list: TaskList, from: number): readonly Candi
       [...names, ...parents, ...probe].some((name) => taken.has(name)) ||
       names.some((name) => above.has(name));
     if (isShared && !task.canAssume) break;
-    const needsAccount = task.accounts?.some((name) => taken.has(name));
+    const needsAccount =
+      task.accounts?.some((name) => taken.has(name)) ||
+      task.reads?.some((path) => taken.has(`file ${path}`) || above.has(`file ${path}`));
     found.push({ entry, relation: isShared ? 'shared' : needsAccount ? 'account' : undefined });
     for (const name of [...names, ...probe]) taken.add(name);
     for (const name of parents) above.add(name);

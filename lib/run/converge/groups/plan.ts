@@ -17,6 +17,7 @@ import type { Entry } from '../task-list.ts';
 import { editKey } from './edits.ts';
 import { jointEnd, type Planned } from './joint.ts';
 import { type Candidate, sequenceCandidates } from './members.ts';
+import { postponing } from './postponing.ts';
 
 /** The characters of scripts at which a task group ends. */
 const MAX_SIZE = 4_000_000;
@@ -48,7 +49,7 @@ export function planSequence(first: Entry, sent: TaskChange, step: HostStep): Pl
   const some = all.slice(0, joint || (next < 0 ? all.length : next));
   const members = some.slice(0, some.findLastIndex((each) => each.sent) + 1);
   return {
-    members: members.length > 1 ? members : [],
+    members: members.length > 1 ? (joint ? members : postponing(members)) : [],
     isJoint: joint > 0,
     offered: next < 0 ? candidates.length : 0,
   };
@@ -168,7 +169,17 @@ function planMember(
   };
   if (assessment.changes.length === 0) return member;
   const apply = own?.apply ?? assessment.apply();
-  const { script, uploads = [], probe = read, joint, report, identity, hasPlainSecrets, ...more } = apply;
+  const {
+    script,
+    uploads = [],
+    probe = read,
+    joint,
+    postponable,
+    report,
+    identity,
+    hasPlainSecrets,
+    ...more
+  } = apply;
   const output = assessment.expected?.();
   const isPlain = uploads.length === 0 && !Object.values(more).some(Boolean) && !assessment.consequences?.();
   if (!output || !isPlain || !step.hooks.mayJoin(task, assessment.changes)) return undefined;

@@ -79,6 +79,9 @@ function taskWith(task: Task, env: Environment): Task {
         script: lines(setup, apply.script),
         ...(apply.identity && { identity: lines(setup, apply.identity) }),
         ...(apply.staged && { staged: { ...apply.staged, script: lines(setup, apply.staged.script) } }),
+        ...(apply.postponable?.probe && {
+          postponable: { ...apply.postponable, probe: lines(probeSetup, apply.postponable.probe) },
+        }),
         ...(apply.probe && { probe: lines(probeSetup, apply.probe) }),
       };
     },
