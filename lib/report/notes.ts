@@ -5,20 +5,23 @@ import type { TaskEvent } from './state.ts';
 import { hostList } from './text/host-list.ts';
 import { oneLine } from './text/text.ts';
 
+const UNRECORDED =
+  'note: undo records are disabled, so undo will restore nothing that a run removes or overwrites';
 const MAX_TITLES = 10;
 /** Characters for the names of the hosts with one note. */
 const MAX_NAMES = 300;
 
-/** What a dry run could not predict, and what `apply` changed beyond its plan. Hosts with the same note share one line. */
+/** What a dry run could not predict or mark, and what `apply` changed beyond its plan. Hosts with the same note share one line. */
 export function predictionNotes(tasks: readonly TaskEvent[]): readonly string[] {
   const relevant = tasks.filter(({ dependsOn, unplanned }) => dependsOn || unplanned);
   const notes = [...Map.groupBy(relevant, ({ host }) => host)].map(([host, own]) => ({
     host,
     text: noteFor(own),
   }));
-  return [...Map.groupBy(notes, ({ text }) => text)].map(
+  const lines = [...Map.groupBy(notes, ({ text }) => text)].map(
     ([text, same]) => `note: ${hostList(same.map(({ host }) => host).sort(), MAX_NAMES)}: ${text}`,
   );
+  return tasks.some(({ review }) => review?.unrecorded) ? [...lines, UNRECORDED] : lines;
 }
 
 /** Explains why the recap counts more changes than the log lists. */

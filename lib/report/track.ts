@@ -140,14 +140,14 @@ export class Tracker {
 
   /** The notes above the recap. */
   notes(verbosity: number): readonly string[] {
-    return [...this.predictionNotes, ...(verbosity > 0 ? [] : unlistedNote(this.#tasks))];
+    return [...this.predictionNotes, ...(verbosity > 0 ? [] : unlistedNote(this.tasks))];
   }
 
   get predictionNotes(): readonly string[] {
-    return predictionNotes(this.#tasks);
+    return predictionNotes(this.tasks);
   }
 
-  get #tasks(): readonly TaskEvent[] {
+  get tasks(): readonly TaskEvent[] {
     return this.plays.flatMap(({ hosts }) => [...hosts.values()].flatMap(hostTasks));
   }
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { helpOf } from '../../lib/cli/reference/help-topic.ts';
+import { topics } from '../../lib/cli/reference/topics.ts';
 
 /** What users type, and the entry or page that must be printed, or be one of the first two paths after it. */
 const WORDS: Readonly<Record<string, string>> = {
@@ -125,6 +126,19 @@ describe('help for words of the manual @ci', () => {
       assert.match(help(typed), /^retry\.attempts\n.*^retry\.delay\n/ms);
     assert.match(help('Gate'), /^gates\.check\n/m);
     assert.match(help('Handler'), /^notify\.script\n/m);
+  });
+
+  it('prints the definition of each type that an argument or an option has', () => {
+    assert.match(help('Validate'), /^Validate \(type\)\n.*type Validate = \(candidate: Script\) => Script;/s);
+    assert.match(help('Backup'), /^Backup \(type\)\n.*type Backup = boolean \| 'foreign';/s);
+    const cells = topics().flatMap(
+      ({ markdown }) => markdown.match(/(?<=^\| `[\w.]+` \| `)[^`]+(?=` \|)/gm) ?? [],
+    );
+    const names = new Set(
+      cells.flatMap((cell) => cell.replaceAll(/'.*?'/g, '').match(/\b[A-Z][a-z]\w+/g) ?? []),
+    );
+    for (const name of names.difference(new Set(['Partial', 'Promise', 'Readonly', 'Record', 'RegExp'])))
+      assert.match(help(name), new RegExp(`^${name} \\(type\\)|^\\w+\\.\\w+$`, 'm'), name);
   });
 
   it('prints an option of a run beside other entries of its name', () => {

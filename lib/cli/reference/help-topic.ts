@@ -8,6 +8,7 @@ import { rejectUnknownCommand } from '../unknown-command.ts';
 import { describe } from './describe.ts';
 import { type Section, search, termsOf } from './search.ts';
 import { optionsNamed, type Topic, topics } from './topics.ts';
+import { typeNamed } from './types.ts';
 
 const MOST_LISTED = 5;
 /** The commands that are also modules of Ansible. */
@@ -26,7 +27,8 @@ export function helpOf(words: readonly string[], { playbooks = {} }: Pick<Shippe
   const usage = isCommand ? words : `${query}.ts` in playbooks ? [`${query}.ts`] : undefined;
   const all = topics();
   const names = all.map(({ name }) => name);
-  const exact = named(query, all);
+  const type = optionOfType(query, all) ? [] : typeNamed(query, all);
+  const exact = [...type, ...named(query, all)];
   const options = optionsNamed(query);
   const key = query.toLowerCase().replaceAll(' ', '_');
   const advice = moduleRemedy(key) ?? keyRemedy(key, exact.length > 0 ? [] : names);

@@ -91,8 +91,8 @@ export function predictionHooks(place: StepOnHost): TaskHooks {
       const outcome = await next();
       if (step.onReverted || (outcome.status !== 'changed' && outcome.status !== 'unknown')) return outcome;
       records ??= await recordsOf(place, step);
-      if (records.covers(entry.task, assessments.get(entry))) return outcome;
-      return { ...outcome, review: { ...outcome.review, irreversible: true } };
+      const mark = await records.markOf(entry.task, assessments.get(entry));
+      return mark ? { ...outcome, review: { ...outcome.review, [mark]: true } } : outcome;
     },
   };
 }

@@ -139,7 +139,11 @@ export interface TaskReview {
   readonly removes?: boolean;
   /** `undo` would not reverse the change, or not all of it. */
   readonly irreversible?: boolean;
-  /** Numbers the different arguments and contents of the tasks with one title, including secret ones. Default 0. */
+  /** The change replaces or removes files, and the setting `undo` disables their copies. */
+  readonly unrecorded?: boolean;
+  /** A run would execute the task, which has `changedWhen: false`. */
+  readonly unreported?: boolean;
+  /** Numbers the different arguments and old or new contents of the tasks with one title, including secret ones. Default 0. */
   readonly variant?: number;
 }
 

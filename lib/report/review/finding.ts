@@ -31,6 +31,8 @@ export interface Finding {
   readonly alert?: string | undefined;
   /** What is removed, if the text has no room for it. */
   readonly items?: readonly string[] | undefined;
+  /** How many things it adds, changes or removes. Default 1. */
+  readonly amount?: number | undefined;
   /** Arguments and scripts. */
   readonly preview?: string | undefined;
   readonly diff?: string | undefined;
@@ -40,6 +42,10 @@ export interface Finding {
 
 /** More removals of one task get a line each. */
 const MAX_INLINE = 3;
+/** The last entry of a long list only counts the rest. */
+const REST = /^and (\d+) more$/;
+/** A change of one of the many files or packages of a task. */
+const MEMBER = /^(?:file|directory|link|package|(?:content|mode|owner|group) of) (.+)/s;
 /** A title that has the value of such an argument says the same. In a title, the value of `as` or `force` may be a coincidence. */
 const ARGUMENT_OF_TITLE = /^ {2}(?:state|path|names?|to|source|key|value|line|port|url|repo|run): (.+)$/;
 
@@ -48,7 +54,7 @@ const ARGUMENT_OF_TITLE = /^ {2}(?:state|path|names?|to|source|key|value|line|po
  * @param isAmbiguous whether its title stands for different subjects
  */
 export function findingsOf(given: TaskEvent, verbosity: number, isAmbiguous = false): readonly Finding[] {
-  const { status, reason = '', review: { removes, irreversible, variant } = {} } = given;
+  const { status, reason = '', review: { removes, irreversible, unreported, variant } = {} } = given;
   const event = isAmbiguous || removes || given.changes.some(isRemoval) ? withSubject(given) : given;
   const details = { preview: newArguments(event), diff: event.diff, variant };
   const alert =
@@ -58,17 +64,29 @@ export function findingsOf(given: TaskEvent, verbosity: number, isAmbiguous = fa
     return [{ kind: 'unchecked', text: `${labelOf(event)} — ${oneLine(reason.slice(NOT_CHECKED.length))}` }];
   if (status === 'unknown')
     return [{ kind: status, text: describeTask(event, verbosity), alert, ...details }];
+  if (unreported) return [{ kind: 'run', text: `${labelOf(event)} — changedWhen: false`, ...details }];
   if (status !== 'changed' && status !== 'would change')
     return verbosity === 0 && isQuiet(event)
       ? []
       : [{ kind: status, text: describeTask(event, verbosity), ...details }];
   if (isRecordsUpdate(event)) return verbosity === 0 ? [] : [{ kind: 'ok', text: labelOf(event) }];
-  const { removals = [], others = [] } = Object.groupBy(event.changes, (change) =>
-    isRemoval(change) ? 'removals' : 'others',
-  );
+  const {
+    removals = [],
+    additions = [],
+    others = [],
+  } = Object.groupBy(event.changes, (change) => {
+    if (isRemoval(change)) return 'removals';
+    return change.from === 'absent' && MEMBER.test(change.what) ? 'additions' : 'others';
+  });
+  // Further changes that replace no value belong to the additions.
+  const parts =
+    additions.length > 0 && actionOf([...additions, ...others]) === 'add'
+      ? [[...additions, ...others]]
+      : [additions, others];
   const findings = [
     ...(removals.length > 0 ? [removalOf(event, removals, verbosity)] : []),
-    ...(others.length > 0 || removals.length === 0 ? [changeOf(event, others, verbosity)] : []),
+    ...parts.flatMap((part) => (part.length > 0 ? changeOf(event, part, verbosity) : [])),
+    ...(event.changes.length === 0 ? [changeOf(event, [], verbosity)] : []),
   ];
   return findings.map((each, at) => ({ ...each, alert, ...(at === findings.length - 1 && details) }));
 }
@@ -81,15 +99,20 @@ function withSubject(event: TaskEvent): TaskEvent {
 }
 
 function removalOf(event: TaskEvent, removals: readonly Change[], verbosity: number): Finding {
-  const changes = removals.map((change) =>
-    change.to === 'removed' && change.from
-      ? { what: nameOfLoss(change.what, change.from) }
-      : withoutPresence(change),
+  const isInline = removals.length <= MAX_INLINE;
+  const changes = removals.map((change, at) => {
+    if (change.to !== 'removed' || !change.from) return withoutPresence(change);
+    const isContinued = isInline && change.what === 'contents' && removals[at - 1]?.what === 'contents';
+    return { what: isContinued ? change.from : nameOfLoss(change.what, change.from) };
+  });
+  // A directory counts once, whatever it contains.
+  const amounts = removals.map(({ what, from = '' }) =>
+    what === 'contents' ? 0 : Number(REST.exec(from)?.[1] ?? 1),
   );
-  const isInline = changes.length <= MAX_INLINE;
   const label = verbosity > 0 ? labelOf(event) : labelOf(event).replace(/ absent(?=(?: \(on \S+\))?$)/, '');
   return {
     kind: 'remove',
+    amount: amounts.reduce((sum, each) => sum + each) || 1,
     // A title that is said to state the whole change may still not name what goes.
     text: describeTask(
       { ...event, label, changes: isInline ? changes : [], selfExplanatory: false },
@@ -101,9 +124,8 @@ function removalOf(event: TaskEvent, removals: readonly Change[], verbosity: num
   };
 }
 
-/** The last entry of a long list only counts the rest. */
 function nameOfLoss(what: string, name: string): string {
-  if (/^and \d+ more$/.test(name)) return `… ${name}`;
+  if (REST.test(name)) return `… ${name}`;
   return what === 'contents' ? `including ${name}` : `${what} ${name}`;
 }
 
@@ -123,6 +145,7 @@ function changeOf(event: TaskEvent, given: readonly Change[], verbosity: number)
   // The kind says that the command runs, and that the link is new.
   return {
     kind,
+    amount: new Set(given.flatMap(({ what }) => MEMBER.exec(what)?.[1] ?? [])).size || 1,
     text: text.replace(kind === 'run' ? /(?<= \u2014 )run: / : / \u2014 currently absent$/, ''),
   };
 }

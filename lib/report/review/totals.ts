@@ -1,12 +1,10 @@
 // The last line of a review.
 
-import type { Change } from '../../model/task.ts';
 import { counted } from '../../util/counted.ts';
-import { countTroubled, countUnknown, hostTasks, type RecapEvent, type TaskEvent } from '../state.ts';
+import { countTroubled, countUnknown, type RecapEvent, type TaskEvent } from '../state.ts';
 import type { Paint, Style } from '../text/paint.ts';
 import { duration, plural } from '../text/text.ts';
 import type { Tracker } from '../track.ts';
-import { isRemoval } from './classify.ts';
 import { findingsOf } from './finding.ts';
 import { isMinor } from './sections.ts';
 
@@ -24,25 +22,21 @@ const COUNTED: readonly (readonly [key: string, text: (count: number) => string,
     ['irreversible', (count) => `${count} without undo`, ['bold', 'red']],
   ];
 
-/** A directory counts once, whatever it contains. */
-const isCounted = (change: Change) => isRemoval(change) && change.what !== 'contents';
-
 /** `2 to add`, `1 to remove` and so on, summed over all hosts. */
-export function changeCounts({ plays }: Tracker, verbosity: number, paint: Paint): readonly string[] {
+export function changeCounts(tracker: Tracker, verbosity: number, paint: Paint): readonly string[] {
   const counts = new Map<string, number>();
   const count = (task: TaskEvent) => {
     const findings = findingsOf(task, 0);
     const listed = findings.filter((finding) => verbosity > 0 || !isMinor(task, finding));
     if (listed.length < findings.length && findings[0]?.kind !== 'ok') counted(counts, 'minor');
-    if (listed.some(({ alert }) => alert)) counted(counts, 'irreversible');
-    for (const { kind } of listed) {
-      const amount = kind === 'remove' ? task.changes.filter(isCounted).length || 1 : 1;
+    for (const { kind, amount = 1 } of listed) {
+      if (task.review?.irreversible) counted(counts, 'irreversible');
       counts.set(kind, (counts.get(kind) ?? 0) + amount);
     }
   };
-  for (const { hosts } of plays)
-    for (const task of hosts.values().flatMap(hostTasks))
-      if (task.status === 'would change' || task.status === 'changed') count(task);
+  for (const task of tracker.tasks)
+    if (task.status === 'would change' || task.status === 'changed') count(task);
+    else if (task.status === 'unknown' && task.review?.irreversible) counted(counts, 'irreversible');
   return COUNTED.flatMap(([key, text, style]) => {
     const amount = counts.get(key);
     return amount ? paint(style, text(amount)) : [];
@@ -66,6 +60,11 @@ export function dryRunTotals(tracker: Tracker, recap: RecapEvent, verbosity: num
   return [
     plural(hosts.length, 'host'),
     ...(results.length > 0 ? results : [paint('green', 'nothing would change')]),
+    part(
+      tracker.tasks.filter(({ review }) => review?.unreported).length,
+      'to run with changedWhen: false',
+      'yellow',
+    ),
     part(sum('ignored'), 'ignored', 'magenta'),
     part(sum('rescued'), 'rescued', 'magenta'),
     tracker.warningCounts.size > 0 && paint('yellow', plural(tracker.warningCounts.size, 'warning')),

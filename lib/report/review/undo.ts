@@ -73,7 +73,9 @@ function findingOf(change: Change, verbosity: number): Finding {
   const [now, original] = [from, to].map((text) => (isPath ? NODE.exec(text) : null));
   if (original && from === 'absent') return { kind: 'recreate', text: `${original[1]} ${what}` };
   if (original && now) {
-    const attributes = ['type', 'owner', 'mode'].flatMap((name, at) =>
+    // A link has no mode of its own.
+    const names = now[1] === 'link' || original[1] === 'link' ? ['type', 'owner'] : ['type', 'owner', 'mode'];
+    const attributes = names.flatMap((name, at) =>
       now[at + 1] === original[at + 1] ? [] : `${name} ${now[at + 1]} → ${original[at + 1]}`,
     );
     const parts = [...(original[4] ? ['old content'] : []), ...attributes];

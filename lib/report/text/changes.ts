@@ -67,6 +67,8 @@ function describeChange(change: Change, name: string, { title = '', isDone, isVe
     if (isGoalShown || (title && what === 'pending' && to === 'run')) return '';
     return isSubject ? value(to) : `${name} → ${value(to)}`;
   }
+  if (from === 'link' && to === 'present')
+    return `${isSubject ? '' : `${name} `}${isDone ? 'was' : 'currently'} a link`;
   const isServiceState = what === 'running' && (to === 'started' || to === 'stopped');
   const isNamed = !(isSubject || isServiceState || name === from || name === to);
   const label = isNamed ? `${name}${from.includes(' ') || name.includes(', ') ? ':' : ''} ` : '';

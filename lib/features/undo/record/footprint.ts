@@ -4,7 +4,7 @@ import { argumentsOf } from '../../../model/arguments-of.ts';
 import type { Resource, ResourceKinds } from '../../../model/resources/resource.ts';
 import { isReversible } from '../../../model/resources/reversible.ts';
 import type { Restorable, Undo } from '../../../model/resources/undo.ts';
-import type { Change, Task, TaskChange } from '../../../model/task.ts';
+import type { Assessment, Change, Task } from '../../../model/task.ts';
 import { hasTrait } from '../../../model/type-traits.ts';
 import { sha256Of } from '../../../util/sha256.ts';
 import type { Scope } from '../store/format.ts';
@@ -29,6 +29,11 @@ export interface Footprint extends Pick<Undo, 'repeat' | 'check' | 'unmanaged'> 
   readonly isComplete: boolean;
 }
 
+export interface AssessedTask {
+  readonly task: Task;
+  readonly assessment: Pick<Assessment, 'undo' | 'leaves' | 'want'>;
+}
+
 /** For a change that can't be recorded. */
 export const UNKNOWN: Footprint = { paths: [], values: [], isComplete: false };
 
@@ -48,10 +53,7 @@ export function secretPathsOf(tasks: readonly Task[]): ReadonlySet<string> {
   return new Set(marked.flatMap(({ resources = [] }) => resources.map(({ id }) => id)));
 }
 
-export function footprintOf(
-  { task, assessment }: Omit<TaskChange, 'apply'>,
-  secretPaths: ReadonlySet<string>,
-): Footprint {
+export function footprintOf({ task, assessment }: AssessedTask, secretPaths: ReadonlySet<string>): Footprint {
   const undo = assessment.undo?.() ?? {};
   const { files = assessment.leaves?.() ?? [], values = [], repeat, unmanaged } = undo;
   const all = files.filter(isRecordedFile);
@@ -79,8 +81,8 @@ export function footprintOf(
   };
 }
 
-/** Whether the changes replace or remove content of which the records keep no copy. */
-export function losesSecret({ paths }: Footprint, changes: readonly Change[]): boolean {
+/** Whether the changes may replace or remove the content of a path. */
+export function losesContent(changes: readonly Change[]): boolean {
   const creates = (subject: string, from: string | undefined) =>
     from === 'absent' && ['file', 'directory', 'link'].includes(subject);
   // A tree adds the member's name, as in `mode of NAME`.
@@ -88,8 +90,7 @@ export function losesSecret({ paths }: Footprint, changes: readonly Change[]): b
     const [subject = ''] = what.split(' ');
     return ['mode', 'owner', 'group'].includes(subject) || creates(subject, from);
   };
-  const isKept = changes.some(({ what, from }) => creates(what, from)) || changes.every(keepsContent);
-  return !isKept && paths.some(({ scope }) => scope === 's' || scope === 'S');
+  return !changes.some(({ what, from }) => creates(what, from)) && !changes.every(keepsContent);
 }
 
 function widestScopes(paths: readonly RecordedPath[]): readonly RecordedPath[] {

@@ -4,12 +4,14 @@ import type { Recording } from '../../../host/session-options.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import { recordAcls } from '../store/acls.ts';
 import { type About, FORMAT, type StoredRun } from '../store/format.ts';
+import { STORE } from '../store/location.ts';
 import { defineSnapshot, defineValue, LISTS, omitUnmanaged } from '../store/snapshot.ts';
 import { BOUNDS, defineErase, findStore, findStoreWith, openStore, prune } from '../store/store.ts';
 import { type Entry, isUndo } from './entry.ts';
+import type { Footprint } from './footprint.ts';
 
 /** What an entry takes apart from its copies, in KiB. */
-const ENTRY_SIZE = 24;
+export const ENTRY_SIZE = 24;
 
 /** Defines `place ITEM…`: prints each with its physical path, and the directories above it that are missing. `+` follows a link. */
 const definePlace = sh`place() {
@@ -46,7 +48,7 @@ copy() {
   size=$((\${size%%[!0-9]*} + 16))
   has_room "$size" || return
   used=$((used + size))
-  mkdir "$e.old" && cd / && cp -a --parents -- $(printf '.%s\n' "$@") "$e.old" || { erase "$e.old"; return 1; }
+  mkdir -p "$e.old" && cd / && cp -a --parents -- $(printf '.%s\n' "$@") "$e.old" || { erase "$e.old"; return 1; }
 }
 specials() { for p in $(pick c c); do if [ -L "$p" ] || { [ ! -f "$p" ] && [ ! -d "$p" ]; }; then printf '%s\n' "$p"; fi; done; }
 contents() { for p in $(pick c c); do if [ -L "$p" ] || [ ! -d "$p" ]; then printf '%s\n' "$p"; fi; done; }`;
@@ -66,13 +68,24 @@ export function distinctValues({ values }: Pick<Entry, 'values'>): Entry['values
   return [...new Map(values.map((value) => [value.key, value])).values()];
 }
 
-/** Sets `$list` to the physical paths of an entry. */
-function resolvePaths({ tasks, paths }: Entry): Script {
+/** If the files of all tasks do not fit, each task gets all of its copies or none. */
+const copyByTask = sh`{
+  part=
+  for named in $list; do
+    [ "$named" = '#' ] || { part=$part$nl$named; continue; }
+    # shellcheck disable=SC2046,SC2086
+    ! snapshot "$part" >/dev/null || copy $files $(specials) || :
+    part=
+  done
+}`;
+
+/** Sets `$list` to the physical paths of some tasks. */
+function resolvePaths({ tasks }: { readonly tasks: readonly Pick<Footprint, 'paths'>[] }): Script {
   const items = tasks.flatMap((task) => [
     ...task.paths.map(({ scope, follows, path }) => `${scope}${follows ? '+' : ''}${path}`),
     '#',
   ]);
-  return paths.length === 0 ? sh`list=` : sh`list=$(place ${items}) || exit`;
+  return items.length === tasks.length ? sh`list=` : sh`list=$(place ${items}) || exit`;
 }
 
 /** Writes `$e.list`, `$e.before` and the old values. */
@@ -148,7 +161,7 @@ true >"$run/kept"
 ${snapshotBefore(entry, sh`:`)}
 used=$((used + (\${#list} + \${#items}) / 100))
 # shellcheck disable=SC2046,SC2086
-case $nl$items in *"$nl"c*) copy $files $(specials) ;; esac`,
+case $nl$items in *"$nl"c*) copy $files $(specials) || ${entry.tasks.length > 1 ? copyByTask : sh`:`} ;; esac`,
     sh`echo "$used" >"$run/used"
 printf '%s\n' ${about} >"$e.about" && echo ${entry.name} >>"$run/index"`,
   );
@@ -221,5 +234,34 @@ case $nl$items in *"$nl!"*) exit 1 ;; esac
 has_room() { ${isUndo(entry) ? sh`:` : sh`[ "$1" -le ${BOUNDS.run} ]`}; }
 # shellcheck disable=SC2046,SC2086
 case $nl$items in *"$nl"c*) copy $(contents) ;; esac`,
+  );
+}
+
+/**
+ * For check mode. Prints `free BLOCKS SIZE` for the disk of the records, the list of the paths, a snapshot without checksums, and
+ * `unreadable PATH`.
+ */
+export function measure(
+  store: string | undefined,
+  { paths, unmanaged }: Pick<Footprint, 'paths' | 'unmanaged'>,
+): Script {
+  const tasks = paths.map((path) => ({
+    paths: [{ ...path, scope: /[AC]/.test(path.scope) ? 'A' : 'a' } as const],
+  }));
+  return lines(
+    LISTS,
+    definePlace,
+    defineSnapshot,
+    unmanaged && sh`e=$(mktemp) || exit; trap 'rm -f "$e" "$e.unmanaged"' EXIT`,
+    unmanaged && omitUnmanaged(unmanaged, 'before'),
+    store === undefined
+      ? sh`store=${STORE}; [ -O /var/lib ] || store=/\${HOME-}/.local/state`
+      : sh`store=${store}`,
+    sh`until [ -d "$store/" ]; do store=\${store%/*}; done
+stat -f -c 'free %a %S' "$store/"`,
+    resolvePaths({ tasks }),
+    sh`printf '%s\n' "$list"
+snapshot "$list" || exit
+for item in $items; do [ -r "\${item#?}" ] || printf 'unreadable %s\n' "\${item#?}"; done`,
   );
 }

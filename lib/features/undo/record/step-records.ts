@@ -14,8 +14,16 @@ import { LoginGuard, replaceLogin } from '../confirmed/login-guard.ts';
 import { canAffectLogin, isGuarded } from '../confirmed/login-risk.ts';
 import { Transaction } from '../confirmed/transaction.ts';
 import type { HostLogin, RecordedStep, RecordSource } from '../recorded-step.ts';
+import { capacityOf } from './capacity.ts';
 import { type Entry, entryOf, isUndo, randomId } from './entry.ts';
-import { type Footprint, footprintOf, losesSecret, secretPathsOf, UNKNOWN } from './footprint.ts';
+import {
+  type AssessedTask,
+  type Footprint,
+  footprintOf,
+  losesContent,
+  secretPathsOf,
+  UNKNOWN,
+} from './footprint.ts';
 import { continuationOf, isRolling, recordingOf } from './recording.ts';
 
 /** The users and hosts, as `USER@HOST`, for which the run has recorded a file. */
@@ -63,17 +71,30 @@ export class StepRecords {
   }
 
   /**
-   * Whether records would let `undo` reverse all that a task changes. The setting `undo` does not count, because a plan may be applied
-   * with another one.
+   * What check mode says about a change that `undo` would not reverse. The setting `undo` has its own mark, because a plan may be
+   * applied with another one.
    * @param assessment missing if check mode could not assess the task
    */
-  covers(task: Task, assessment: Assessment | undefined): boolean {
-    if (!isRecorded(task) || hasTrait(task, 'isBookkeeping')) return true;
+  async markOf(
+    task: Task,
+    assessment: Assessment | undefined,
+  ): Promise<'irreversible' | 'unrecorded' | undefined> {
+    if (!isRecorded(task) || hasTrait(task, 'isBookkeeping')) return undefined;
     const host = this.#step.host(task.options.on);
-    if (host.isPosixOnly) return false;
-    if (!assessment) return isReversible(task);
-    const footprint = this.#footprintOf({ task, assessment }, host);
-    return footprint.isComplete && !losesSecret(footprint, assessment.changes);
+    if (host.isPosixOnly) return 'irreversible';
+    const declared = { leaves: () => task.resources ?? [] };
+    const footprint = this.#footprintOf({ task, assessment: assessment ?? declared }, host);
+    const hasScope = (scopes: string) => footprint.paths.some(({ scope }) => scopes.includes(scope));
+    const mayLose = !assessment || losesContent(assessment.changes);
+    const isCovered = assessment ? footprint.isComplete && !(mayLose && hasScope('sS')) : isReversible(task);
+    if (isCovered && ((mayLose && hasScope('cC')) || hasScope('A'))) {
+      if (!this.#step.setting) return 'unrecorded';
+      return (await capacityOf(host).holds(footprint, this.#step, task.options.on))
+        ? undefined
+        : 'irreversible';
+    }
+    capacityOf(host).add(footprint);
+    return isCovered ? undefined : 'irreversible';
   }
 
   /** The options of a payload with these changes, and with their records. */
@@ -149,7 +170,7 @@ export class StepRecords {
     return 'the changes were not confirmed, so the host reverts them when its timer expires';
   }
 
-  #footprintOf(change: Omit<TaskChange, 'apply'>, { user }: HostLogin): Footprint {
+  #footprintOf(change: AssessedTask, { user }: HostLogin): Footprint {
     const { task } = change;
     // Only root can read and restore what another user has changed.
     const isReadable = user === 'root' || (task.options.as ?? user) === user;

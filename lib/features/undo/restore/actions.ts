@@ -1,10 +1,12 @@
 // Orders the changes of a plan. Each path goes straight to its original state; values go through their states in reverse.
+import { dirname } from 'node:path/posix';
 import { RECORDS_UPDATE } from '../../../model/results/events.ts';
 import type { Change } from '../../../model/task.ts';
 import { type Script, sh } from '../../../util/sh.ts';
 import type { StoredHandler } from '../store/format.ts';
 import { handlerId } from '../store/handler-order.ts';
 import { describeNode, hasSameAttributes, typeOf } from '../store/parse-snapshot.ts';
+import { isStamp } from './archive-times.ts';
 import { failedCommands } from './commands.ts';
 import type { PathDifference } from './differences.ts';
 import { isRecord, isValueChanged, type ValueEdit } from './history.ts';
@@ -73,8 +75,11 @@ function reversedEdits(
 }
 
 export function changesOf({ title, paths, values, handlers }: Action): readonly Change[] {
-  const shown = title === RECORDS_UPDATE ? paths : paths.filter((each) => !isRecord(each));
+  const shown = title === RECORDS_UPDATE ? paths : paths.filter((each) => !isRecord(each) && !isStamp(each));
   if (shown.length + values.length > 0) return [...shown.map(pathChange), ...values.map(valueChange)];
+  const stamps = paths.filter(isStamp);
+  if (stamps.length > 0)
+    return stamps.map(({ path }) => ({ what: `archive in ${dirname(path)}`, to: 'as before' }));
   if (handlers.length > 0) return handlers.map(({ name }) => ({ what: name, from: 'failed', to: 'pending' }));
   return [{ what: 'temporary files', to: 'absent' }];
 }
@@ -106,12 +111,12 @@ export function isApart({ isReplaced, copy, original, now }: PathDifference): bo
 export function pathCalls(paths: readonly PathDifference[]): readonly Script[] {
   const last: Script[] = [];
   const first = paths.map((difference) => {
-    const { path, original, isReplaced, copy, tasks, at } = difference;
+    const { path, original, isReplaced, copy, tasks, at, lostGid } = difference;
     if (!original) return sh`remove ${path}`;
     const source = typeOf(original) === 'directory' && tasks.find((task) => task.at === at);
     const acls = source ? sh`acls=${source.entry.prefix}.acls ` : sh``;
     const call = (mode: string) =>
-      sh`${acls}apart=${isApart(difference) ? '1' : ''}; restore ${path} ${mode} ${original.uid} ${original.gid} ${(isReplaced && copy) || []}`;
+      sh`${acls}regrouped=${lostGid ?? ''} apart=${isApart(difference) ? '1' : ''}; restore ${path} ${mode} ${original.uid} ${original.gid} ${(isReplaced && copy) || []}`;
     const writable = (Number.parseInt(original.mode, 16) | 0o700).toString(16);
     if (typeOf(original) !== 'directory' || writable === original.mode) return call(original.mode);
     last.unshift(call(original.mode));

@@ -18,10 +18,15 @@ restore_times() (
   touch -chm -d "$old" $names
 )`;
 
+/** Whether it is the stamp of an archive, which is no file of the user's. */
+export function isStamp({ name }: Pick<PathDifference, 'name'>): boolean {
+  return basename(name) === STAMP;
+}
+
 /** Restores the times of the unchanged members of each archive whose stamp is among the paths. It needs the list settings. */
 export function archiveTimeCalls(paths: readonly PathDifference[]): readonly Script[] {
   const members = paths
-    .filter(({ path, original, isReplaced }) => basename(path) === STAMP && original && isReplaced)
+    .filter((each) => isStamp(each) && each.original && each.isReplaced)
     .flatMap(unchangedMembers);
   const calls = [...Map.groupBy(members, ({ directory }) => directory)].flatMap(([directory, siblings]) =>
     [...Map.groupBy(siblings, ({ time }) => time)].map(

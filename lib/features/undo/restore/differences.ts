@@ -1,5 +1,6 @@
 // Compares the history with the current state: what is not yet as it was before the run, and whether it can be restored by itself.
-import { hasSameAttributes, hasSameContent, type Node } from '../store/parse-snapshot.ts';
+import { hasSameAttributes, hasSameContent, type Node, sizeOf, typeOf } from '../store/parse-snapshot.ts';
+import { BOUNDS } from '../store/store.ts';
 import type { Current } from './current.ts';
 import {
   type History,
@@ -8,6 +9,7 @@ import {
   type TaskRecord,
   type ValueEdit,
 } from './history.ts';
+import { inOwnGroup } from './own-group.ts';
 
 interface Base {
   readonly name: string;
@@ -22,6 +24,8 @@ export interface PathDifference extends Base, PathHistory {
   readonly now: Node | undefined;
   /** Whether more than the attributes differs from the original. */
   readonly isReplaced: boolean;
+  /** The old group, if this user can't give it to a file. `original` then has the user's group. */
+  readonly lostGid?: string | undefined;
 }
 
 interface ValueDifference extends Base {
@@ -31,7 +35,6 @@ interface ValueDifference extends Base {
 
 export type Difference = PathDifference | ValueDifference;
 
-const NO_COPY = 'no copy was kept: it was marked as secret, or was too large, or the disk was nearly full';
 const CHANGED = 'it has changed since the run';
 
 /** Git rewrites these files in commands such as `git status`. That is no local change of a clone. */
@@ -61,9 +64,12 @@ function pathDifference(
     // Size and time can't tell the old file from the new file.
     (lacksCopy && !original?.sha256 && hasSameContent(original, final) && now?.inode !== original?.inode);
   const isReplaced = isUncertain || (isRewritten && !hasSameContent(original, now));
-  if (!isReplaced && hasSameAttributes(original, now)) return undefined;
+  const regrouped = inOwnGroup(changed, current);
+  if (!isReplaced && [original, regrouped ?? original].some((node) => hasSameAttributes(node, now)))
+    return undefined;
   const found = {
     ...changed,
+    ...(isReplaced && regrouped && { original: regrouped, lostGid: original?.gid }),
     kind: 'path',
     name: path,
     tasks: edits.map(({ task }) => task),
@@ -91,10 +97,19 @@ function obstacleOf(found: Omit<PathDifference, 'obstacle'>, current: Current): 
         : 'its task was interrupted, so the result is not recorded';
   }
   if (!isReplaced) return undefined;
-  if (found.lacksCopy) return NO_COPY;
+  if (found.lacksCopy) return `no copy was kept: ${whyNoCopy(found)}`;
   return copy && original?.sha256 && current.checksums.get(copy) !== original.sha256
     ? 'its copy is damaged'
     : undefined;
+}
+
+function whyNoCopy({ path, edits, original }: PathHistory): string {
+  const list = edits.find(({ isRewritten }) => isRewritten)?.task.list ?? [];
+  const isSecret = (item: string) => /^s/i.test(item) && `${path}/`.startsWith(`${item.slice(1)}/`);
+  if (list.some(isSecret)) return 'it was marked as secret';
+  if (sizeOf(original) > BOUNDS.file * 1024) return `it was larger than ${BOUNDS.file / 1024} MiB`;
+  if (typeOf(original) === 'file' && !original?.sha256) return 'it could not be read';
+  return 'the records of the run were full, or the disk was nearly full';
 }
 
 /** The files of a task configure its values. If a value has changed since, as when a firewall was enabled, the files must stay too. */

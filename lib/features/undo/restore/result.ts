@@ -1,6 +1,7 @@
 // Tells what a rollback has restored and what remains, from the state of the host after it.
 import { failedError, type PlayError } from '../../../util/errors.ts';
 import { isApart } from './actions.ts';
+import { isStamp } from './archive-times.ts';
 import { failedCommands } from './commands.ts';
 import type { Current } from './current.ts';
 import { type Difference, differencesOf } from './differences.ts';
@@ -34,8 +35,10 @@ export function resultOf(host: string, plan: Plan, after?: Current): UndoResult 
   const reasons = new Map([...kept].map(([{ name }, reason]) => [name, reason]));
   const isCounted = (each: Difference) => each.kind === 'value' || !isRecord(each);
   const differing = after ? differencesOf(history, after) : [...kept.keys()];
-  const left = new Set(differing.filter(isCounted).map(({ name }) => name));
-  const restored = plan.restored.filter((each) => isCounted(each) && !left.has(each.name));
+  const open = differing.filter(isCounted);
+  const isOnlyStamps = open.every(isStamp);
+  const left = new Set(open.filter((each) => isOnlyStamps || !isStamp(each)).map(({ name }) => name));
+  const restored = plan.restored.filter((each) => isCounted(each) && !isStamp(each) && !left.has(each.name));
   const skipped = restored.flatMap((each) =>
     handlersAfter(each, history).filter(({ script }) => script === undefined),
   );
@@ -61,6 +64,9 @@ export function resultOf(host: string, plan: Plan, after?: Current): UndoResult 
     ...buildOutput.descriptions,
     ...obsolete.map(({ name }) => `"${name}": it failed, and names a path that undo removed`),
     ...lostHardLinks(plan),
+    ...pathsIn(restored).flatMap(({ path, lostGid }) =>
+      lostGid ? `the group ${lostGid} of ${path} and its permissions: this user is not in that group` : [],
+    ),
   ];
   return { host, restored: restored.length, remaining, irreversible, trash: [] };
 }

@@ -61,7 +61,8 @@ replace() {
     fi
   fi
   save && { [ ! -e "$staging" ] || rm -rf "$staging"; } && mkdir -m 700 "$staging" || return
-  stage_copy "$1" && { [ ! -f "$1" ] || [ -L "$1" ] || sync "$staging/old" 2>/dev/null || :; } &&
+  stage_copy "$1" && { [ -z "\${regrouped-}" ] || [ -L "$1" ] || chmod g=o,g-s "$staging/old"; } &&
+    { [ ! -f "$1" ] || [ -L "$1" ] || sync "$staging/old" 2>/dev/null || :; } &&
     { ${renameOver(sh`"$staging/old"`, sh`"$name"`)}; } && restore_label "$1"
   set -- $?; rm -rf "$staging"; sync . 2>/dev/null || :; return "$1"
 }`;
@@ -70,6 +71,7 @@ replace() {
  * Defines `remove PATH`, for a file or an empty directory, and `restore PATH MODE UID GID [COPY]`. The mode is in hex, with the type.
  * Without a copy, `restore` creates a directory or sets only the attributes. Both append the path to the file `$progress` first, and set
  * `$units` if systemd must reload. With `$apart`, the current file is not the old inode, so its other hard links stay unchanged.
+ * With `$regrouped`, the copy's group permissions were meant for another group.
  * @param id names the staging directories, so that a second attempt finds them
  */
 export function defineRestore(id: string): Script {

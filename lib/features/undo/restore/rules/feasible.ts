@@ -4,11 +4,11 @@ import { parentsOf } from '../../../../model/resources/resource.ts';
 import { type Node, sizeOf, typeOf } from '../../store/parse-snapshot.ts';
 import type { Disk } from '../current.ts';
 import type { PathDifference } from '../differences.ts';
+import { inheritedGid } from '../own-group.ts';
 import { type Draft, pathRule } from './rule.ts';
 
 /** The bytes that a file is assumed to take beyond its content, for its last block and its directory. */
 export const OVERHEAD = 8192;
-const SETGID = 0o2000;
 
 export const directoryIsEmpty = pathRule(({ current, restored }) => ({ path }) => {
   const child = current.children
@@ -36,9 +36,8 @@ function isPermitted(
   const { uid, gids, nodes, unreadable, unwritable } = current;
   const parent = posix.dirname(path);
   const directory = nodes.get(parent) ?? restored.get(parent)?.original;
-  const inheritedGid = directory && Number.parseInt(directory.mode, 16) & SETGID ? directory.gid : undefined;
   const canOwn = (node: Node) =>
-    uid === '0' || (node.uid === uid && [...gids, now?.gid, inheritedGid].includes(node.gid));
+    uid === '0' || (node.uid === uid && [...gids, now?.gid, inheritedGid(directory)].includes(node.gid));
   if (!isReplaced) return [original, now].every((node) => node && canOwn(node));
   if (typeOf(now) === 'file' && unreadable.has(path)) return false;
   const hasSameOwner = original?.uid === now?.uid && original?.gid === now?.gid;
