@@ -36,6 +36,8 @@ const TRAITS = {
   isExpansion: ['expansion'],
   /** `ts-play undo` has made it from a record. */
   isUndo: ['undo'],
+  /** Its own probe tells whether the host has its `accounts`. */
+  probesAccounts: ['user'],
   // These may affect the next login.
   changesFirewall: ['firewall'],
   changesKeys: ['authorizedKey'],

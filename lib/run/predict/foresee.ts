@@ -1,3 +1,4 @@
+import { hasTrait } from '../../model/type-traits.ts';
 import type { Shell } from '../../host/session.ts';
 import type { Probe } from '../../model/fact.ts';
 import { willHaveAccount } from '../../model/resources/accounts.ts';
@@ -30,7 +31,7 @@ export async function foresee(
   shell: Shell,
 ): Promise<void> {
   hideSecrets(assessment);
-  if (!accountsOf(pending).areKnown) return;
+  if (hasTrait(task, 'probesAccounts') || !accountsOf(pending).areKnown) return;
   const needed = (task.accounts ?? [])
     .map(accountOf)
     .filter(({ kind, name }) => !willHaveAccount(pending, kind, name));

@@ -1,4 +1,6 @@
+import { exists } from '../files/support/entry.ts';
 import { createHash } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import { defineTask } from '../../model/define-task.ts';
 import type { Resource } from '../../model/resources/resource.ts';
 import type { BuiltInType, Change, Pending } from '../../model/task.ts';
@@ -10,7 +12,7 @@ import { ACCOUNT, validateName } from '../support/names.ts';
 import { editedResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { requireParent } from '../support/pending.ts';
-import { isIgnoredBySshd, type KeyFile, keyFileFact, writeKeyFile } from './key-file.ts';
+import { expectedKeyFile, isIgnoredBySshd, type KeyFile, keyFileFact, withKeys, writeKeyFile } from './key-file.ts';
 import { keyFileAfter, keyFileLeaves, refuseWholeFile } from './key-resources.ts';
 
 /** A line of `authorized_keys`, as sshd(8) describes it. */
@@ -73,7 +75,10 @@ const authorizedKeyType: BuiltInType<AuthorizedKeyWant, KeyFile> = {
     return state;
   },
   warnings,
-  undo: () => ({}),
+  undo: (want, state) =>
+    state.newHome !== undefined && want.path === undefined
+      ? { files: keyFileLeaves(state, state.text, want, state.newHome) }
+      : {},
   builtInRemoval: ({ user, path, ...want }) =>
     wantedKeys({ user, ...want }).map((key) => ({
       type: 'key',
@@ -85,14 +90,22 @@ const authorizedKeyType: BuiltInType<AuthorizedKeyWant, KeyFile> = {
   accounts: ({ user, state }) => (state === 'absent' ? [] : accountsOf({ owner: user })),
   fact: ({ user, path }) => keyFileFact(user, path),
   diff,
-  // Without entries, later tasks find no wrong permissions.
-  after: (state, want) => ({
-    ...state,
-    text: edited(state.text, want),
-    folder: { kind: 'absent' },
-    entry: { kind: 'absent' },
-  }),
-  apply: (want, _changes, state) => writeKeyFile(state, edited(state.text, want), want.user, want.path),
+  after,
+  apply: (want, _changes, state) => writeKeyFile(state.onHost ?? state, edited(state.text, want), want),
+  expects: (want) => (state) => expectedKeyFile(after(state, want)),
+  assumes({ user }, state, found) {
+    const { entry } = state;
+    // For other attributes, only the real ids tell whether sshd accepts the file.
+    const isPrivate = !exists(entry) || (entry.user === user && entry.mode === 0o600);
+    return isPrivate || isDeepStrictEqual(entry, found.entry) ? expectedKeyFile(state) : undefined;
+  },
+  deferral: {
+    key: () => 'keys',
+    after(state, want) {
+      const next = after(state, want);
+      return state.account && next.text !== state.text ? { ...next, onHost: state.onHost ?? state } : undefined;
+    },
+  },
 };
 
 /**
@@ -105,6 +118,10 @@ const authorizedKeyType: BuiltInType<AuthorizedKeyWant, KeyFile> = {
  * })
  */
 export const authorizedKey = defineTask(authorizedKeyType);
+
+function after(state: KeyFile, want: AuthorizedKeyWant): KeyFile {
+  return withKeys(state, edited(state.text, want), want);
+}
 
 function resources(want: AuthorizedKeyWant): readonly Resource[] {
   const { user, path = user, exclusive } = want;
@@ -193,18 +210,18 @@ function warnings(
   { text, account, isLogin, isHomeOpen, isHomeForeign }: KeyFile,
   want: AuthorizedKeyWant,
 ): readonly string[] {
-  const [before, after] = [keysIn(text), keysIn(edited(text, want))];
-  const lost = before.filter((key) => !after.some(({ data }) => data === key.data));
+  const [before, left] = [keysIn(text), keysIn(edited(text, want))];
+  const lost = before.filter((key) => !left.some(({ data }) => data === key.data));
   const found = [];
   if (isLogin && lost.length > 0 && (want.exclusive || lost.length === before.length))
     found.push(
       `this run logs in as ${want.user}, who loses the keys ${lost.map(describeKey).join(', ')}: if it uses one of them, the next login fails`,
     );
-  if (isHomeOpen && want.state !== 'absent' && after.length > 0)
+  if (isHomeOpen && want.state !== 'absent' && left.length > 0)
     found.push(
       `sshd ignores the keys of ${want.user}, because others can write to ${account?.home}: add permissions({ path: '${account?.home}', mode: 'go-w' })`,
     );
-  if (isHomeForeign && want.state !== 'absent' && after.length > 0)
+  if (isHomeForeign && want.state !== 'absent' && left.length > 0)
     found.push(
       `sshd ignores the keys of ${want.user}, because another user owns ${account?.home}: give ${want.user} another home, or add permissions({ path: '${account?.home}', owner: '${want.user}' })`,
     );

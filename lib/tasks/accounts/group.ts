@@ -63,6 +63,10 @@ export const groupType: BuiltInType<GroupWant, GroupState> = {
     return group;
   },
   apply,
+  expects:
+    ({ state, gid }) =>
+    () =>
+      state === 'absent' ? sh`absent` : sh`*:*:${gid ?? sh`[0-9]*`}:*`,
 };
 
 /**

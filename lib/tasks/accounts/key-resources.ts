@@ -5,12 +5,7 @@ import type { Pending } from '../../model/task.ts';
 import { exists } from '../files/support/entry.ts';
 import { editedResource, leftText, pathResource, textAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
-import type { KeyFile } from './key-file.ts';
-
-interface Place {
-  readonly user: string;
-  readonly path?: string | undefined;
-}
+import type { KeyFile, Place } from './key-file.ts';
 
 /** Undefined if the user has no home yet. */
 function pathOf({ path }: Place, home: string | undefined): string | undefined {
@@ -19,8 +14,13 @@ function pathOf({ path }: Place, home: string | undefined): string | undefined {
 }
 
 /** What writing this text leaves. */
-export function keyFileLeaves({ account, entry }: KeyFile, text: string, place: Place): readonly Resource[] {
-  const path = pathOf(place, account?.home);
+export function keyFileLeaves(
+  { account, entry }: KeyFile,
+  text: string,
+  place: Place,
+  home = account?.home,
+): readonly Resource[] {
+  const path = pathOf(place, home);
   if (path === undefined) return [];
   const own = { owner: place.user, mode: '0600' };
   const left = leftText({ path, ...own }, entry, text, false);
@@ -34,9 +34,12 @@ export function keyFileLeaves({ account, entry }: KeyFile, text: string, place: 
 }
 
 /** The file after the earlier tasks that are not applied yet. */
-export function keyFileAfter(now: KeyFile, place: Place, pending: readonly Pending[]): KeyFile {
-  const { account } = now;
-  const path = pathOf(place, account?.home ?? predicted(pending, 'user', place.user)?.home);
+export function keyFileAfter(found: KeyFile, place: Place, pending: readonly Pending[]): KeyFile {
+  const { account } = found;
+  const user = predicted(pending, 'user', place.user);
+  const isNew = !account && found.newHome === undefined && user?.exists === true;
+  const now = isNew ? ofNewUser(found, place, user.home ?? `/home/${place.user}`) : found;
+  const path = pathOf(place, account?.home ?? user?.home);
   if (path === undefined) return now;
   const { entry, text } = textAfter(pending, path, now);
   const last = pending[pendingStates(pending, 'file', path).at(-1)?.at ?? -1];
@@ -45,9 +48,13 @@ export function keyFileAfter(now: KeyFile, place: Place, pending: readonly Pendi
   return { ...now, text, entry: isOwn ? { ...entry, uid: account.uid } : entry };
 }
 
+function ofNewUser(found: KeyFile, { path }: Place, newHome: string): KeyFile {
+  return { ...found, newHome, ...(path === undefined && { entry: { kind: 'orphan' } }) };
+}
+
 /** @throws Error if another task writes the whole file in the home */
-export function refuseWholeFile({ account }: KeyFile, place: Place, all: readonly Resource[]): void {
-  const path = pathOf(place, account?.home);
+export function refuseWholeFile({ account, newHome }: KeyFile, place: Place, all: readonly Resource[]): void {
+  const path = pathOf(place, account?.home ?? newHome);
   const isWhole = ({ kind, id, state }: Resource) =>
     kind === 'file' &&
     id === path &&

@@ -1,3 +1,4 @@
+import { assumedUser, expectedUser } from './user-expectations.ts';
 import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
 import { willHaveAccount } from '../../model/resources/accounts.ts';
@@ -54,6 +55,9 @@ export const userType: BuiltInType<UserWant, UserState> = {
   },
   diff,
   apply,
+  accounts: (want) => groupsOf(want).map((name) => `group ${name}`),
+  expects: (want) => (state) => expectedUser(want, state),
+  assumes: assumedUser,
 };
 
 /**

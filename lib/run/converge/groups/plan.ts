@@ -129,6 +129,7 @@ function beginsEdits(entry: Entry, next: Entry | undefined): boolean {
 /** A record has the states before and after all changes of its segment, so no change may have effects that it does not declare. */
 function canShareRecords(first: Task, task: Task): boolean {
   if (!isReversible(first) || !isReversible(task) || first.options.as !== task.options.as) return false;
+  if (hasTrait(first, 'changesKeys') && hasTrait(task, 'writesFile')) return true;
   return first.type === task.type || (!first.hasUndo && !task.hasUndo);
 }
 
