@@ -606,4 +606,6 @@ export interface TaskChange {
   readonly task: Task;
   readonly assessment: Assessment;
   readonly apply: Apply;
+  /** @internal For a write that several edits share: their own tasks. */
+  readonly edits?: readonly Pick<TaskChange, 'task' | 'assessment'>[];
 }

@@ -4,7 +4,9 @@ import {
   action,
   confirmed,
   file,
+  line,
   PlayError,
+  pruned,
   type RunOptions,
   type Script,
   sh,
@@ -90,6 +92,15 @@ describe('the records of a change sequence with several segments', () => {
     const { said } = await play([put('c'), ...confirmed({ within: 20, tasks })]);
     assert.match(said, /the host has reverted the changes: a new login failed/);
     assert.equal(world().sh('cat a c .ssh/door; ls'), 'oldnewolda\nc');
+  });
+
+  it('include what pruned records for edits that share a write', async () => {
+    const tasks = ['x', 'y', 'z'].map((text) => line({ path: world().at('a'), line: text }));
+    await world().change(pruned({ name: 'lines', tasks }));
+    const created = () => world().sh('find .. -name "*.created" ! -path "../store/*" | wc -l');
+    assert.equal(created(), '3');
+    await world().undo();
+    assert.deepEqual([world().sh('cat a'), created()], ['old', '0']);
   });
 
   it('do not grow with the number of earlier segments', () => {

@@ -9,6 +9,7 @@ import { MAIN_GROUPS, OTHER_GROUPS } from './groups.ts';
 import { describeLogins } from './logins.ts';
 import { compareFacts } from './oracle/facts.ts';
 import { compareWithAnsible } from './oracle/suite.ts';
+import { describePeople } from './people.ts';
 import { openHost, PREPARE, RESET, ROOT, withAcl } from './world.ts';
 
 const HOST = 'hadoop001';
@@ -46,6 +47,7 @@ describe('task types on a host with a history @full', function () {
 
   describeCommandLine();
   describeLogins();
+  describePeople(HOST);
 
   compareWithAnsible();
 

@@ -197,7 +197,8 @@ export class StepRecords {
 
 function withRecords(entry: Entry, source?: RecordSource): Entry {
   const tasks = entry.tasks.map((each) => {
-    const records = (each.isComplete && source?.newRecords(each.task, each.assessment)) || [];
+    const covered = each.isComplete ? (each.edits ?? [each]) : [];
+    const records = covered.flatMap(({ task, assessment }) => source?.newRecords(task, assessment) ?? []);
     const paths = records.map((path) => ({ path, scope: 'c', follows: false }) as const);
     return { ...each, paths: [...each.paths, ...paths] };
   });

@@ -60,7 +60,8 @@ async function writeEdits(
   // A record has one state of each path before and after its payload, so it is the record of one task with all handlers.
   const notify = handlersOf(step.list.tasks).filter(({ name }) => tasks.some((task) => notifies(task, name)));
   const task = { ...entry.task, options: { ...entry.task.options, notify } };
-  const changes = [{ task, assessment: first.assessment, apply }];
+  const own = changing.map((each) => ({ task: each.entry.task, assessment: each.assessment }));
+  const changes = [{ task, assessment: first.assessment, apply, edits: own }];
   const options = step.hooks.payload(plain, { entry, entries, changes }, step);
   const { reply } = await step.answers.send(entry, options, last.entry.index);
   if (typeof reply !== 'object') return reply;

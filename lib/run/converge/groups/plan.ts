@@ -23,6 +23,8 @@ import { postponing } from './postponing.ts';
 const MAX_SIZE = 4_000_000;
 /** The most tasks without a change between two changes. In a probe set, their probes would share one script. */
 const MAX_GAP = 10;
+/** Up to this number of adjacent keys of one user, separate writes cost less than a round trip for their common write. */
+const MAX_SINGLE_KEYS = 4;
 
 export interface Plan {
   /** Empty if the task is sent alone. Otherwise the first and the last have a change. */
@@ -88,7 +90,8 @@ function planMembers(candidates: readonly Candidate[], sent: TaskChange, step: H
     const { task } = entry;
     if (entry !== adjacent[at] || size > MAX_SIZE || at - end > MAX_GAP || (hasWritten && task.sources))
       break;
-    if (at > 0 && (entry.group?.hasReached(entry) || beginsEdits(entry, adjacent[at + 1]))) break;
+    const later = adjacent[at + (hasTrait(task, 'changesKeys') ? MAX_SINGLE_KEYS : 1)];
+    if (at > 0 && (entry.group?.hasReached(entry) || beginsEdits(entry, later))) break;
     const endsSegment = opening !== undefined && (relation === 'shared' || !canShareRecords(opening, task));
     // The timer of `confirmed` must have all records before the first change.
     if (endsSegment && (task.confirmed || sent.task.confirmed)) break;
@@ -120,7 +123,7 @@ function canShareShell({ entry, endsSegment, change }: Planned, first: Task, ste
   return isAlike && !(isLogin && (endsSegment || change?.before));
 }
 
-/** Whether the task shares its write with the next one. */
+/** Whether the task shares its write with a later one. */
 function beginsEdits(entry: Entry, next: Entry | undefined): boolean {
   const key = editKey(entry);
   return key !== undefined && next !== undefined && isDeepStrictEqual(key, editKey(next));
