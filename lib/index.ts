@@ -112,7 +112,7 @@ export type {
   SideEffects,
 } from './model/resources/resource.ts';
 export type { ServerList, ServerListState } from './model/resources/server-list.ts';
-export type { RecordPlace, Restorable, Undo } from './model/resources/undo.ts';
+export type { JointRead, RecordPlace, Restorable, Undo } from './model/resources/undo.ts';
 export type {
   EventError,
   HostOutcome,
@@ -159,6 +159,7 @@ export {
   type Download,
   type GivenTaskOptions,
   type Handler,
+  type JointApply,
   type Judge,
   type Pending,
   type ScriptResult,

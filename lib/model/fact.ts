@@ -42,6 +42,8 @@ export interface Fact<T> extends Probe {
 export interface JointProbe {
   /** Probes with the same name and the same user are read by one script. */
   readonly name: string;
+  /** Set if the script still starts programs for each item, so that a run does not read far ahead after each change. */
+  readonly isSlow?: boolean | undefined;
   /** One script that reads all items. */
   script(items: readonly JointItem[]): Script;
   /** The result of each item, in order. Undefined if the output can't be split; then each fact's own script runs. */

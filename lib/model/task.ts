@@ -86,7 +86,7 @@ export interface Apply {
     | undefined;
   /** @internal Reads what only the script could find out from its output. */
   readonly report?: (stdout: string) => ApplyReport;
-  /** @internal Lets one script make this change together with adjacent ones. */
+  /** With `expects`: lets one script make this change together with adjacent ones, so that a slow program starts only once. */
   readonly joint?: JointApply | undefined;
   /**
    * @internal A last step that the script omits if `$ts_play_postponed` is set, such as a reload. A later change of its type in the change
@@ -103,14 +103,20 @@ export interface ApplyReport {
   readonly warnings: readonly string[];
 }
 
-/** @internal The part of a change in a script for many. */
+/**
+ * The part of a change in a script for many. That script follows the first change, and may stop at any item: the remaining tasks
+ * then run their own scripts, which report the errors.
+ */
 export interface JointApply {
+  /** What `script` needs to know about this change. */
   readonly item: unknown;
+  /** @internal Precedes the script, and sets the task's environment. */
+  readonly setup?: Script;
   /** With fewer changes after the first, the script saves nothing. Default 5. */
   readonly minimum?: number;
   /**
-   * The same function for all that can be joined. The script must stop if an item is no longer as it was found. It must pass the
-   * last, atomic step of each item, or of several, through `around`, in order.
+   * The same function for all that can be joined. The script must stop if an item is no longer as it was found, and verify
+   * each before the next. It must pass the last, atomic step of each item, or of several, through `around`, in order.
    */
   script(
     items: readonly unknown[],
@@ -306,7 +312,16 @@ export interface TaskType<Want, State> {
  * A condition on the output of a fact that ends with 0, which the host tests: a pattern of the shell's `case`, or a read-only
  * script that gets the output as `$answer`, and succeeds if the condition holds.
  */
-export type Expectation = Script | { readonly test: Script };
+export type Expectation =
+  | Script
+  | {
+      readonly test: Script;
+      /**
+       * For `assumes`: an item that makes the same test, and changes nothing. With it, the task can be part of a joint script,
+       * also among other types. Its `undo` then reads the state before all these changes.
+       */
+      readonly joint?: JointApply | undefined;
+    };
 
 /** A task type of the library itself. */
 export interface BuiltInType<Want, State> extends TaskType<Want, State> {
@@ -412,6 +427,8 @@ export interface BlockPart {
   /** Identifies the block. */
   readonly block: symbol;
   readonly part: 'tasks' | 'rescue' | 'always';
+  /** @internal The block only marks its tasks, so they may share a round trip with their neighbors. */
+  readonly isMark?: true;
   /** @internal The options that the tasks of the block inherit. */
   readonly inherited?: Pick<TaskOptions, 'env' | 'become'>;
 }

@@ -93,6 +93,11 @@ export function rowsOf(query: string): string {
   return `(SELECT coalesce(jsonb_agg(each), '[]') FROM (${query}) each)`;
 }
 
+/** A query for {@link DatabaseRow}. */
+export const DATABASES = `SELECT datname AS name, pg_get_userbyid(datdba) AS owner, pg_encoding_to_char(encoding) AS encoding,
+    datcollate AS "collate", datctype AS ctype, datconnlimit AS "connectionLimit",
+    coalesce(to_jsonb(d) ->> 'datlocale', to_jsonb(d) ->> 'daticulocale') AS "providerLocale" FROM pg_database d`;
+
 const COMMON = `SELECT jsonb_build_object(
   'version', current_setting('server_version_num')::int / 10000,
   'isStandby', pg_is_in_recovery(),
@@ -101,9 +106,7 @@ const COMMON = `SELECT jsonb_build_object(
   'currentUser', current_user,
   'unavailableRoles', ${UNAVAILABLE_ROLES},
   'roleNames', ARRAY(SELECT rolname FROM pg_roles),
-  'databases', ${rowsOf(`SELECT datname AS name, pg_get_userbyid(datdba) AS owner, pg_encoding_to_char(encoding) AS encoding,
-    datcollate AS "collate", datctype AS ctype, datconnlimit AS "connectionLimit",
-    coalesce(to_jsonb(d) ->> 'datlocale', to_jsonb(d) ->> 'daticulocale') AS "providerLocale" FROM pg_database d`)});`;
+  'databases', ${rowsOf(DATABASES)});`;
 
 const SERVER_QUERY = [
   COMMON,
@@ -127,12 +130,14 @@ const SERVER_QUERY = [
   '\\endif',
 ];
 
+export const EXTENSIONS = `SELECT extname AS name, extversion AS version, nspname AS schema
+    FROM pg_extension JOIN pg_namespace n ON n.oid = extnamespace`;
+
 const DATABASE_QUERY = [
   COMMON,
   `SELECT jsonb_build_object(
   'isConnected', true,
-  'extensions', ${rowsOf(`SELECT extname AS name, extversion AS version, nspname AS schema
-    FROM pg_extension JOIN pg_namespace n ON n.oid = extnamespace`)},
+  'extensions', ${rowsOf(EXTENSIONS)},
   'schemas', ${rowsOf(SCHEMAS)},
   'creator', pg_get_userbyid((${DATABASE_CREATOR})),
   'closed', ARRAY(SELECT datname FROM pg_database WHERE NOT has_database_privilege(oid, 'CONNECT')),

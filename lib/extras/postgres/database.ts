@@ -19,8 +19,16 @@ import {
   predictAccess,
   withOwner,
 } from './administrator-access.ts';
-import { type DatabaseRow, requireExisting, requirePrimary, resourceOf, serverFact } from './catalog.ts';
+import {
+  DATABASES,
+  type DatabaseRow,
+  requireExisting,
+  requirePrimary,
+  resourceOf,
+  serverFact,
+} from './catalog.ts';
 import { asOwner, ownersOf } from './database-owner.ts';
+import { hasRows, type SqlChange, withJointChanges } from './joint-changes.ts';
 import { membershipSteps, withMembership } from './membership.ts';
 import { neverPruned } from './never-pruned.ts';
 import { printGrants } from './privileges-sql.ts';
@@ -38,6 +46,7 @@ import {
   validateServer,
 } from './server.ts';
 import { identifier, literal, outsideTransaction, type Sql, validateNames } from './sql.ts';
+import { readOf } from './undo-reads.ts';
 
 /** A database of a PostgreSQL server. A property that the task omits stays as it is. */
 export interface PostgresDatabaseWant {
@@ -157,11 +166,14 @@ function alter(
   ];
 }
 
-/** An administrator who is no superuser creates the database for itself, and then gives it away, as a rerun would. */
-function create(want: PostgresDatabaseWant, { isSuperuser, version }: State): Script {
-  const { name, owner, encoding, locale, template, connectionLimit = -1, server } = want;
-  const source = template ?? ((encoding ?? locale) === undefined ? 'template1' : 'template0');
-  const statement = [
+function sourceOf({ encoding, locale, template }: PostgresDatabaseWant): string {
+  return template ?? ((encoding ?? locale) === undefined ? 'template1' : 'template0');
+}
+
+function creationOf(want: PostgresDatabaseWant, { isSuperuser, version }: State): Sql {
+  const { name, owner, encoding, locale, connectionLimit = -1 } = want;
+  const source = sourceOf(want);
+  return [
     `CREATE DATABASE ${identifier(name)} TEMPLATE ${identifier(source)} CONNECTION LIMIT ${connectionLimit}`,
     owner !== undefined && isSuperuser && `OWNER ${identifier(owner)}`,
     encoding !== undefined && `ENCODING ${literal(encoding)}`,
@@ -170,11 +182,43 @@ function create(want: PostgresDatabaseWant, { isSuperuser, version }: State): Sc
     locale !== undefined && version >= 15 && source === 'template0' && 'LOCALE_PROVIDER libc',
     ';',
   ];
-  if (isSuperuser) return psql(server, outsideTransaction(...statement));
+}
+
+/** An administrator who is no superuser creates the database for itself, and then gives it away, as a rerun would. */
+function create(want: PostgresDatabaseWant, state: State): Script {
+  const { name, owner, server } = want;
+  const statement = creationOf(want, state);
+  if (state.isSuperuser) return psql(server, outsideTransaction(...statement));
   return lines(
-    asOwner(server, source, statement, 'NOT datistemplate'),
+    asOwner(server, sourceOf(want), statement, 'NOT datistemplate'),
     owner !== undefined && psql(server, withMembership([owner], alter(name, {}, { owner }))),
   );
+}
+
+/** The copy of another template may need the whole time limit. */
+function jointChange(want: PostgresDatabaseWant, state: State): SqlChange | undefined {
+  const { name, owner, encoding, locale, connectionLimit, server } = want;
+  const { database } = state;
+  if (want.state === 'absent' || !state.isSuperuser) return undefined;
+  if (!database && !/^template[01]$/.test(sourceOf(want))) return undefined;
+  const row = `SELECT * FROM (${DATABASES}) databases WHERE name = ${literal(name)}`;
+  const is = (column: string, text: string | undefined) =>
+    text === undefined ? '' : ` AND translate(lower(${column}), '-_', '') = ${literal(normalized(text))}`;
+  const text = `${is('encoding', encoding)}${is('"collate"', locale)}${is('ctype', locale)}`;
+  const provider = locale === undefined ? {} : { providerLocale: null };
+  const wanted = {
+    owner: owner ?? database?.owner,
+    connectionLimit: connectionLimit ?? database?.connectionLimit,
+  };
+  return {
+    server,
+    found: hasRows(row, database ? [database] : []),
+    sql: database ? alter(name, database, want) : outsideTransaction(...creationOf(want, state)),
+    left: database
+      ? hasRows(row, [{ ...database, ...wanted }])
+      : hasRows(row + text, [{ ...provider, ...wanted }]),
+    commits: !database,
+  };
 }
 
 const databaseType: FactTaskType<PostgresDatabaseWant, State> = {
@@ -206,6 +250,10 @@ const databaseType: FactTaskType<PostgresDatabaseWant, State> = {
       state: state === 'absent' ? state : { exists: true, owner, connectionLimit, template },
     },
   ],
+  leaves: ({ database }, want) =>
+    database || want.state === 'absent'
+      ? []
+      : [{ ...resourceOf('database', want.name, want.server), state: { source: sourceOf(want) } }],
   fact: ({ name, state, owner, template, server }) =>
     serverFact(server, (catalog) => {
       const { databases, roleNames, administrator, encodings, isStandby, version } = catalog;
@@ -257,7 +305,7 @@ const databaseType: FactTaskType<PostgresDatabaseWant, State> = {
     const { grant, revoke } = membershipSteps(ownersOf(name, database.owner));
     const value = {
       name: `the owner and connection limit of the PostgreSQL database ${name}${locationOf(server)}`,
-      read: psql(server, [
+      ...readOf({ server }, [
         `SELECT '--', datdba, datconnlimit FROM pg_database WHERE datname = ${literal(name)};`,
         // The new owner's earlier grants would pass to the former owner.
         ...(isNewOwner ? printGrants({ kind: 'database', place: name, role: owner }) : []),
@@ -272,7 +320,7 @@ const databaseType: FactTaskType<PostgresDatabaseWant, State> = {
   },
 };
 
-const databaseTask = defineTask(databaseType);
+const databaseTask = defineTask(withJointChanges(databaseType, jointChange));
 
 /**
  * Manages a database of a PostgreSQL server. `pruned` never drops it.

@@ -9,9 +9,11 @@ import {
   type WithUndefined,
   type WrittenTaskOptions,
 } from '../../index.ts';
-import { databaseFact, requireKnownContents, requirePrimary } from './catalog.ts';
+import { databaseFact, EXTENSIONS, requireKnownContents, requirePrimary } from './catalog.ts';
+import { hasRows, type SqlChange, withJointChanges } from './joint-changes.ts';
 import { withMembership } from './membership.ts';
 import { neverPruned } from './never-pruned.ts';
+import { canActAsAll } from './rights.ts';
 import { requireSchema, schemaIn } from './schema-catalog.ts';
 import {
   definePg,
@@ -51,6 +53,7 @@ interface State {
   readonly hasSchema: boolean;
   readonly isAvailable: boolean;
   readonly isStandby: boolean;
+  readonly isSuperuser: boolean;
 }
 
 function changesOf(
@@ -95,6 +98,20 @@ function statementsOf(
   ];
 }
 
+/** TimescaleDB needs a new session. */
+function jointChange(want: PostgresExtensionWant, { extension, isSuperuser }: State): SqlChange | undefined {
+  const { name, database, version, schema, server } = want;
+  if (!isSuperuser || name === 'timescaledb') return undefined;
+  const row = `${EXTENSIONS} WHERE extname = ${literal(name)}`;
+  return {
+    server,
+    database,
+    found: hasRows(row, extension ? [extension] : []),
+    sql: statementsOf(want, extension),
+    left: hasRows(row, want.state === 'absent' ? [] : [{ version, schema }]),
+  };
+}
+
 const idOf = ({ name, database, server }: PostgresExtensionWant) =>
   `${name} in ${database}${locationOf(server)}`;
 
@@ -136,13 +153,14 @@ const extensionType: FactTaskType<PostgresExtensionWant, State> = {
     databaseFact(
       server,
       database,
-      ({ isConnected, extensions, availableExtensions, isStandby, schemas, version }) => ({
+      ({ isConnected, extensions, availableExtensions, isStandby, schemas, version, ...rights }) => ({
         // A new database has only plpgsql.
         extension: extensions.find((each) => each.name === name && (isConnected || name === 'plpgsql')),
         hasDatabase: isConnected,
         hasSchema: schemaIn({ isConnected, schemas, version }, schema) !== undefined,
         isAvailable: availableExtensions.includes(name),
         isStandby,
+        isSuperuser: canActAsAll(rights),
       }),
     ),
   diff: (state, want, pending) => requirePrimary(state.isStandby, changesOf(state, want, pending)),
@@ -159,7 +177,7 @@ const extensionType: FactTaskType<PostgresExtensionWant, State> = {
   },
 };
 
-const extensionTask = defineTask(extensionType);
+const extensionTask = defineTask(withJointChanges(extensionType, jointChange));
 
 /**
  * Manages an extension in a PostgreSQL database. `pruned` never drops it.

@@ -1,18 +1,16 @@
-import { createHash } from 'node:crypto';
 import {
   type Change,
   defineTask,
   type FactTaskType,
-  lines,
   type Pending,
   predicted,
-  secret,
   sh,
   type Task,
   type WithUndefined,
   type WrittenTaskOptions,
 } from '../../index.ts';
 import { bytesOf, type Edit, edited, entriesIn, labelOf } from './hba-file.ts';
+import { hasLoaded, jointOf, replaceFile } from './hba-joint.ts';
 import { isRejected } from './hba-match.ts';
 import {
   hasSecret,
@@ -66,6 +64,8 @@ const KIND = 'PostgreSQL client rules';
 const idOf = ({ name, server }: Want) =>
   `pg_hba.conf${name === undefined ? '' : ` ${name}`}${locationOf(server)}`;
 const isPrivate = ({ rules }: Want) => rules.some(hasSecret);
+const needsTls = ({ rules }: Want) =>
+  entriesIn(rules.map(withoutSecrets).flatMap(linesOfRule)).some(({ type }) => type === 'hostssl');
 const textsOf = (list: readonly RuleLine[]) =>
   list.map(({ text }) => text).filter((text) => /^\s*[^#\s]/.test(text));
 
@@ -120,6 +120,11 @@ function diff(state: State, want: Want, pending: readonly Pending[]): readonly C
   return changes;
 }
 
+function stateAfter(state: State, want: Want): State {
+  const isPublic = state.isPublic && !isPrivate(want);
+  return { ...state, lines: editOf(state, want).lines, isLoaded: true, isPublic };
+}
+
 const hbaType: FactTaskType<Want, State> = {
   name: 'postgresHba',
   argumentSchema: {
@@ -154,20 +159,17 @@ const hbaType: FactTaskType<Want, State> = {
     return { ...state, textBlocks: blocks.map(({ id }) => id.slice(prefix.length)) };
   },
   diff,
-  after: (state, want) => ({
-    ...state,
-    lines: editOf(state, want).lines,
-    isLoaded: true,
-    isPublic: state.isPublic && !isPrivate(want),
-  }),
+  after: stateAfter,
   apply(want, changes, state) {
     if (changes.every(({ what }) => what === 'rules')) return install(want.server, undefined);
-    const expected = `${createHash('sha256').update(bytesOf(state.lines)).digest('hex')}  -`;
-    const content = lines(
-      sh`[ "$(sha256sum <"$file")" = ${secret(expected)} ] || refuse "$file was changed by someone else in the meantime: run again"`,
-      sh`printf '%s\n' ${secret(bytesOf(editOf(state, want).lines).toString('base64'))} | base64 -d`,
-    );
-    return install(want.server, content, isPrivate(want));
+    const edit = { server: want.server, before: state, after: stateAfter(state, want) };
+    return { script: replaceFile(edit, isPrivate(want)), joint: jointOf(edit) };
+  },
+  expects: (want) => (state) => hasLoaded(stateAfter(state, want), needsTls(want)),
+  assumes(want, state) {
+    const condition = hasLoaded(state, needsTls(want));
+    const joint = jointOf({ server: want.server, before: state, after: state });
+    return condition && { ...condition, joint };
   },
   undo: (want, { realPath }) =>
     storedUndo(want.server, {

@@ -77,6 +77,7 @@ const LOGINS = new WeakMap<JointItem, Login>();
 function jointLogins(server: PostgresServer | undefined): JointProbe {
   return {
     name: `PostgreSQL logins ${JSON.stringify({ ...server, password: undefined })}`,
+    isSlow: true,
     script: (items) =>
       loginScript(
         server,

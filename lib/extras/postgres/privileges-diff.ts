@@ -18,7 +18,7 @@ import { requireSchema } from './schema-catalog.ts';
 import { identifier } from './sql.ts';
 
 /** Objects with the privileges that the role must have on them. */
-type Managed = Acl & { readonly wanted: readonly string[]; readonly isException: boolean };
+export type Managed = Acl & { readonly wanted: readonly string[]; readonly isException: boolean };
 
 export function wantedOf({ all }: State, want: Want): readonly string[] {
   const names = privilegesOf(want);

@@ -3,10 +3,10 @@ import { COLUMNS, DATABASE_ACLS, SCHEMA_ACLS, schemaAclsWithDefaultOf } from './
 import type { AclTarget } from './privileges-want.ts';
 import { identifier, literal, roleOid, type Sql } from './sql.ts';
 
-const granteeOf = ({ role }: AclTarget) => (role === 'public' ? '0' : roleOid(role));
+export const granteeOf = ({ role }: AclTarget) => (role === 'public' ? '0' : roleOid(role));
 
 /** A table expression for the target's objects and their columns. @param condition has the columns of {@link COLUMNS} */
-function objectsOf({ kind, place, createdBy }: AclTarget, condition: string): string {
+export function objectsOf({ kind, place, createdBy }: AclTarget, condition: string): string {
   const inSchemas = createdBy === undefined ? SCHEMA_ACLS : schemaAclsWithDefaultOf(createdBy);
   return `(SELECT * FROM (${kind === 'database' ? DATABASE_ACLS : inSchemas}) ${COLUMNS}
     WHERE kind IN (${literal(kind)}, ${literal(`columns of ${kind}`)}) AND place = ${literal(place)} AND ${condition}

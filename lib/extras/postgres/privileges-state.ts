@@ -23,6 +23,7 @@ import { divide } from './privileges-selection.ts';
 import { KINDS, targetOf, type PostgresPrivilegesWant as Want } from './privileges-want.ts';
 import { type Rights, rightsOf } from './rights.ts';
 import { schemaIn, willExist } from './schema-catalog.ts';
+import { templateOf } from './undo-reads.ts';
 
 export interface State {
   /** The objects of the task's kind and place, with the grants to the role, to the owner and to PUBLIC. */
@@ -41,6 +42,8 @@ export interface State {
   readonly exposed?: RemoteGrant | undefined;
   /** Only for the privileges of a database. */
   readonly access?: Access | undefined;
+  /** The template of the database, if an earlier task creates that. */
+  readonly template?: string | undefined;
   /** The names in the role's other tasks of the same list. */
   readonly elsewhere?: readonly string[] | undefined;
   /** Whether the list also sets the privileges of PUBLIC on such objects. */
@@ -214,5 +217,6 @@ export function predictPrivileges(state: State, want: Want, pending: readonly Pe
   const access = state.access && predictAccess(state.access, want.database, want.server, pending);
   if (access?.isKept && role === access.login)
     objects = objects.map((each) => ({ ...each, grants: [...each.grants, [role, 'CONNECT', each.owner]] }));
-  return { ...state, objects, columns, inAllSchemas, access };
+  const template = state.hasDatabase ? undefined : templateOf(want, pending);
+  return { ...state, objects, columns, inAllSchemas, access, template };
 }

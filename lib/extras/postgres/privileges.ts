@@ -1,8 +1,10 @@
 import { defineTask, type FactTaskType, lines, type Script, sh } from '../../index.ts';
 import { keepingAccess } from './administrator-access.ts';
 import { requirePrimary } from './catalog.ts';
+import { type SqlChange, withJointChanges } from './joint-changes.ts';
 import { membershipSteps, type Roles, withMembership } from './membership.ts';
 import { fewOf } from './name-lists.ts';
+import { conditionsOf } from './privileges-conditions.ts';
 import { changesOf, isAccessKept, keptAccessOf, managedOf, wantedOf, warningsOf } from './privileges-diff.ts';
 import { resourcesOf, rulesIn } from './privileges-resources.ts';
 import { selectionOf, treatedAs } from './privileges-selection.ts';
@@ -17,7 +19,7 @@ import {
   targetOf,
   validatePrivileges,
 } from './privileges-want.ts';
-import { schemaUsers } from './rights.ts';
+import { canActAsAll, schemaUsers } from './rights.ts';
 import {
   definePg,
   identityOf,
@@ -29,7 +31,8 @@ import {
   storedUndo,
   TEXT,
 } from './server.ts';
-import { literal, type Sql } from './sql.ts';
+import { identifier, literal, type Sql } from './sql.ts';
+import { ifDatabase, readIn, readOf } from './undo-reads.ts';
 
 export type { PostgresPrivilegesWant };
 
@@ -89,6 +92,44 @@ function claimOf(want: Want): string {
   return `format('(%L = %L AND %s)', ${literal(idOf(want))}, :'scope', ${literal(condition)})`;
 }
 
+function statementsOf(want: Want, state: State): Sql {
+  const [target, selection] = [targetOf(want), selectionOf(want, state.elsewhere)];
+  const wanted = wantedOf(state, want);
+  return [
+    ...revoke(target, treatedAs(selection, 'listed'), wanted),
+    ...(want.except ? revoke(target, treatedAs(selection, 'excepted')) : []),
+    ...grant(target, treatedAs(selection, 'listed'), wanted),
+  ];
+}
+
+/** The privileges that the role has, except as an owner. */
+function grantedTo(role: string, { objects }: State): readonly string[] {
+  return objects.flatMap((each) => (isOwnedBy(role, each) ? [] : heldBy(role, each)));
+}
+
+/** A new database has grants on itself and on its schema `public`. */
+function readGrants(want: Want, state: State, sql: Sql) {
+  const { kind, place, role } = targetOf(want);
+  const initial = (state.template === undefined ? [] : grantedTo(role, state)).map(
+    (each) => `SELECT ${literal(`GRANT ${each} ON ${kind} ${identifier(place)} TO ${identifier(role)};`)};`,
+  );
+  if (kind !== 'database') return readIn(want, state.template, sql, initial);
+  return readOf({ server: want.server }, initial.length > 0 ? ifDatabase(place, sql, initial) : sql);
+}
+
+function jointChange(want: Want, state: State): SqlChange | undefined {
+  const { place, role, createdBy } = targetOf(want);
+  // A record can't have built-in grants before their database or role exists.
+  const isBuiltIn =
+    place === 'pg_catalog' ||
+    place === 'information_schema' ||
+    (createdBy !== undefined && grantedTo(role, state).length > 0);
+  const isEarly = !state.hasDatabase || state.missingRoles.length > 0;
+  if (!canActAsAll(state.rights) || (isBuiltIn && isEarly)) return undefined;
+  const sql = statementsOf(want, state);
+  return { server: want.server, database: connectionOf(want), sql, ...conditionsOf(want, state) };
+}
+
 const NAMES = { type: 'array', items: TEXT } as const;
 
 const privilegesType: FactTaskType<Want, State> = {
@@ -126,23 +167,12 @@ const privilegesType: FactTaskType<Want, State> = {
   },
   diff: (state, want, pending) => requirePrimary(state.isStandby, changesOf(state, want, pending)),
   warnings: warningsOf,
-  apply(want, _, state) {
-    const [target, selection, wanted] = [
-      targetOf(want),
-      selectionOf(want, state.elsewhere),
-      wantedOf(state, want),
-    ];
-    const sql = [
-      ...revoke(target, treatedAs(selection, 'listed'), wanted),
-      ...(want.except ? revoke(target, treatedAs(selection, 'excepted')) : []),
-      ...grant(target, treatedAs(selection, 'listed'), wanted),
-    ];
-    return psql(
+  apply: (want, _, state) =>
+    psql(
       want.server,
-      changeAs(want, rolesFor(want, 'false', actorsOf(want, state)), sql),
+      changeAs(want, rolesFor(want, 'false', actorsOf(want, state)), statementsOf(want, state)),
       connectionOf(want),
-    );
-  },
+    ),
   undo(want, state) {
     const [target, database] = [targetOf(want), connectionOf(want)];
     const condition = treatedAs(selectionOf(want, state.elsewhere), 'listed', 'excepted');
@@ -150,7 +180,7 @@ const privilegesType: FactTaskType<Want, State> = {
     const start = printSql([...membership.grant, ...revoke(target, condition)]);
     const value = {
       name: `the PostgreSQL privileges ${idOf(want, want.names && `${want.objects} ${want.names.join(', ')}`)}`,
-      read: psql(want.server, printGrants(target, condition), database),
+      ...readGrants(want, state, printGrants(target, condition)),
       restore: lines(
         definePg(want.server),
         sh`{ ${start}; cat; ${printSql(membership.revoke)}; } | pg ${database ?? []}`,
@@ -189,4 +219,4 @@ const privilegesType: FactTaskType<Want, State> = {
  * Sets the privileges of a role in a PostgreSQL database.
  * @example postgresPrivileges({ role: 'reports', database: 'shop', objects: 'tables', privileges: ['SELECT'], except: ['api_tokens'] })
  */
-export const postgresPrivileges = defineTask(privilegesType);
+export const postgresPrivileges = defineTask(withJointChanges(privilegesType, jointChange));

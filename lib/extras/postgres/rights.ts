@@ -22,6 +22,11 @@ export interface Rights {
   readonly unavailableRoles: readonly string[];
 }
 
+/** A superuser can. */
+export function canActAsAll({ unavailableRoles }: Rights): boolean {
+  return unavailableRoles.length === 0;
+}
+
 export function rightsOf({ currentUser, unavailableRoles }: Rights): Rights {
   return { currentUser, unavailableRoles };
 }

@@ -4,6 +4,7 @@ import { type ServerCatalog, serverFact } from './catalog.ts';
 import { isVerifier, isVerifierOf } from './password.ts';
 import { loginFact, type Verdict } from './password-login.ts';
 import { recordName } from './password-records.ts';
+import { digestOf } from './role-conditions.ts';
 import { type Rank, reservedPrivileges } from './role-refusals.ts';
 import type { Attributes, Membership } from './role-sql.ts';
 import { isPeer, type PostgresServer } from './server.ts';
@@ -21,6 +22,8 @@ export interface Role {
   readonly memberships: readonly Membership[];
   /** How the stored password compares with the wanted one. */
   readonly password: 'same' | 'none' | 'unknown' | 'MD5 hash' | 'another';
+  /** Only if a SCRAM verifier was compared with the wanted password. */
+  readonly digest?: string | undefined;
   readonly isOwner?: boolean;
 }
 
@@ -74,8 +77,10 @@ function stateOf(catalog: ServerCatalog, want: Want, verdict?: Verdict): RoleSta
     catalog;
   const [role, own] = [want.name, administrator.name].map((name) => roles.find((each) => each.name === name));
   const password = verdict ?? comparePassword(catalog, want);
+  const isCompared = password === 'same' || password === 'another';
+  const verifier = isCompared && catalog.verifiers.find(({ name }) => name === want.name)?.verifier;
   return {
-    role: role && { ...role, password },
+    role: role && { ...role, password, digest: verifier ? digestOf(verifier) : undefined },
     missingGroups: (want.memberOf ?? []).filter((each) => !roleNames.includes(each)),
     rank: rankOf(catalog, want.name),
     reserved: reservedPrivileges(own?.attributes ?? {}, version),

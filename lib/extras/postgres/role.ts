@@ -11,8 +11,10 @@ import {
   sh,
 } from '../../index.ts';
 import { requireExisting, requirePrimary, resourceOf, rowsOf } from './catalog.ts';
+import { type SqlChange, withJointChanges } from './joint-changes.ts';
 import { isVerifier, isVerifierOf, validatePassword, verifierOf } from './password.ts';
 import { forgetRecord, migrateLargeObjects, withRecord } from './password-records.ts';
+import { digestOf, hasDigest, isRole } from './role-conditions.ts';
 import { compareMemberships, grantOf, membershipChanges } from './role-memberships.ts';
 import { requirePermitted } from './role-refusals.ts';
 import { ownRoleError, removeRole, roleRemoval } from './role-removal.ts';
@@ -43,7 +45,8 @@ import {
   TEXT,
   validateServer,
 } from './server.ts';
-import { identifier, literal, NO_LOG, type Sql, validateNames } from './sql.ts';
+import { identifier, literal, NO_LOG, roleOid, type Sql, validateNames } from './sql.ts';
+import { readOf } from './undo-reads.ts';
 
 /** A role of a PostgreSQL server. It loses the privileges and memberships that the task omits, and keeps an omitted password or restriction. */
 export interface PostgresRoleWant {
@@ -180,12 +183,12 @@ function restorables(
   ];
   const attributes = {
     name: `the attributes of ${title}`,
-    read: psql(server, [`SELECT ${columns} FROM pg_roles r WHERE rolname = ${literal(name)};`]),
+    ...readOf({ server }, [`SELECT ${columns} FROM pg_roles r WHERE rolname = ${literal(name)};`]),
     restore: psql(server, restore),
   };
   const password = {
     name: `the password of ${title}`,
-    read: psql(server, [
+    ...readOf({ server }, [
       `SELECT format('ALTER ROLE %I PASSWORD %L;', rolname, rolpassword) FROM pg_authid WHERE rolname = ${literal(name)};`,
     ]),
     restore: lines(definePg(server), sh`{ ${printSql([NO_LOG])}; cat; } | pg`),
@@ -194,6 +197,60 @@ function restorables(
     ...(columns.length > 0 ? [attributes] : []),
     ...(isPasswordNew && canReadPasswords ? [password] : []),
   ];
+}
+
+/** A change and its test need the same salt. */
+const newVerifiers = new WeakMap<RoleState, Secret>();
+
+/** Undefined if the password stays. */
+function newVerifier(state: RoleState, { password }: PostgresRoleWant): Secret | undefined {
+  if (password === undefined || state.role?.password === 'same') return undefined;
+  const given = secret(password);
+  return isVerifier(given)
+    ? given
+    : newVerifiers.getOrInsertComputed(state, () => secret(verifierOf(given, state.scramIterations)));
+}
+
+function statementsOf(want: PostgresRoleWant, state: RoleState, verifier: Secret | undefined): Sql {
+  const { wanted, names, added, removed } = differences(state, want);
+  return [
+    (!state.role || names.length > 0) &&
+      `${state.role ? 'ALTER' : 'CREATE'} ROLE ${identifier(want.name)} ${clausesOf(wanted, names)};`,
+    ...(verifier ? setPassword(want.name, verifier) : []),
+    ...changeMemberships(want.name, added, removed),
+  ];
+}
+
+/** A change of an administrator is sent alone, because it may affect the next login. */
+function jointChange(want: PostgresRoleWant, state: RoleState): SqlChange | undefined {
+  const { role, rank, reserved, hasLargeObjects } = state;
+  if (want.state === 'absent' || rank || reserved.length > 0 || hasLargeObjects) return undefined;
+  const { name, server } = want;
+  const { attributes, memberships, password, digest = '' } = role ?? NEW_ROLE;
+  const { wanted, added, removed } = differences(state, want);
+  const verifier = newVerifier(state, want);
+  const stored = {
+    unknown: undefined,
+    none: 'rolpassword IS NULL',
+    'MD5 hash': "rolpassword LIKE 'md5%'",
+    same: hasDigest(digest),
+    another: hasDigest(digest),
+  }[password];
+  const grants = [...memberships.filter((each) => !removed.includes(each)), ...added].map(
+    ({ options: _options, grantedBy: _grantedBy, ...grant }) => grant,
+  );
+  const kept = want.password === undefined ? undefined : stored;
+  return {
+    server,
+    found: role ? isRole(name, attributes, memberships, kept) : `${roleOid(name)} IS NULL`,
+    sql: statementsOf(want, state, verifier),
+    left: isRole(
+      name,
+      { ...attributes, ...wanted },
+      grants,
+      verifier ? hasDigest(digestOf(verifier.reveal())) : kept,
+    ),
+  };
 }
 
 const roleType: FactTaskType<PostgresRoleWant, RoleState> = {
@@ -275,30 +332,25 @@ const roleType: FactTaskType<PostgresRoleWant, RoleState> = {
         ]
       : [],
   apply(want, _, state) {
-    const { role, hasLargeObjects, systemId, scramIterations } = state;
+    const { hasLargeObjects, systemId } = state;
     const { name, password, server } = want;
     const migration = hasLargeObjects && migrateLargeObjects(server, systemId);
     if (want.state === 'absent')
       return lines(migration, removeRole(server, name), forgetRecord(server, name));
-    const { wanted, names, added, removed, isPasswordNew } = differences(state, want);
-    const change = (...ofPassword: Sql) =>
-      psqlWithEither(server, ownPassword(want), [
-        (!role || names.length > 0) &&
-          `${role ? 'ALTER' : 'CREATE'} ROLE ${identifier(name)} ${clausesOf(wanted, names)};`,
-        ...ofPassword,
-        ...changeMemberships(name, added, removed),
-      ]);
-    if (password === undefined || !isPasswordNew) return lines(migration, change());
-    const scriptWith = (salt?: Buffer) => {
-      const given = secret(password);
-      const verifier = isVerifier(given) ? given : secret(verifierOf(given, scramIterations, salt));
-      const script = change(...setPassword(name, verifier));
+    const scriptWith = (verifier: Secret | undefined) => {
+      const script = psqlWithEither(server, ownPassword(want), statementsOf(want, state, verifier));
       return lines(
         migration,
-        systemId === undefined ? script : withRecord(server, { systemId, role: name, verifier }, script),
+        systemId === undefined || !verifier
+          ? script
+          : withRecord(server, { systemId, role: name, verifier }, script),
       );
     };
-    return { script: scriptWith(), identity: scriptWith(Buffer.alloc(16)) };
+    const verifier = newVerifier(state, want);
+    return {
+      script: scriptWith(verifier),
+      identity: verifier && scriptWith(secret(verifierOf(secret(password ?? ''), 1, Buffer.alloc(16)))),
+    };
   },
   undo(want, state) {
     const { role, systemId } = state;
@@ -317,4 +369,4 @@ const roleType: FactTaskType<PostgresRoleWant, RoleState> = {
  * Manages a role of a PostgreSQL server, with its attributes, password and memberships.
  * @example postgresRole({ name: 'ann', login: true, memberOf: ['pg_monitor'] })
  */
-export const postgresRole = defineTask(roleType);
+export const postgresRole = defineTask(withJointChanges(roleType, jointChange));

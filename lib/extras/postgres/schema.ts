@@ -12,11 +12,12 @@ import {
   type WrittenTaskOptions,
 } from '../../index.ts';
 import { databaseFact, requireExisting, requireKnownContents, requirePrimary } from './catalog.ts';
+import { hasRows, type SqlChange, withJointChanges } from './joint-changes.ts';
 import { membershipSteps, type Roles, withMembership } from './membership.ts';
 import { neverPruned } from './never-pruned.ts';
 import { ownershipIn, ownershipResource, takes } from './ownership.ts';
 import { printGrants } from './privileges-sql.ts';
-import { DATABASE_CREATOR, type Rights, requireRole, rightsOf } from './rights.ts';
+import { canActAsAll, DATABASE_CREATOR, type Rights, requireRole, rightsOf } from './rights.ts';
 import { SCHEMA_KIND, type SchemaRow, schemaId, schemaIn } from './schema-catalog.ts';
 import {
   definePg,
@@ -31,6 +32,7 @@ import {
   validateServer,
 } from './server.ts';
 import { identifier, literal, validateNames } from './sql.ts';
+import { readIn, templateOf } from './undo-reads.ts';
 
 /** A schema in a PostgreSQL database. */
 export interface PostgresSchemaWant {
@@ -56,6 +58,10 @@ interface State {
   readonly creator: string | undefined;
   readonly rights: Rights;
   readonly isStandby: boolean;
+  /** The template of the database, if an earlier task creates that. */
+  readonly template?: string | undefined;
+  /** Whether an earlier task changes an extension of the database, which may create the schema. */
+  readonly followsExtension?: boolean;
 }
 
 function changesOf(state: State, want: Want, pending: readonly Pending[]): readonly Change[] {
@@ -114,13 +120,34 @@ function undoOf(want: Want, state: State): Undo {
   ];
   const value = {
     name: `the PostgreSQL schema ${schemaId(name, want)}`,
-    read: psql(server, read, database),
+    ...readIn(want, state.template, read),
     restore: lines(
       definePg(server),
       sh`{ ${printSql([...grant, restore])}; cat; ${printSql(revoke)}; } | pg ${database}`,
     ),
   };
   return storedUndo(server, { values: [value] });
+}
+
+function statementOf(want: Want, { schema }: State): string {
+  const object = `SCHEMA ${identifier(want.name)}`;
+  const owner = want.owner === undefined ? 'CURRENT_USER' : identifier(want.owner);
+  if (want.state === 'absent') return `DROP ${object} RESTRICT;`;
+  return schema ? `ALTER ${object} OWNER TO ${owner};` : `CREATE ${object} AUTHORIZATION ${owner};`;
+}
+
+function jointChange(want: Want, state: State): SqlChange | undefined {
+  const { name, database, owner, server } = want;
+  const { schema } = state;
+  if (!canActAsAll(state.rights) || (!schema && state.followsExtension)) return undefined;
+  const row = `SELECT pg_get_userbyid(nspowner) AS owner FROM pg_namespace WHERE nspname = ${literal(name)}`;
+  return {
+    server,
+    database,
+    found: hasRows(row, schema ? [{ owner: schema.owner }] : []),
+    sql: [statementOf(want, state)],
+    left: hasRows(row, want.state === 'absent' ? [] : [{ owner }]),
+  };
 }
 
 const schemaType: FactTaskType<Want, State> = {
@@ -182,22 +209,23 @@ const schemaType: FactTaskType<Want, State> = {
       )
         schema = { ...schema, owner: earlier.owner };
     }
-    return { ...state, schema };
+    return {
+      ...state,
+      schema,
+      template: state.hasDatabase ? undefined : templateOf(want, pending),
+      followsExtension: pending.some(
+        ({ type, resources }) =>
+          type === 'postgresExtension' && Object(resources?.[0]?.state).database === want.database,
+      ),
+    };
   },
   diff: (state, want, pending) => requirePrimary(state.isStandby, changesOf(state, want, pending)),
-  apply(want, _, state) {
-    const object = `SCHEMA ${identifier(want.name)}`;
-    const owner = want.owner === undefined ? 'CURRENT_USER' : identifier(want.owner);
-    const present = state.schema
-      ? `ALTER ${object} OWNER TO ${owner};`
-      : `CREATE ${object} AUTHORIZATION ${owner};`;
-    const sql = [want.state === 'absent' ? `DROP ${object} RESTRICT;` : present];
-    return psql(want.server, withMembership(rolesFor(want, state), sql), want.database);
-  },
+  apply: (want, _, state) =>
+    psql(want.server, withMembership(rolesFor(want, state), [statementOf(want, state)]), want.database),
   undo: (want, state) => (want.state === 'absent' ? { isPartial: true } : undoOf(want, state)),
 };
 
-const schemaTask = defineTask(schemaType);
+const schemaTask = defineTask(withJointChanges(schemaType, jointChange));
 
 /**
  * Manages a schema in a PostgreSQL database. It never drops the schema's objects, and `pruned` never drops the schema.

@@ -1,13 +1,24 @@
 // The settings of a role or database, through ALTER ROLE and ALTER DATABASE.
 import { type Change, type FactTaskType, type Pending, predicted } from '../../index.ts';
 import { catalogFact, requireExisting, requirePrimary, resourceOf, rowsOf } from './catalog.ts';
+import { hasRows, type SqlChange, withJointChanges } from './joint-changes.ts';
 import { CAN_ACT_AS, withMembership } from './membership.ts';
 import { identityOf, psql, storedRemoval, storedUndo } from './server.ts';
 import { findSetting, printSettings, type Setting } from './setting-definitions.ts';
 import { trialFact } from './setting-trial.ts';
-import { assignment, isSame, itemsOf, keyOf, textOf, type Value, validateValue } from './setting-values.ts';
+import {
+  assignment,
+  isSame,
+  isStored,
+  itemsOf,
+  keyOf,
+  textOf,
+  type Value,
+  validateValue,
+} from './setting-values.ts';
 import { COMMON, idOf, KIND, localIdOf, nameOf, type PostgresSettingWant as Want } from './setting-want.ts';
 import { identifier, literal, outsideTransaction, raising, roleOid, type Sql } from './sql.ts';
+import { readOf } from './undo-reads.ts';
 
 /** A role or database, and whether the administrator can change its settings. */
 interface Target {
@@ -177,7 +188,30 @@ function trialOf({ value }: Want, { setting: { name } }: State): Sql {
   ];
 }
 
-export const scopedSettingType: FactTaskType<Want, State> = {
+/** A query for the setting's entry. */
+function entryOf(want: Want, { name }: Setting): string {
+  const [role, database] = [want.role, want.database].map((each) =>
+    each === undefined ? 'IS NULL' : `= ${literal(each)}`,
+  );
+  return `SELECT name, text FROM (${ENTRIES}) each WHERE name = ${literal(name)} AND role ${role} AND database ${database}`;
+}
+
+/** A default role and libraries need further checks. */
+function jointChange(want: Want, { setting, stored, isSuperuser }: State): SqlChange | undefined {
+  const { name, list } = setting;
+  const { value, server } = want;
+  if (!isSuperuser || name === 'role' || name.endsWith('_preload_libraries')) return undefined;
+  const entry = entryOf(want, setting);
+  return {
+    server,
+    found: hasRows(entry, stored === undefined ? [] : [{ text: stored }]),
+    sql: write(want, value, list === 'quoted'),
+    left:
+      value === undefined ? hasRows(entry, []) : hasRows(`${entry} AND ${isStored(setting, value)}`, [{}]),
+  };
+}
+
+const settingType: FactTaskType<Want, State> = {
   ...COMMON,
   fact: (want) =>
     catalogFact(want.server, psql(want.server, QUERY), (catalog: Catalog) => stateOf(catalog, want)),
@@ -190,13 +224,10 @@ export const scopedSettingType: FactTaskType<Want, State> = {
   apply: (want, _, state) =>
     psql(want.server, [...trialOf(want, state), ...write(want, want.value, state.setting.list === 'quoted')]),
   undo(want, { setting, stored }) {
-    const [role, database] = [want.role, want.database].map((each) =>
-      each === undefined ? 'IS NULL' : `= ${literal(each)}`,
-    );
-    const read = `SELECT name, text FROM (${ENTRIES}) each WHERE name = ${literal(setting.name)} AND role ${role} AND database ${database};`;
+    const read = readOf({ server: want.server }, [`${entryOf(want, setting)};`]);
     const restore = psql(want.server, write(want, stored, setting.list === 'quoted'));
     return storedUndo(want.server, {
-      values: [{ name: `the ${KIND} ${idOf(want)}`, read: psql(want.server, [read]), restore }],
+      values: [{ name: `the ${KIND} ${idOf(want)}`, ...read, restore }],
     });
   },
   removal: (want) => ({
@@ -206,3 +237,5 @@ export const scopedSettingType: FactTaskType<Want, State> = {
     exists: ({ stored }) => stored !== undefined,
   }),
 };
+
+export const scopedSettingType = withJointChanges(settingType, jointChange);

@@ -10,15 +10,16 @@ import {
   sh,
   type Undo,
 } from '../../index.ts';
+import { hasRows, type SqlChange, withJointChanges } from './joint-changes.ts';
 import { NO_ANSWER } from './restart.ts';
 import { defineRecord } from './restart-record.ts';
 import { identityOf, locationOf, NO_CONNECTION, psql, storedRemoval, storedUndo } from './server.ts';
 import { linesOf } from './setting-auto-file.ts';
 import { probeAfterChange, type SettingState, settingFact } from './setting-catalog.ts';
-import { spellingsOf } from './setting-definitions.ts';
-import { requireKnownToOpenSsl, type Values } from './setting-files.ts';
+import { listedName, spellingsOf } from './setting-definitions.ts';
+import { checkFiles, requireKnownToOpenSsl, type Values } from './setting-files.ts';
 import { REQUIRE_RULES, requireReplayable, requireStartable, trialFact } from './setting-trial.ts';
-import { isSame, itemsOf, textOf, type Value, validateValue } from './setting-values.ts';
+import { isSame, isStored, itemsOf, textOf, type Value, validateValue } from './setting-values.ts';
 import { COMMON, idOf, KIND, nameOf, type PostgresSettingWant as Want } from './setting-want.ts';
 import { RELOAD, write, writeVerified } from './setting-write.ts';
 import { literal, type Sql } from './sql.ts';
@@ -196,6 +197,49 @@ function undoOf(want: Want, state: SettingState, isOtherUser: boolean): Undo {
   };
 }
 
+function statementsOf(want: Want, state: SettingState): Sql {
+  const { setting, auto, later } = state;
+  const needs = needsOf(state, want);
+  const values = { [setting.name]: wantedText(want) ?? null, ...later };
+  return [
+    ...trialOf(want, state),
+    ...(needs.restart ? requireReplayable(setting.name, values) : []),
+    ...(needs.write ? writeVerified(setting, want.value, auto) : [RELOAD]),
+  ];
+}
+
+/** A setting is sent alone if it needs a restart or only a reload, or has checks outside the server. */
+function jointChange(want: Want, state: SettingState): SqlChange | undefined {
+  const { setting, auto, other } = state;
+  const { name, context, running, source } = setting;
+  const { value, server } = want;
+  const hasChecks = name.startsWith('ssl') || checkFiles(name, wantedText(want)).length > 0;
+  if (!state.canChange || context === 'postmaster' || hasChecks || needsOf(state, want).reload)
+    return undefined;
+  const last = (isAuto: boolean) => `SELECT * FROM (SELECT setting AS text, error FROM pg_file_settings
+    WHERE ${listedName('name')} = ${literal(name)} AND (sourcefile LIKE '%/postgresql.auto.conf') = ${isAuto}
+    ORDER BY seqno DESC LIMIT 1) entries`;
+  const has = (isAuto: boolean, text: string | undefined) =>
+    hasRows(last(isAuto), text === undefined ? [] : [{ text, error: null }]);
+  const runs = `SELECT coalesce(reset_val, '') AS running, source FROM pg_settings WHERE lower(name) = ${literal(name)}`;
+  const isLoadable = '(SELECT bool_or(applied) IS NOT FALSE FROM pg_file_settings)';
+  return {
+    server,
+    found: [
+      isLoadable,
+      has(true, auto),
+      has(false, other),
+      hasRows(runs, running === undefined ? [] : [{ running, source }]),
+    ].join(' AND '),
+    sql: statementsOf(want, state),
+    left:
+      value === undefined
+        ? has(true, undefined)
+        : hasRows(`${last(true)} WHERE ${isStored(setting, value)}`, [{ error: null }]),
+    commits: true,
+  };
+}
+
 /**
  * @param hasHandler whether the task notifies a handler that restarts the server
  * @param isOtherUser whether the task has the option `as`, with which `undo` restores only files
@@ -204,7 +248,7 @@ export function serverSettingType(
   hasHandler: boolean,
   isOtherUser: boolean,
 ): FactTaskType<Want, SettingState> {
-  return {
+  const type: FactTaskType<Want, SettingState> = {
     ...COMMON,
     fact: (want) => settingFact(want.server, nameOf(want), wantedText(want)),
     beside(state, want, step) {
@@ -232,14 +276,7 @@ export function serverSettingType(
           ]
         : [],
     apply(want, _, state) {
-      const { setting, auto, later } = state;
-      const needs = needsOf(state, want);
-      const values = { [setting.name]: wantedText(want) ?? null, ...later };
-      const sql = [
-        ...trialOf(want, state),
-        ...(needs.restart ? requireReplayable(setting.name, values) : []),
-        ...(needs.write ? writeVerified(setting, want.value, auto) : [RELOAD]),
-      ];
+      const [{ setting }, sql] = [state, statementsOf(want, state)];
       return {
         script: lines(
           requireKnownToOpenSsl(nameOf(want), wantedText(want)),
@@ -258,4 +295,5 @@ export function serverSettingType(
       exists: ({ auto }) => auto !== undefined,
     }),
   };
+  return withJointChanges(type, jointChange);
 }

@@ -91,6 +91,17 @@ export function isSame(definition: Definition, value: Value, text: string | unde
   return list !== 'quoted' && normalize(definition, textOf(value)) === normalize(definition, text);
 }
 
+/** A condition that holds only if the column `text` has the value, as the server stores it. */
+export function isStored(definition: Definition, value: Value): string {
+  const { name, list } = definition;
+  const items = `ARRAY(SELECT quote_ident(unnest(ARRAY[${itemsOf(name, value).map(literal)}]::text[])))`;
+  const texts = [
+    ...(isSame(definition, value, textOf(value)) ? [literal(textOf(value))] : []),
+    ...(list ? [`array_to_string(${items}, ', ')`] : []),
+  ];
+  return `text = ANY (ARRAY[${texts}]::text[])`;
+}
+
 /** @throws Error for a value that the definition rules out. The server checks other texts before it writes them. */
 export function validateValue(definition: Definition, text: string): void {
   const { name, type, unit, min, max } = definition;

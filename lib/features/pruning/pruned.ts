@@ -84,6 +84,6 @@ export function pruned(given: WithUndefined<Pruned>): readonly Task[] {
 
 /** Declares that the enclosing `pruned` block does not remove what these tasks create: `unpruned(git({ … }))`. */
 export function unpruned(tasks: Task | TaskList): readonly Task[] {
-  const part = { block: Symbol('unpruned'), part: 'tasks', pruned: undefined } as const;
+  const part = { block: Symbol('unpruned'), part: 'tasks', pruned: undefined, isMark: true } as const;
   return flatTasks([tasks]).map((task) => ({ ...task, blocks: [part, ...(task.blocks ?? [])] }));
 }

@@ -36,8 +36,18 @@ export interface Restorable {
   readonly name: string;
   /** Prints the state, always in the same way. It must be read-only, and end with exit code 0. */
   readonly read: Script;
+  /** For values that one script can read faster than one script each. */
+  readonly joint?: JointRead | undefined;
   /** Sets the state. Its stdin has what `read` printed before the change. It runs with `set -eu`. */
   readonly restore: Script;
+}
+
+/** The part of a value in a script that reads many. If that script fails, each `read` runs. */
+export interface JointRead {
+  /** What `script` needs to know about this value. */
+  readonly item: unknown;
+  /** The same function for all that can be joined. For each item, it must pass `record` a command with the output of its `read`. */
+  script(items: readonly unknown[], record: (index: number, print: Script) => Script): Script;
 }
 
 /** Where a run has recorded its changes. */

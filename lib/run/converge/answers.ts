@@ -1,5 +1,6 @@
 import type { Answer } from '../../host/probe-set.ts';
 import type { Applied, ApplyOptions } from '../../host/session-options.ts';
+import type { Probe } from '../../model/fact.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { sequenceCandidates } from './groups/members.ts';
@@ -157,11 +158,15 @@ export class Answers {
     );
     const sequenceAt = (index: number) => {
       const all = sequenceCandidates(this.#list, index);
-      const beyond = all.filter(({ entry }) => !entry.task.probe.joint)[this.#window];
+      const beyond = all.filter(({ entry }) => !isCheap(entry.task.probe))[this.#window];
       return beyond ? all.indexOf(beyond) : all.length;
     };
     return Math.max(sequenceAt(from), converged && converged + Math.max(1, sequenceAt(from + converged)));
   }
+}
+
+function isCheap({ joint }: Probe): boolean {
+  return joint !== undefined && !joint.probe.isSlow;
 }
 
 /** Whether a task is a check, or a verifiable task whose first probe found no difference. */

@@ -107,10 +107,11 @@ export class TaskList {
 
   /** The tasks from this index on that may form a group: they will run one after the other, in the same part of a block. */
   *adjacent(from: number): Generator<Entry> {
-    const blocks = this.#entries[from]?.task.blocks ?? [];
+    const blocksOf = (entry?: Entry) => entry?.task.blocks?.filter(({ isMark }) => !isMark) ?? [];
+    const blocks = blocksOf(this.#entries[from]);
     for (let index = from, count = 0; count < MAX_GROUP_TASKS; index += 1) {
       const entry = this.#entries[index];
-      if (entry === undefined || !isDeepStrictEqual(entry.task.blocks ?? [], blocks)) return;
+      if (entry === undefined || !isDeepStrictEqual(blocksOf(entry), blocks)) return;
       if (!this.willRun(entry)) continue;
       count += 1;
       yield entry;

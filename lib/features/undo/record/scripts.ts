@@ -88,14 +88,43 @@ function resolvePaths({ tasks }: { readonly tasks: readonly Pick<Footprint, 'pat
   return items.length === tasks.length ? sh`list=` : sh`list=$(place ${items}) || exit`;
 }
 
+/** Prints the lines of `value`. @param fileOf where a whole value is kept */
+function printValues(
+  entry: Pick<Entry, 'values'>,
+  fileOf: (key: string) => Script,
+  onUnreadable: Script,
+): Script {
+  const groups = Map.groupBy(distinctValues(entry), ({ joint }) => joint?.script);
+  const scripts = [...groups].map(([script, values]) => {
+    const each = lines(
+      ...values.map(({ key, read }) => sh`value ${key} ${read.quoted()} ${fileOf(key)} || ${onUnreadable}`),
+    );
+    if (script === undefined || values.length === 1) return each;
+    const all = script(
+      values.map(({ joint }) => joint?.item),
+      (index, print) => {
+        const key = values[index]?.key ?? '';
+        return sh`text=$(${print} && echo .) && describe_value ${key} ${fileOf(key)} || exit`;
+      },
+    );
+    const code = lines(sh`set -e`, defineValue, all).quoted();
+    return sh`if printed=$(printf '{ %s\n} </dev/null\n' ${code} | env e="$e" nl="$nl" timeout 30 sh 2>/dev/null)
+then printf '%s\n' "$printed"
+else
+${each}
+fi`;
+  });
+  return lines(...scripts);
+}
+
 /** Writes `$e.list`, `$e.before` and the old values. */
 function snapshotBefore(entry: Entry, onUnreadableValue: Script): Script {
-  const [{ paths, unmanaged }, values] = [entry, distinctValues(entry)];
+  const { paths, unmanaged } = entry;
   return lines(
     unmanaged && omitUnmanaged(unmanaged, 'before'),
     sh`printf '%s\n' "$list" >"$e.list" || exit
 { snapshot "$list" || exit
-${lines(...values.map(({ key, read }) => sh`value ${key} ${read.quoted()} "$e".${key} || ${onUnreadableValue}`))}
+${printValues(entry, (key) => sh`"$e".${key}`, onUnreadableValue)}
 echo end; } >"$e.before" || exit`,
     paths.some(({ scope }) => scope === 'C' || scope === 'S') && recordAcls,
   );
@@ -109,7 +138,7 @@ export function snapshotAfter(entry: Pick<Entry, 'paths' | 'values' | 'unmanaged
     unmanaged &&
       sh`[ ! -f "$e.unmanaged" ] || sed -n 's|^[ac]:[^/]*||p' "$e.before" | grep -Fxf "$e.unmanaged" | sed 's/^/unmanaged /'
 rm -f "$e.unmanaged"`,
-    ...distinctValues(entry).map(({ key, read }) => sh`value ${key} ${read.quoted()}`),
+    printValues(entry, () => sh``, sh`:`),
   );
   return lines(
     unmanaged && omitUnmanaged(unmanaged, 'after'),

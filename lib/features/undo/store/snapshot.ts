@@ -60,14 +60,17 @@ snapshot() {
 
 /**
  * Defines `value KEY CODE [FILE]`. It prints `value KEY SHA256 TEXT`, and writes the whole value to the file. The text is there
- * only if it is short and simple.
+ * only if it is short and simple. `describe_value KEY [FILE]` does the same for `$text`, which ends with an additional dot.
  */
 export const defineValue = sh`value() {
   text=$(printf '{ :\n%s\n} </dev/null\n' "$2" | timeout 30 sh 2>/dev/null && echo .) || return
+  describe_value "$1" \${3+"$3"}
+}
+describe_value() {
   text=\${text%.}
   [ \${#text} -le 1048576 ] || return
-  if [ $# = 2 ]; then sum=$(printf %s "$text" | sha256sum)
-  else printf %s "$text" >"$3" && sum=$(sha256sum <"$3"); fi || return
+  if [ $# = 1 ]; then sum=$(printf %s "$text" | sha256sum)
+  else printf %s "$text" >"$2" && sum=$(sha256sum <"$2"); fi || return
   text=\${text%"$nl"}
   case $text in *[!A-Za-z0-9.[:blank:]_-]* | ?????????????????????????*) text= ;; esac
   printf 'value %s %s %s\n' "$1" "\${sum%% *}" "$text"

@@ -2,7 +2,7 @@
 
 import type { Member } from '../../../host/change-sequence.ts';
 import type { ApplyOptions } from '../../../host/session-options.ts';
-import type { TaskChange } from '../../../model/task.ts';
+import type { JointApply, TaskChange } from '../../../model/task.ts';
 import { lines, sh } from '../../../util/sh.ts';
 import type { Reply } from '../../../util/shell/reply.ts';
 import type { Entry } from '../task-list.ts';
@@ -18,6 +18,8 @@ export interface Planned extends Member {
   readonly reply: Reply;
   /** Whether it was planned for the state that the earlier members leave. */
   readonly isAssumed: boolean;
+  /** Tests that state in a joint script. */
+  readonly jointTest?: JointApply | undefined;
   readonly sent?: TaskChange;
 }
 
@@ -27,21 +29,31 @@ export interface Planned extends Member {
  */
 export function jointEnd(members: readonly Planned[], first: number, factor = 1): number {
   const { entry, sent } = members[first] ?? {};
-  let joint: TaskChange['apply']['joint'];
+  let joint: JointApply | undefined;
   let [count, end] = [0, 0];
   for (const [at, member] of sent ? members.slice(first + 1).entries() : []) {
     const { options, type } = member.entry.task;
     // The first change and the script have one record, and the script can't mark handlers as another user.
     const isAlike =
-      (type === entry?.task.type || !member.endsSegment) && options.as === entry?.task.options.as;
-    if (!isAlike || member.isAssumed || (options.as !== undefined && member.change?.before)) break;
-    if (member.sent === undefined) continue;
-    joint ??= member.sent.apply.joint;
-    if (joint === undefined || member.sent.apply.joint?.script !== joint.script) break;
+      type === entry?.task.type || !member.endsSegment || isSameScript(member.jointTest, sent?.apply.joint);
+    if (!isAlike || options.as !== entry?.task.options.as) break;
+    if ((member.isAssumed && !member.jointTest) || (options.as !== undefined && member.change?.before)) break;
+    if (!member.sent && !member.jointTest) continue;
+    joint ??= jointOf(member);
+    if (!isSameScript(jointOf(member), joint)) break;
+    if (!member.sent) continue;
     count += 1;
     end = first + at + 2;
   }
   return count >= factor * (joint?.minimum ?? MIN_JOINT_CHANGES) ? end : 0;
+}
+
+function jointOf({ sent, jointTest }: Planned): JointApply | undefined {
+  return sent ? sent.apply.joint : jointTest;
+}
+
+function isSameScript(a: JointApply | undefined, b: JointApply | undefined): boolean {
+  return a !== undefined && a.script === b?.script && a.setup?.reveal() === b.setup?.reveal();
 }
 
 /**
@@ -52,9 +64,10 @@ export function jointScript(
   [first, ...later]: readonly Planned[],
   group: TaskGroup,
 ): NonNullable<ApplyOptions['sequence']> {
-  const rest = later.filter(({ sent }) => sent);
-  const script = rest[0]?.sent?.apply.joint?.script(
-    rest.map(({ sent }) => sent?.apply.joint?.item),
+  const rest = later.filter(jointOf);
+  const joint = rest[0] && jointOf(rest[0]);
+  const script = joint?.script(
+    rest.map((member) => jointOf(member)?.item),
     (index, change) => {
       const indexes = [index].flat();
       const marks = indexes
@@ -63,14 +76,20 @@ export function jointScript(
       return lines(...marks, change, sh`printf 'made %s\n' ${indexes}`);
     },
   );
-  const part = { id: 'apply.joint', script: lines(sh`set -eu`, script), as: first?.change?.as };
+  const part = { id: 'apply.joint', script: lines(sh`set -eu`, joint?.setup, script), as: first?.change?.as };
   const left = first?.change?.left;
   return {
     parts: left ? [{ ...first.probe, ...left, id: 'left.first' }, part] : [part],
-    changeCount: rest.length + 1,
+    changeCount: rest.filter(({ sent }) => sent).length + 1,
     take(id, stream, _, raw) {
-      const made = id === part.id && stream === 'stdout' && rest[Number(/^made (\d+)$/.exec(raw)?.[1])];
-      if (made) {
+      const isOutput = id === part.id && stream === 'stdout';
+      const made = isOutput ? rest[Number(/^made (\d+)$/.exec(raw)?.[1])] : undefined;
+      if (made?.sent) {
+        if (made.isAssumed) {
+          // No probe has seen the state before its change.
+          made.entry.assessments = [made.sent.assessment];
+          group.applied.add(made.entry);
+        }
         group.put('found', made.index, made.reply);
         group.put('apply', made.index, { code: 0, stdout: '', stderr: '' });
       }

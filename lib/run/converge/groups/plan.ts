@@ -80,7 +80,7 @@ function planMembers(candidates: readonly Candidate[], sent: TaskChange, step: H
   const members: Planned[] = [];
   /** The changes so far, as check mode would have them. */
   const pending: Pending[] = [];
-  const canAssume = candidates.some(({ relation }) => relation);
+  const canAssume = candidates.some(({ entry }) => entry.task.canAssume);
   /** The first change of the open segment. */
   let opening: Task | undefined;
   let [size, end, hasWritten] = [0, 0, false];
@@ -96,10 +96,14 @@ function planMembers(candidates: readonly Candidate[], sent: TaskChange, step: H
     // The timer of `confirmed` must have all records before the first change.
     if (endsSegment && (task.confirmed || sent.task.confirmed)) break;
     // The task reports an error when its turn comes, if it is still so.
-    const member = orUndefined(() => planMember(candidate, at === 0 ? sent : undefined, pending, step));
+    const followsJoint = members[end - 1]?.sent?.apply.joint !== undefined;
+    const member = orUndefined(() =>
+      planMember(candidate, at === 0 ? sent : undefined, pending, step, followsJoint),
+    );
     if (member === undefined || !canShareShell({ ...member, endsSegment }, sent.task, step)) break;
     members.push({ ...member, endsSegment });
-    size += member.reply.stdout.length + (member.change?.script.reveal().length ?? 0);
+    size +=
+      (member.isAssumed ? 0 : member.reply.stdout.length) + (member.change?.script.reveal().length ?? 0);
     if (endsSegment) opening = undefined;
     if (member.sent) {
       opening ??= task;
@@ -136,12 +140,16 @@ function canShareRecords(first: Task, task: Task): boolean {
   return first.type === task.type || (!first.hasUndo && !task.hasUndo);
 }
 
-/** @param own for the first member: the change that is being sent */
+/**
+ * @param own for the first member: the change that is being sent
+ * @param followsJoint whether a joint script could make the previous change
+ */
 function planMember(
   { entry, relation }: Candidate,
   own: TaskChange | undefined,
   pending: readonly Pending[],
   step: HostStep,
+  followsJoint: boolean,
 ): Omit<Planned, 'endsSegment'> | undefined {
   const { index, task } = entry;
   const reply = step.answers.known(entry);
@@ -155,8 +163,11 @@ function planMember(
   if ((step.isSelfContained && isScript) || (step.hasCheckpoints && task.always)) return undefined;
   // After the failure of another host, nothing but files may still change.
   if (step.whyStop && (task.hasUndo || !isReversible(task))) return undefined;
-  const predicted = relation && task.canAssume ? predictedFor(entry, reply, pending, step) : undefined;
-  const assumed = predicted?.assumed?.();
+  const predicted =
+    (relation || followsJoint) && task.canAssume ? predictedFor(entry, reply, pending, step) : undefined;
+  const condition = predicted?.assumed?.();
+  const jointTest = condition && 'test' in condition ? condition.joint : undefined;
+  const assumed = relation || jointTest ? condition : undefined;
   if (relation === 'shared' && !assumed) return undefined;
   const assessment = own?.assessment ?? ((assumed && predicted) || assessAnswer(reply, entry, step));
   checkAssessment(entry, assessment, step);
@@ -166,6 +177,7 @@ function planMember(
     index,
     reply,
     isAssumed: assumed !== undefined,
+    jointTest,
     probe: { script: read, as: reader, isPrivate },
     found: assumed
       ? { output: assumed }

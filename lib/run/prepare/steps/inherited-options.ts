@@ -9,7 +9,7 @@ import {
 import type { Probe } from '../../../model/fact.ts';
 import { handlerTasks } from '../../../model/flow/task-handler.ts';
 import { notified } from '../../../model/handler.ts';
-import type { Assessment, Handler, Task } from '../../../model/task.ts';
+import type { Assessment, Expectation, Handler, JointApply, Task } from '../../../model/task.ts';
 import { hasTrait } from '../../../model/type-traits.ts';
 import { Secret } from '../../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
@@ -64,9 +64,16 @@ function taskWith(task: Task, env: Environment): Task {
   const isOwnProbe = hasTrait(task, 'hasGuard') || hasTrait(task, 'isCondition');
   const probeSetup = isOwnProbe ? setup : setupOf(withoutLocale(env));
   const { rules } = withRules((rule) => unexpandedReferences(env, rule));
+  const jointWith = (joint: JointApply) => ({ ...joint, setup: lines(setup, joint.setup) });
+  const testWith = (given: Expectation | undefined): Expectation | undefined =>
+    given && 'test' in given
+      ? { test: lines(probeSetup, given.test), joint: given.joint && jointWith(given.joint) }
+      : given;
   const assessmentWith = (assessment: Assessment): Assessment => ({
     ...assessment,
     ...(rules && { rules: new Map([...(assessment.rules ?? []), ...rules]) }),
+    expected: () => testWith(assessment.expected?.()),
+    assumed: () => testWith(assessment.assumed?.()),
     consequences() {
       const fact = assessment.consequences?.();
       return fact && { ...probeWith(fact, probeSetup), parse: (reply) => assessmentWith(fact.parse(reply)) };
@@ -82,6 +89,7 @@ function taskWith(task: Task, env: Environment): Task {
         ...(apply.postponable?.probe && {
           postponable: { ...apply.postponable, probe: lines(probeSetup, apply.postponable.probe) },
         }),
+        ...(apply.joint && { joint: jointWith(apply.joint) }),
         ...(apply.probe && { probe: lines(probeSetup, apply.probe) }),
       };
     },
@@ -115,6 +123,7 @@ function probeWith<P extends Probe>(probe: P, setup: Script): P {
       item: joint.item,
       probe: {
         name: `${joint.probe.name}\n${setup.reveal()}`,
+        isSlow: joint.probe.isSlow,
         script: (items) => lines(setup, joint.probe.script(items)),
         split: (reply, items) => joint.probe.split(reply, items),
       },
