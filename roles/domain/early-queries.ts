@@ -1,4 +1,5 @@
 import type { StepContext } from '../../lib/index.ts';
+import { withMembers } from './with-members.ts';
 
 type Querying = Pick<StepContext<unknown>, 'query'>;
 
@@ -20,6 +21,7 @@ export function askEarly<C extends Querying>(
     return never();
   };
   const silent = { warn: ignore, report: ignore, handOff: ignore, download: never, differing: never };
-  Promise.try(work, { ...context, ...silent, query }).catch(ignore);
+  const members: object = { ...silent, query };
+  Promise.try(work, withMembers(context, members as Partial<C>)).catch(ignore);
   return queries;
 }

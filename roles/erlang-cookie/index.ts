@@ -14,6 +14,7 @@ import { unpackagedExpected } from '../domain/rabbitmq/node/unpackaged-gates.ts'
 import { CLUSTER_ROLE } from '../domain/self-contained-steps.ts';
 import { cookieSettings } from '../domain/settings/rabbitmq/cookie.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
+import { withMembers } from '../domain/with-members.ts';
 import { cookie, earlyCookie } from './cookie.ts';
 import { isStartDeferred, withoutStart } from './deferred-start.ts';
 import { earlyEpmd } from './early-epmd.ts';
@@ -90,7 +91,7 @@ export const erlangCookie = defineRole({
     step('repair brokers that cannot boot', async (context) => {
       // Invalid settings may have failed a deferred start. The role rabbit-join repairs the broker after their correction.
       const hosts = context.hosts.filter((host) => !isStartDeferred(host));
-      const repair = await ableToBoot({ ...context, hosts });
+      const repair = await ableToBoot(withMembers(context, { hosts }));
       return ({ name }) => repair(name);
     }),
   ],

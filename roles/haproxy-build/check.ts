@@ -18,7 +18,12 @@ export function checkRules(vars: HaproxyVars, protocol: Front['protocol'] = 'amq
   ];
 }
 
+/** Whether the check logs in, and so needs check-login.map. */
+export function hasCheckLogin(vars: HaproxyVars): boolean {
+  return vars.haproxy_check === 'member';
+}
+
 /** The content of check-login.map, the login of the check; undefined when the check needs no login. */
 export function checkLogin(vars: HaproxyVars, backends: readonly HostView[] = []): Secret | undefined {
-  return vars.haproxy_check === 'member' ? memberTable(vars, backends) : undefined;
+  return hasCheckLogin(vars) ? memberTable(vars, backends) : undefined;
 }

@@ -32,7 +32,7 @@ import { keepUnmanaged } from '../domain/own-files.ts';
 import { passwordProtection } from '../domain/passwords.ts';
 import type { HaproxyVars } from '../domain/settings/haproxy.ts';
 import { certificateOf } from './certificate.ts';
-import { checkLogin } from './check.ts';
+import { checkLogin, hasCheckLogin } from './check.ts';
 import { haproxyConfig, haproxyUsers } from './config.ts';
 import { gentleReload, inTurn, notedRestart, verifiedReload } from './reload.ts';
 import { haproxyUnit } from './unit.ts';
@@ -52,7 +52,7 @@ export function handlers(vars: HaproxyVars) {
     CONFIG,
     USERS,
     ...(certificateOf(vars) ? [PEM] : []),
-    ...(checkLogin(vars) ? [CHECK_LOGIN] : []),
+    ...(hasCheckLogin(vars) ? [CHECK_LOGIN] : []),
     ...(vars.haproxy_install === 'package' ? [] : [homeFolder(vars.haproxy_root)]),
   ];
   const port = vars.haproxy_health_port;
@@ -194,7 +194,7 @@ function secretTasks(vars: HaproxyVars, backends: readonly HostView[]): readonly
 
 /** Removes secret files that the configuration no longer uses. Those of others are copied first. */
 function leftoverTasks(vars: HaproxyVars): readonly Task[] {
-  return [...(certificateOf(vars) ? [] : [PEM]), ...(checkLogin(vars) ? [] : [CHECK_LOGIN])].map((path) =>
+  return [...(certificateOf(vars) ? [] : [PEM]), ...(hasCheckLogin(vars) ? [] : [CHECK_LOGIN])].map((path) =>
     file({ path, state: 'absent', ...keepUnmanaged }, { tags }),
   );
 }

@@ -1,13 +1,14 @@
 import type { HostView, StepContext } from '../../lib/index.ts';
 import { BROKER_CONFIG, HAPROXY, isLeftOut, JOIN, KEEPALIVED, statusOf } from '../domain/role-parts.ts';
 import { leftoversSettings, type Vars } from '../domain/settings/leftovers.ts';
+import { withMembers } from '../domain/with-members.ts';
 
 export type Context = StepContext<Vars>;
 
 /** The context as a play on only the brokers, or only the proxies, has it. */
 export function narrowed(context: Context, to: 'broker' | 'proxy'): Context {
   const playHosts = context.group(context.hosts[0]?.vars[`rabbit_leftovers_${to}_group`] ?? '');
-  return { ...context, playHosts, hosts: context.hosts.filter((host) => isIn(playHosts, host)) };
+  return withMembers(context, { playHosts, hosts: context.hosts.filter((host) => isIn(playHosts, host)) });
 }
 
 export function isIn(hosts: readonly HostView[], host: HostView): boolean {

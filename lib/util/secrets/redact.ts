@@ -6,6 +6,8 @@ import { spellings } from './spellings.ts';
 
 /** Characters by which values are found. Shorter values would match in ordinary words. */
 const START = 4;
+/** From this length on, a search costs more than remembering its result. */
+const LONG_TEXT = 4096;
 /** Words that tell nothing, and that are in every text. */
 const NO_SECRETS = /^(?:true|false|yes|no|on|off|null|none)$/i;
 
@@ -28,6 +30,8 @@ export class Redactor {
   readonly #short = new Set<string>();
   #shortPattern: RegExp | undefined;
   #fragments: Fragments | undefined;
+  /** The last long text without a secret. The content of a file is searched several times for each host. */
+  #lastPlain: string | undefined;
   /** Reads what the project states openly. The names in it are not masked as parts of a credential. */
   openText?: () => string;
 
@@ -39,6 +43,7 @@ export class Redactor {
   learn(value: string): void {
     if (this.#known.has(value)) return;
     this.#known.add(value);
+    this.#lastPlain = undefined;
     const shown = publicLines().get(value);
     for (const spelling of spellings(value)) if (!shown?.has(spelling)) this.#addSpelling(spelling);
   }
@@ -47,6 +52,7 @@ export class Redactor {
   learnCredential(value: string): void {
     this.#fragments ??= new Fragments();
     this.#fragments.add(value);
+    this.#lastPlain = undefined;
   }
 
   /** Whether a text has a long part of such a value. */
@@ -73,7 +79,13 @@ export class Redactor {
     onMatch?: (spelling: string, isWord: boolean) => void,
     isKept?: (match: Match) => boolean,
   ): string {
-    if (this.#known.size === 0) return text;
+    if (this.#known.size === 0 || text === this.#lastPlain) return text;
+    const cleaned = this.#replace(text, onMatch, isKept);
+    if (text.length >= LONG_TEXT && cleaned === text && isKept === undefined) this.#lastPlain = text;
+    return cleaned;
+  }
+
+  #replace(...[text, onMatch, isKept]: Parameters<Redactor['clean']>): string {
     let cleaned = '';
     let end = 0;
     // Each step shifts one character out of the hash, and the next one in.

@@ -20,6 +20,7 @@ import { byHost } from '../per-host.ts';
 import { givenBuildVariable } from '../settings/build.ts';
 import { isGiven } from '../settings/given.ts';
 import { lazyVarsOf } from '../vars-of.ts';
+import { withMembers } from '../with-members.ts';
 
 /** A program that the unit of ts-play starts. */
 type Installed = { readonly install: 'package' } | { readonly install: 'source'; readonly version?: string };
@@ -114,7 +115,7 @@ export function keepingInstallation<V extends object>(settings: Settings): (orig
       const values = await byHost(context.hosts, (host) => keptValues(context, host, settings));
       await Promise.all(early);
       const kept = (host: RoleHost<V>) => withValues(host, values.get(host.name));
-      const layout = await original({ ...context, hosts: context.hosts.map(kept) });
+      const layout = await original(withMembers(context, { hosts: context.hosts.map(kept) }));
       return (host) => layout(kept(host));
     });
 }

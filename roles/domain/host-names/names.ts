@@ -49,6 +49,8 @@ export async function resolveHostNames<V>(context: StepContext<V>) {
   const unmanaged = new Map(files);
   for (const host of writing) if (managedTemplate(host, files.get(host.name))) unmanaged.delete(host.name);
   for (const text of cloudInitWarnings(unmanaged, entries)) context.warn(text);
+  // A run does not reuse tasks whose function reads the context.
+  const { check } = context;
   return (host: HostView): readonly Task[] => [
     ...former(host),
     ...entries.flatMap((entry) => {
@@ -57,7 +59,7 @@ export async function resolveHostNames<V>(context: StepContext<V>) {
       const rows = files.get(host.name)?.rows ?? [];
       const [first] = rows.find((row) => row.includes(hostname, 1)) ?? [];
       // Check mode cannot test an entry that it has not written.
-      const isPending = context.check && first !== address;
+      const isPending = check && first !== address;
       // The restart replaces the old address in the same play, so that entry has no resources.
       const temporary = address === moves.get(name)?.from && { resources: [] };
       return [

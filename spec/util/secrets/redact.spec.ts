@@ -44,6 +44,20 @@ describe('Redactor', () => {
     assert.equal(redactor.clean("it's me"), '***');
   });
 
+  it('searches a long text again after it has learned another secret', () => {
+    const text = `${'filler '.repeat(1000)}hunter2 Xk3vq9ZpL0aa`;
+    const redactor = new Redactor();
+    const end = () => redactor.clean(text).slice(7000);
+    redactor.learn('unrelated');
+    assert.equal(end(), 'hunter2 Xk3vq9ZpL0aa');
+    redactor.learnCredential('Xk3vq9ZpL0aa7Tt');
+    assert.equal(end(), 'hunter2 ***');
+    assert.equal(redactor.clean(text.slice(0, 7007)).slice(7000), 'hunter2');
+    redactor.learn('hunter2');
+    assert.equal(redactor.clean(text.slice(0, 7007)).slice(7000), '***');
+    assert.equal(end(), '*** ***');
+  });
+
   it('does not read a secret as a pattern', () => {
     assert.equal(cleaned('a.*b $& axxb', 'a.*b'), '*** $& axxb');
     assert.equal(cleaned('x', '$&$1'), 'x');

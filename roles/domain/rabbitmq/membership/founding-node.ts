@@ -52,7 +52,8 @@ export async function preferredHosts({
   playHosts,
   received,
 }: Pick<StepContext<unknown>, 'playHosts' | 'received'>): Promise<readonly HostView[]> {
-  return preferred(playHosts, await received(foundingHost, () => undefined));
+  // The default is usually the host that is handed on, so that the look-ahead reads the same value, and its tasks are reused.
+  return preferred(playHosts, await received(foundingHost, () => preferred(playHosts)[0]?.name));
 }
 
 /**

@@ -80,6 +80,15 @@ printf %s ${unit} >${path}`;
         assert.equal(await installed(given, ...states), expected);
       });
 
+    for (const install of [undefined, 'package'])
+      it(`reads nothing of the context that prevents the reuse of tasks, with install: ${install}`, async () => {
+        const { context } = scene(
+          hostsWith<Vars>(settings, [install ? { [`${name}_install`]: install } : {}]),
+        );
+        Object.defineProperty(context, 'cacheDir', { get: () => assert.fail('cacheDir was read') });
+        await keepingInstallation<Vars>(settings)(() => () => [])(context);
+      });
+
     it('must be declared if a host with the package gets the version of a build', async () => {
       await assert.rejects(
         installed({ version: old }, 'package'),
