@@ -56,10 +56,11 @@ const script: Script = sh`${setConfigFiles}
 case $main in ${FOLDER}/rabbitmq | ${CONF}) ;; *) echo "main=$main" ;; esac
 case $a in ${ADVANCED}) ;; *) echo "advanced=$a" ;; esac
 case $d in ${DROP_INS}/\*.conf) ;; *) echo "elsewhere=\${set_CONFIG_FILES:-$d}" ;; esac
-in_conf() { sed -nE "s/^[[:space:]]*(${KEY}|${TICK_KEY})[[:space:]]*=[[:space:]]*'?([a-z_0-9]*).*/\\2/p" "$1"; }
-in_erlang() { sed -nE ${`${ONE_LINE};h;s/.*${KEY},[{]*([a-z_]*).*/\\1 /p;g;s/.*${TICK_KEY},([0-9]*).*/\\1 /p;g;s/.*[{]poll_interval,.*/detector/p`} "$1"; }
 look() {
-  case $1 in *.config) values=$(in_erlang "$1") ;; *) values=$(in_conf "$1") ;; esac
+  case $1 in
+    *.config) values=$(sed -nE ${`${ONE_LINE};h;s/.*${KEY},[{]*([a-z_]*).*/\\1 /p;g;s/.*${TICK_KEY},([0-9]*).*/\\1 /p;g;s/.*[{]poll_interval,.*/detector/p`} "$1") ;;
+    *) values=$(sed -nE "s/^[[:space:]]*(${KEY}|${TICK_KEY})[[:space:]]*=[[:space:]]*'?([a-z_0-9]*).*/\\2/p" "$1") ;;
+  esac
   v=
   for value in $values; do
     case $value in [0-9]*) echo "tick=$value $1" ;; detector) echo detector=set ;; *) v=$value ;; esac

@@ -1,5 +1,5 @@
 import { type Script, sh } from '../../../../lib/index.ts';
-import { setNode, tool } from '../node/commands.ts';
+import { knownTool, setNode } from '../node/commands.ts';
 import { hasLostAddress, isFrozen, mayAnswer } from '../node/process.ts';
 
 /** What stands in `$answer` if the broker's process runs, but neither tool got an answer. */
@@ -35,7 +35,7 @@ case $answer in
     may_answer() ${mayAnswer}
     if ${hasLostAddress} && may_answer; then answer="${SILENT} Error: its host no longer has the address $own_address"
     elif may_answer; then
-      answer=$(printf '%s\n' "$query" | ${tool('rabbitmqctl', 'eval')} 2>&1) || [ $? != ${BAD_INPUT} ] || invalid=\${invalid:-$answer}
+      answer=$(printf '%s\n' "$query" | ${knownTool('rabbitmqctl', 'eval')} 2>&1) || [ $? != ${BAD_INPUT} ] || invalid=\${invalid:-$answer}
       case $answer in
         ${ANSWERED}) ;;
         *) if ! may_answer; then answer=

@@ -36,13 +36,23 @@ export const askPrivatePorts = defineFact<PrivatePorts | undefined>({
   name: 'private ports',
   script: sh`if [ -e ${EPMD_DROP_IN} ]; then
 ${setNode}
-echo "recorded=$(sed -n '/^ListenStream=.*:/{s/^[^=]*=//;s/:[^:]*$//p;q;}' ${EPMD_DROP_IN})"
+recorded=
+while read -r row || [ -n "$row" ]; do
+  case $row in ListenStream=*:*) row=\${row#*=}; recorded=\${row%:*}; break ;; esac
+done <${EPMD_DROP_IN}
+echo "recorded=$recorded"
 if systemctl is-active -q epmd.socket; then echo epmd-unit=yes; fi
 ss -Hltne | awk -v uid="uid:$(id -u "$broker_user")" '{ print ($6 == uid ? "broker" : "other"), $4 }'
-echo "distribution=$(timeout 5 epmd -names 2>/dev/null | sed -n "s/^name \${node%@*} at port //p")"
-timeout 5 getent ahostsv4 "\${node#*@}" | sed 's/ .*//; s/^/resolved=/'
-ip -o -4 addr show | sed 's/^.* inet \([0-9.]*\).*/own \1/'
-( ${printSettings(DISTRIBUTION_KEY, ...Object.keys(LISTENERS).flatMap((each) => [`${each}.ip`, `${each}.port`]))} )
+names=$(timeout 5 epmd -names 2>/dev/null) || :
+port=\${names#*"name \${node%@*} at port "}
+if [ "$port" != "$names" ]; then echo "distribution=\${port%%[!0-9]*}"; fi
+for word in $(timeout 5 getent ahostsv4 "\${node#*@}"); do case $word in [0-9]*) echo "resolved=$word" ;; esac; done
+last=
+for word in $(ip -o -4 addr show); do
+  if [ "$last" = inet ]; then echo "own \${word%/*}"; fi
+  last=$word
+done
+${printSettings(DISTRIBUTION_KEY, ...Object.keys(LISTENERS).flatMap((each) => [`${each}.ip`, `${each}.port`]))}
 fi`,
   parse({ stdout }) {
     const fields = fieldsOf(stdout);

@@ -47,7 +47,12 @@ fi`;
  */
 export function tool(name: string, ...args: readonly string[]): Script {
   return sh`{ ${readUnit}
-as_broker "$broker_tools"/${name} ${args} 9>&-; }`;
+${knownTool(name, ...args)}; }`;
+}
+
+/** {@link tool} for a script that has run {@link setNode}. */
+export function knownTool(name: string, ...args: readonly string[]): Script {
+  return sh`as_broker "$broker_tools"/${name} ${args} 9>&-`;
 }
 
 /**

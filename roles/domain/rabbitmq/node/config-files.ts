@@ -1,4 +1,4 @@
-import { type Script, sh } from '../../../../lib/index.ts';
+import { lines, type Script, sh } from '../../../../lib/index.ts';
 import { readSettings } from './commands.ts';
 
 const FOLDER = '/etc/rabbitmq';
@@ -30,12 +30,15 @@ export const ONE_LINE = "s/%.*//;H;$!d;x;s/[[:space:]']//g";
  * with Erlang terms, it finds a key without a dot whose value is an atom. It overwrites the variables of {@link setConfigFiles}.
  */
 export function printSettings(...keys: readonly string[]): Script {
-  const key = `(${keys.join('|')})`;
-  return sh`${setConfigFiles}
+  const terms = keys.filter((key) => !key.includes('.'));
+  return lines(
+    sh`${setConfigFiles}
 # shellcheck disable=SC2086
-sed -nE ${`s/^[[:space:]]*${key}[[:space:]]*=[[:space:]]*'?([^[:space:]'#]*).*/\\1=\\2/p`} "$c" $d 2>/dev/null || :
-sed -nE ${`${ONE_LINE};s/.*[{]${key},([a-z_]+)[}].*/\\1=\\2/p`} "$a" 2>/dev/null || :
-echo`;
+sed -nE ${`s/^[[:space:]]*(${keys.join('|')})[[:space:]]*=[[:space:]]*'?([^[:space:]'#]*).*/\\1=\\2/p`} "$c" $d 2>/dev/null || :`,
+    terms.length > 0 &&
+      sh`sed -nE ${`${ONE_LINE};s/.*[{](${terms.join('|')}),([a-z_]+)[}].*/\\1=\\2/p`} "$a" 2>/dev/null || :`,
+    sh`echo`,
+  );
 }
 
 /** The first line of a rabbitmq.conf or advanced.config that was written from variables, after the sign of a comment. */
