@@ -48,7 +48,8 @@ async function initCluster({ say }, lab, clone) {
   const play = await initProject(lab, clone);
   // Fills the caches, and applies what has changed in the clone since the set-up.
   await play('site.ts');
-  return { lab, play, rerun: async () => rerunOf(await play('site.ts'), lab) };
+  // The floor and Ansible also log in as root.
+  return { lab, play, rerun: async () => rerunOf(await play('site.ts', '-e', 'ansible_user=root'), lab) };
 }
 
 /** The cluster of this version, and that of `--baseline` if there is one. @param {Bench} bench */
