@@ -1,6 +1,5 @@
 // @ts-check
 // Converged clusters. Each tool and each version has its own lab, because they create different states.
-import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Ansible } from './ansible.mjs';
@@ -13,7 +12,7 @@ import { time, times } from './table.mjs';
 /**
  * @typedef {import('./lab.mjs').Lab} Lab
  * @typedef {{ lab: Lab, peerLab: Lab, baselineLab: Lab, queueLab: Lab, initLab: Lab, initBaselineLab: Lab,
- *   baseline?: string, temp: string, rounds: number, peers: import('./peers.mjs').Peers, say: (text: string) => void }} Bench
+ *   initPeerLab: Lab, baseline?: string, temp: string, rounds: number, peers: import('./peers.mjs').Peers, say: (text: string) => void }} Bench
  * @typedef {{ ms: number, cpuMs: number, roundTrips: number, phases: Record<string, number> }} Rerun
  */
 
@@ -61,20 +60,16 @@ export function timesWithPhases(runs) {
   return `${times(runs.map(({ ms }) => ms))}: ${phases.join('; ')}`;
 }
 
-/** Builds the cluster with Ansible, unless the lab has it. It takes the compiled programs from ts-play's cluster. @param {Bench} bench */
-export async function ansibleCluster({ lab, peerLab, temp, say }) {
-  const ansible = new Ansible(peerLab, temp);
-  await peerLab.setUpOnce(async () => {
-    say(`building the cluster in lab ${peerLab.name}`);
-    for (const name of ['haproxy', 'keepalived']) {
-      const { stdout } = await lab.exec('hadoop001', `base64 /usr/app/${name}/current/sbin/${name}`);
-      await writeFile(join(temp, name), Buffer.from(stdout, 'base64'));
-    }
-    await ansible.play({ playbook: 'seed.yml', vars: { programs: temp } });
-    await ansible.play();
-    await assertComplete(peerLab);
+/** Builds the cluster of `init` with Ansible, unless the lab has it. @param {Bench} bench */
+export async function ansibleCluster({ initPeerLab: lab, temp, say }) {
+  const ansible = new Ansible(lab, temp);
+  const play = (env = {}) => ansible.play({ vars: { from_packages: true }, env });
+  await lab.setUpOnce(async () => {
+    say(`building the cluster in lab ${lab.name}`);
+    await play();
+    await assertComplete(lab, '');
     return {};
   });
   await ansible.play({ playbook: 'warm-up.yml' });
-  return ansible;
+  return { play, forget: () => ansible.forget() };
 }

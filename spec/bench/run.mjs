@@ -62,7 +62,7 @@ const parts = {
   queues: { measure: queues, rounds: 5, lab: true, clusters: true },
   floor: { measure: againstFloor, rounds: 9, lab: true, init: true },
   'floor-far': { measure: (bench) => againstFloor(bench, 50), rounds: 3, lab: true, init: true },
-  converged: { measure: converged, rounds: convergedRounds, peer: true, lab: true, clusters: true },
+  converged: { measure: converged, rounds: convergedRounds, peer: true, lab: true, init: true },
   'rolling-restart': { measure: rollingRestart, rounds: 3, lab: true, init: true },
   webapp: { measure: webapp, rounds: 3, peer: true, lab: true },
   postgres: { measure: postgres, rounds: 1 },
@@ -131,6 +131,7 @@ const labs = {
   bareLab: new Lab(`${prefix}-bare`, temp, ['--hosts', '1', '--packages', 'python3,rsync']),
   emptyLab: new Lab(`${prefix}-empty`, temp, EMPTY),
   initLab: new Lab(`${prefix}-init`, temp, EMPTY),
+  initPeerLab: new Lab(`${prefix}-init-peer`, temp, ['--profile', 'spec/bench/ansible.profile.yml']),
   initBaselineLab: new Lab(`${prefix}-init-old`, temp, EMPTY),
   webLab: new Lab(`${prefix}-web`, temp, ['--profile', 'spec/hosts/tasks/tasks.profile.yml']),
 };
@@ -164,6 +165,7 @@ async function measureParts(bench) {
     // Idle brokers take CPU time from other parts.
     if (lab && !clusters && !keep) for (const idle of [labs.peerLab, labs.baselineLab]) await idle.down();
     if (lab && !init && !keep) for (const idle of [labs.initLab, labs.initBaselineLab]) await idle.down();
+    if (lab && name !== 'converged' && !keep) await labs.initPeerLab.down();
     const own = await measure({ ...bench, rounds: pairs ?? rounds });
     const compared = takeBaselineRows();
     if (baseline && !clusters && !init && compared.length === 0) say(`${name} does not measure --baseline`);

@@ -4,6 +4,12 @@
   gather_facts: false
   # A failed host fails the whole benchmark, so the others need not continue.
   any_errors_fatal: true
+  pre_tasks:
+    - name: Package
+      ansible.builtin.apt:
+        name: rabbitmq-server
+        install_recommends: false
+      when: from_packages
   roles:
     - erlang_cookie
     - rabbitmq_cluster

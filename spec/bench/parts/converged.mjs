@@ -1,6 +1,6 @@
 // @ts-check
 import { baselineName, baselineRow } from '../baseline.mjs';
-import { ansibleCluster, baselineCluster, timesWithPhases, tsPlayCluster } from '../clusters.mjs';
+import { ansibleCluster, timesWithPhases } from '../clusters.mjs';
 import { prepareFloor } from '../floor.mjs';
 import { initClusters } from '../init-cluster.mjs';
 import { alternate, median, ratio } from '../measure.mjs';
@@ -85,20 +85,19 @@ function tripsRow(own, earlier, name) {
   });
 }
 
-/** The job on converged hosts, against Ansible with and without Mitogen. @param {Bench} bench */
+/** The job on the cluster of `init`, against Ansible with and without Mitogen. @param {Bench} bench */
 export async function converged(bench) {
-  const { rerun } = await tsPlayCluster(bench);
-  const baseline = await baselineCluster(bench);
+  const { current, baseline } = await initClusters(bench);
   const ansible = await ansibleCluster(bench);
   const peer = async (env = {}) => {
-    const { ms, changed } = await ansible.play({ env });
+    const { ms, changed } = await ansible.play(env);
     if (changed > 0) throw new Error(`Ansible changed ${changed} things on converged hosts`);
     return ms;
   };
   const took = await alternate(
     {
       Ansible: peer,
-      own: async () => (await rerun()).ms,
+      own: async () => (await current.rerun()).ms,
       Mitogen: () => peer(MITOGEN),
       ...(baseline && { earlier: async () => (await baseline.rerun()).ms }),
     },
@@ -108,7 +107,7 @@ export async function converged(bench) {
   /** @param {string} name @param {number} target */
   const against = (name, target) =>
     row({
-      what: `Converged rerun against ${name}`,
+      what: `Rerun on the cluster of \`init\` against ${name}`,
       measured: times(took.own),
       against: `${bench.peers[name]}: ${times(took[name])}`,
       figure: ratio(took[name], took.own),

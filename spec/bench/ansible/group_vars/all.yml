@@ -1,8 +1,10 @@
+# True for the cluster of `init`: packages on empty hosts, and no ram node.
+from_packages: false
+
 rabbitmq_seed: "{{ groups['brokers'] | first }}"
 rabbitmq_admin_user: admin
 rabbitmq_admin_password: bench-admin-password
-rabbitmq_node_types:
-  hadoop002: ram
+rabbitmq_node_types: "{{ {} if from_packages else {'hadoop002': 'ram'} }}"
 
 haproxy_version: 2.6.12
 haproxy_sha256: 58f9edb26bf3288f4b502658399281cc5d6478468bd178eafe579c8f41895854

@@ -1,5 +1,5 @@
 haproxy_prefix: /usr/app/haproxy-{{ haproxy_version }}
-haproxy_current: /usr/app/haproxy
+haproxy_current: "{{ '/usr' if from_packages else '/usr/app/haproxy' }}"
 haproxy_flags:
   - TARGET=linux-glibc
   - USE_OPENSSL=1

@@ -1,21 +1,30 @@
-- name: Look for the build
-  ansible.builtin.stat:
-    path: "{{ haproxy_built }}"
-    get_checksum: false
-    get_mime: false
-    get_attributes: false
-  register: haproxy_marker
+- name: Package
+  ansible.builtin.apt:
+    name: haproxy
+    install_recommends: false
+  when: from_packages
 
-- name: Build
-  ansible.builtin.include_tasks: build.yml
-  when: not haproxy_marker.stat.exists
+- name: Source
+  when: not from_packages
+  block:
+    - name: Look for the build
+      ansible.builtin.stat:
+        path: "{{ haproxy_built }}"
+        get_checksum: false
+        get_mime: false
+        get_attributes: false
+      register: haproxy_marker
 
-- name: Current version
-  ansible.builtin.file:
-    path: "{{ haproxy_current }}"
-    src: "{{ haproxy_prefix }}"
-    state: link
-  notify: Restart haproxy
+    - name: Build
+      ansible.builtin.include_tasks: build.yml
+      when: not haproxy_marker.stat.exists
+
+    - name: Current version
+      ansible.builtin.file:
+        path: "{{ haproxy_current }}"
+        src: "{{ haproxy_prefix }}"
+        state: link
+      notify: Restart haproxy
 
 - name: System user
   ansible.builtin.user:
@@ -57,6 +66,7 @@
     owner: root
     group: root
     mode: '0644'
+  when: not from_packages
 
 - name: Unit
   ansible.builtin.template:

@@ -1,5 +1,5 @@
 keepalived_prefix: /usr/app/keepalived-{{ keepalived_version }}
-keepalived_current: /usr/app/keepalived
+keepalived_current: "{{ '/usr' if from_packages else '/usr/app/keepalived' }}"
 keepalived_options:
   - --sysconfdir=/etc
   - --disable-dependency-tracking

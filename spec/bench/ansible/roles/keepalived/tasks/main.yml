@@ -1,21 +1,30 @@
-- name: Look for the build
-  ansible.builtin.stat:
-    path: "{{ keepalived_built }}"
-    get_checksum: false
-    get_mime: false
-    get_attributes: false
-  register: keepalived_marker
+- name: Package
+  ansible.builtin.apt:
+    name: keepalived
+    install_recommends: false
+  when: from_packages
 
-- name: Build
-  ansible.builtin.include_tasks: build.yml
-  when: not keepalived_marker.stat.exists
+- name: Source
+  when: not from_packages
+  block:
+    - name: Look for the build
+      ansible.builtin.stat:
+        path: "{{ keepalived_built }}"
+        get_checksum: false
+        get_mime: false
+        get_attributes: false
+      register: keepalived_marker
 
-- name: Current version
-  ansible.builtin.file:
-    path: "{{ keepalived_current }}"
-    src: "{{ keepalived_prefix }}"
-    state: link
-  notify: Restart keepalived
+    - name: Build
+      ansible.builtin.include_tasks: build.yml
+      when: not keepalived_marker.stat.exists
+
+    - name: Current version
+      ansible.builtin.file:
+        path: "{{ keepalived_current }}"
+        src: "{{ keepalived_prefix }}"
+        state: link
+      notify: Restart keepalived
 
 - name: User of the check script
   ansible.builtin.user:

@@ -1,0 +1,8 @@
+# The hosts of empty.profile.yml, with what Ansible needs.
+packages:
+  - python3
+  - python3-apt
+offered:
+  - rabbitmq-server
+  - haproxy
+  - keepalived
