@@ -1,13 +1,20 @@
 // The file with a user's authorized keys. The user can put links into their home, so root follows none there with its own rights.
 
-import { octal } from '../files/support/attributes.ts';
-import { expectedEntry, expectedText } from '../support/expected.ts';
-import { bytesOf, printfWord } from '../../util/text/bytes.ts';
 import { posix } from 'node:path';
 import type { Fact } from '../../model/fact.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import { bytesOf, printfWord } from '../../util/text/bytes.ts';
 import { type HostText, parseText, textProbe, writeText } from '../edits/host-text.ts';
-import { type Entry, type Existing, entryProbe, exists, newEntry, parseEntry } from '../files/support/entry.ts';
+import { octal } from '../files/support/attributes.ts';
+import {
+  type Entry,
+  type Existing,
+  entryProbe,
+  exists,
+  newEntry,
+  parseEntry,
+} from '../files/support/entry.ts';
+import { expectedEntry, expectedText } from '../support/expected.ts';
 import { relabel } from '../support/new-path.ts';
 import { abort, printedLines } from '../support/programs.ts';
 
@@ -128,7 +135,7 @@ export function expectedKeyFile({ account, newHome, folder, entry, text }: KeyFi
     mode: octal(mode),
   });
   return [
-    home === undefined ? sh`''` : sh`${ids}:*:${home}:*`,
+    home === undefined ? sh`` : sh`${ids}:*:${home}:*`,
     exists(folder) ? expectedEntry('directory', folder, attributesOf(folder)) : sh`${folder.kind}`,
     exists(entry) ? sh`${expectedText(entry, attributesOf(entry), text)}*` : sh`${entry.kind}*`,
   ].reduce((all, line) => sh`${all}${'\n'}${line}`);

@@ -10,9 +10,6 @@ export const LISTS = sh`nl='
 '
 IFS=$nl; set -f`;
 
-/** The pattern of a number with as many digits as the size limit of a file, in bytes. */
-const LARGE_SIZE = sh`[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]`;
-
 /**
  * Defines `snapshot LIST`, which prints these lines, and fails if they are not complete:
  * `SCOPE:MODE:UID:GID:SIZE:TIME [#LINKS#INODE] PATH` for what exists, `link PATH` and then `to TARGET`, `SHA256  PATH`, and `! PATH` for a
@@ -48,7 +45,8 @@ snapshot() {
   case $nl$items in *"$nl"[cs]*)
     stats=$(TZ=UTC0 stat -c 'c:%f:%u:%g:%s:%y #%h#%i %n' -- $(pick c s)) || return
     printf '%s\n' "$stats"; files=$(hashed)
-    case $stats in *${LARGE_SIZE}:*) [ -z "$files" ] || files=$(find $files -prune -size -${BOUNDS.file + 1}k) ;; esac ;;
+    # Only a size of eight digits can exceed the limit.
+    case $stats in *[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]:*) [ -z "$files" ] || files=$(find $files -prune -size -${BOUNDS.file + 1}k) ;; esac ;;
   esac
   for item in $items; do
     p=\${item#?}

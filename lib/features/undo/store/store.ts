@@ -36,7 +36,7 @@ export function findStore(directory: string | undefined): Script {
 }
 
 /**
- * Like {@link findStore}, but starts no program. It finds the store that has a file with a random name, which this payload has
+ * Like {@link findStore}, but starts no program. It finds the store that has a file with a random name, which this run has just
  * written after `safe` accepted the store.
  */
 export function findStoreWith(directory: string | undefined, file: Script): Script {

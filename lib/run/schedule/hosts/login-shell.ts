@@ -41,7 +41,7 @@ export function withLoginShell(play: Shell, login: Shell, user: string): Shell {
         {
           title: options.title,
           apply: { script: lines(sh`:`, script) },
-          recording: record && { before: record, after: undefined },
+          recording: record && { before: record, functions: recording?.functions },
         },
         [],
       );

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { chmodSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { block, confirmed, file, parseInventory, sh, withResult } from '../../../../lib/index.ts';
 import { localPlays } from '../../local-play.ts';
@@ -34,6 +34,8 @@ describe('a task with become: false', () => {
     const { logged } = await play({ ...options, tasks }, { inventory: inventory(), undo: path('undo') });
     assert.deepEqual(logged, ['play', 'login', 'login', 'play', 'play']);
     assert.equal(statSync(path('own')).uid, userInfo().uid);
+    const records = globSync(path('undo/*/*.about')).map((each) => readFileSync(each, 'utf8'));
+    assert.match(records.join(), /"title":"file \S+\/own"/);
   });
 
   it('needs no sudo on the host to which it is delegated', async () => {
