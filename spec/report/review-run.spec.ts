@@ -169,6 +169,13 @@ export default t.definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: ({ n
     assert.match(await run('drift', 'site.mjs'), /^3 hosts, no drift/);
   });
 
+  it('runs such a command in apply, also if the plan has no change', async () => {
+    write(`t.action({ title: 'reload', run: sh\`echo ran >\${at('log')}\`, changedWhen: false })`);
+    await plan();
+    await run('apply', 'plan.json');
+    assert.equal(readFileSync(place.path('a1/log'), 'utf8'), 'ran\n');
+  });
+
   it('counts an unknown task without undo', async () => {
     write(`t.action({ title: 'migrate', run: sh\`:\`, changedWhen: ({ stdout }) => stdout !== '' })`);
     assert.match(await check(), /3 hosts, 3 without undo, 3 unknown, /);

@@ -95,7 +95,8 @@ export function runOfPlan(
     refuseDependants(refused, now);
     const unusable = whyUnusable(plan, refused, options);
     if (unusable) for (const host of hosts) refused.set(host, unusable);
-    const isDone = refused.size === 0 && predicted.size === 0;
+    const hasScripts = now.some((event) => event.type === 'task' && event.review?.unreported);
+    const isDone = refused.size === 0 && predicted.size === 0 && !hasScripts;
     if (!isDone && !options.signal?.aborted)
       return execute(playbook, {
         ...options,
