@@ -112,6 +112,8 @@ export interface JointApply {
   readonly item: unknown;
   /** @internal Precedes the script, and sets the task's environment. */
   readonly setup?: Script;
+  /** @internal The host can't test what the task assumes, so only a joint script can make it after a related change. */
+  readonly isRequired?: true;
   /** With fewer changes after the first, the script saves nothing. Default 5. */
   readonly minimum?: number;
   /**

@@ -113,7 +113,10 @@ const crontabType: BuiltInType<CronWant, Crontab> = {
       // The output is also empty if the table can't be read.
       return next === '' ? undefined : printedTable(next, want);
     },
-  assumes: (want, { text }) => printedTable(text, want),
+  assumes: (want, { text }) => ({
+    test: sh`[ "$answer" = ${printedTable(text, want)} ]`,
+    joint: inOrder(sh`:`, lines(defineTable(want), hasText(text, editOf(want).hasSecret))),
+  }),
   undo: (want) => ({
     values: [
       {
@@ -167,8 +170,11 @@ const cronFileType: BuiltInType<CronWant, HostText> = {
     return [];
   },
   undo: () => ({}),
-  // Its script does more than write the file.
-  deferral: undefined,
+  // The script also requires the user, and a removal may delete the file.
+  deferral: editedFile.deferral && {
+    ...editedFile.deferral,
+    key: (want) => (want.state === 'absent' ? undefined : `${want.user} ${editedFile.deferral?.key(want)}`),
+  },
   // A removal may take the file with it.
   expects: (want) => (want.state === 'absent' ? undefined : editedFile.expects?.(want)),
   accounts,

@@ -1,14 +1,19 @@
 import { defineTask } from '../../model/define-task.ts';
 import { predicted } from '../../model/resources/predicted.ts';
-import type { Change, TaskType } from '../../model/task.ts';
+import type { Change, JointApply, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { NonNegativeInteger } from '../../util/shapes/scalars.ts';
 import type { Reply } from '../../util/shell/reply.ts';
+import { bytesOf } from '../../util/text/bytes.ts';
 import { type HostText, parseText, shownTexts, textProbe, writeText } from '../edits/host-text.ts';
 import { addedLines } from '../edits/lost-lines.ts';
+import { sha256Of } from '../files/support/checksum.ts';
+import { type Entry, exists } from '../files/support/entry.ts';
 import { newPathWithParents } from '../files/support/home-parents.ts';
 import { refuseExposure } from '../files/support/secret-mode.ts';
+import { appendedLine } from '../support/appended-lines.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
+import { expectedText } from '../support/expected.ts';
 import { editedResource, leftText, textAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { abort, forChanges, printedLines, requireProgram } from '../support/programs.ts';
@@ -64,6 +69,9 @@ const FLAGS = new Map(
   Object.entries({ ro: 'rw', rw: 'ro', nosuid: 'suid', nodev: 'dev', noexec: 'exec', noatime: 'atime' }),
 );
 
+/** systemd makes units of the lines. */
+const reloadUnits = sh`if [ -d /run/systemd/system ]; then systemctl daemon-reload; fi`;
+
 const mountType: TaskType<MountWant, MountState> = {
   name: 'mount',
   programs: () => [
@@ -96,15 +104,25 @@ const mountType: TaskType<MountWant, MountState> = {
   },
   fact: (want) => ({
     name: `mount ${nameOf(want)}`,
-    script: lines(
-      isSwap(want) || want.state === 'present' ? sh`echo; echo` : mountProbe(want),
-      textProbe(want.fstab ?? FSTAB),
-    ),
+    script: lines(mountProbe(want), textProbe(want.fstab ?? FSTAB)),
     parse: (reply) => parse(reply, want),
   }),
   diff: (state, want) => [...mountChanges(state, want), ...lineChanges(state, want)],
   warnings,
-  apply,
+  apply: (want, changes, state) => ({
+    script: apply(want, changes, state),
+    joint: jointOf(want, changes, state),
+    postponable:
+      isForBoot(want) && changes.some(({ what }) => what === 'line') ? { script: reloadUnits } : undefined,
+  }),
+  expects:
+    (want) =>
+    ({ entry, text }) =>
+      hasText(entry, edited(text, want), isAsWanted(want)),
+  assumes(want, state, _found, changes = []) {
+    const condition = hasText(state.entry, state.text, sh`[ "$rows" = ${mountRows(want, state)} ]`);
+    return condition && { ...condition, joint: jointOf(want, changes, state) };
+  },
 };
 
 /**
@@ -131,6 +149,14 @@ function isSwap({ path, type }: MountWant): boolean {
   return type === 'swap' || path === 'none' || path === 'swap';
 }
 
+function isOnlyLine(want: MountWant): boolean {
+  return isSwap(want) || want.state === 'present';
+}
+
+function isForBoot({ fstab = FSTAB }: MountWant): boolean {
+  return fstab === FSTAB;
+}
+
 function nameOf(want: MountWant): string {
   return isSwap(want) ? `swap ${want.source ?? ''}`.trim() : hostPath(want.path);
 }
@@ -153,6 +179,7 @@ function entryOf(want: MountWant): FstabEntry {
 
 /** Prints the uppermost mount, and whether it is the source: by name or tag, as a bound directory, or as an image. */
 function mountProbe(want: MountWant): Script {
+  if (isOnlyLine(want)) return sh`echo; echo`;
   const { path, source } = entryOf(want);
   return sh`${requireProgram('findmnt', 'util-linux')}
 p=${path} from=${source}
@@ -201,13 +228,64 @@ function mountChanges({ mounted, text }: MountState, want: MountWant): readonly 
     mounted.type !== type
   )
     throw new Error(`the file system at ${path} is ${mounted.type}, not ${type}`);
-  const lacksFlag = options.split(',').some((flag, at, all) => {
-    const opposite = FLAGS.get(flag);
-    return opposite && !all.includes(opposite, at) && !mounted.options.includes(flag);
-  });
+  const lacksFlag = flagsIn(options).some((flag) => !mounted.options.includes(flag));
   return lacksFlag || old?.options !== options
     ? [{ what: 'remount', to: masked(options.replaceAll(' ', '\\040')) }]
     : [];
+}
+
+function flagsIn(options: string): readonly string[] {
+  return options.split(',').filter((flag, at, all) => {
+    const opposite = FLAGS.get(flag);
+    return opposite && !all.includes(opposite, at);
+  });
+}
+
+/** The lines of {@link mountProbe} for this state, joined by a space. */
+function mountRows(want: MountWant, { mounted }: Pick<MountState, 'mounted'>): string {
+  if (!mounted) return isOnlyLine(want) ? ' ' : ' other';
+  const { type, options, source, isSource, isConfined } = mounted;
+  return `${type} ${options.join()} ${source} ${isSource ? 'same' : 'other'}${isConfined ? ' confined' : ''}`;
+}
+
+/** Succeeds if `$rows` need no change. */
+function isAsWanted(want: MountWant): Script {
+  if ((want.state ?? 'mounted') !== 'mounted') return sh`[ "$rows" = ${mountRows(want, {})} ]`;
+  return lines(
+    sh`case $rows in *' same' | *' same confined') ;; *) exit 1 ;; esac
+flags=\${rows#* }; flags=,\${flags%% *},`,
+    ...flagsIn(entryOf(want).options).map(
+      (flag) => sh`case $flags in *${`,${flag},`}*) ;; *) exit 1 ;; esac`,
+    ),
+  );
+}
+
+/** Moves the lines of {@link mountProbe} from `$answer` to `$rows`. */
+const takeRows = sh`nl=${'\n'}; answer=$answer$nl$nl
+rows=\${answer%%"$nl"*}; answer=\${answer#*"$nl"}; rows="$rows \${answer%%"$nl"*}"; answer=\${answer#*"$nl"}`;
+
+/** A condition on the output of the probe. @param rows tests `$rows` */
+function hasText(entry: Entry, text: string, rows: Script): { readonly test: Script } | undefined {
+  if (!exists(entry)) return undefined;
+  const file = sh`case $answer in ${expectedText(entry, {}, text)}"$nl$nl") ;; *) exit 1 ;; esac`;
+  return { test: lines(takeRows, file, rows) };
+}
+
+/** For a change that adds a line, and at most mounts it. */
+function jointOf(want: MountWant, changes: readonly Change[], state: MountState): JointApply | undefined {
+  const line = formatEntry(entryOf(want));
+  const isNew = exists(state.entry) && edited(state.text, want) === `${state.text}${line}\n`;
+  if (!isNew || state.mounted) return undefined;
+  const read = lines(sh`answer=$(set +e; eval ${mountProbe(want).quoted()})`, takeRows);
+  const mounts = changes.filter(({ what }) => what === 'mount');
+  return appendedLine({
+    path: want.fstab ?? FSTAB,
+    line,
+    expect: sha256Of(bytesOf(state.text)),
+    guard: lines(read, sh`[ "$rows" = ${mountRows(want, state)} ]`),
+    change: lines(apply(want, mounts, state), read, isAsWanted(want)),
+    finish: isForBoot(want) ? reloadUnits : undefined,
+  });
 }
 
 /** What is mounted already can't be tried as a boot would mount it. */
@@ -257,7 +335,7 @@ fi`,
     has('remount') && sh`mount -o ${`remount,${options}`} -- ${source} ${path}`,
     has('unmount') && sh`umount -- ${path}`,
     has('line') && writeText(state, edited(state.text, want), { path: fstab, attributes: {} }),
-    has('line') && fstab === FSTAB && sh`if [ -d /run/systemd/system ]; then systemctl daemon-reload; fi`,
+    has('line') && fstab === FSTAB && sh`[ -n "\${ts_play_postponed-}" ] || ${reloadUnits}`,
     want.state === 'absent' && !isSwap(want) && sh`rmdir -- ${path} 2>/dev/null || :`,
   );
 }

@@ -12,7 +12,7 @@ interface Item {
  * @param test succeeds in the wanted state
  */
 export function inOrder(change: Script, test: Script): JointApply {
-  return { item: { change, test } satisfies Item, script };
+  return { item: { change, test } satisfies Item, script, minimum: 1 };
 }
 
 const script: JointApply['script'] = (items, around) =>

@@ -7,6 +7,7 @@ import { SHAPES } from '../support/argument-shapes.ts';
 import { pathResource } from '../support/path-resource.ts';
 import { activity, enablement } from '../support/undo/service.ts';
 import { firewalld } from './firewall/firewalld.ts';
+import { jointPlan, testOf } from './firewall/joint.ts';
 import { type Plan, planOf } from './firewall/plan.ts';
 import { type RuleRemoval, remainingAccess, removableRules, removalPlan } from './firewall/removal.ts';
 import { parseRichRule } from './firewall/rich-rule.ts';
@@ -46,9 +47,20 @@ const planned = <Want>(
     return installed.map((each) => (each === before ? after : each));
   },
   apply(want, _changes, installed) {
-    const { before, after, edits, turns } = plan(installed, want);
+    const made = plan(installed, want);
+    const { before, after, edits, turns } = made;
     const backend = BACKENDS[before.backend];
-    return lines(backend.edit(edits, before.isRunning), turns && backend.turn(after.isRunning));
+    const script = lines(backend.edit(edits, before.isRunning), turns && backend.turn(after.isRunning));
+    return { script, joint: jointPlan(made) };
+  },
+  expects: (want) => (installed) => {
+    const test = testOf(plan(installed, want));
+    return test && { test };
+  },
+  // No output of the probe can be predicted, so a task follows another one only in a joint script.
+  assumes(want, installed) {
+    const joint = jointPlan(plan(installed, want));
+    return joint && { test: sh`false`, joint };
   },
 });
 

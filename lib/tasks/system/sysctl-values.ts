@@ -68,6 +68,10 @@ export function plain(value: string | number): string {
   return String(value).trim().replace(/\s+/g, ' ');
 }
 
+/** Defines `is_value TEXT VALUE`, which succeeds if {@link plain} makes the value of the text. */
+export const defineIsValue = sh`set -f
+is_value() { words=; for word in $1; do words="$words $word"; done; [ "$words" = " $2" ]; }`;
+
 /**
  * Whether writing `wanted` would leave what the kernel prints. It joins ports to ranges, prints hexadecimal and octal
  * numbers as decimal ones, and keeps the rest of a list of numbers.

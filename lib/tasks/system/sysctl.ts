@@ -1,11 +1,12 @@
 import { defineTask } from '../../model/define-task.ts';
 import { pendingStates, predicted } from '../../model/resources/predicted.ts';
 import type { Resource } from '../../model/resources/resource.ts';
-import type { Change, TaskType } from '../../model/task.ts';
+import type { Change, Expectation, JointApply, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { Reply } from '../../util/shell/reply.ts';
 import { textContent } from '../files/support/content.ts';
 import { replaceFile } from '../files/support/replace.ts';
+import { appendedLine } from '../support/appended-lines.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { validateName } from '../support/names.ts';
 import { editedResource, fileResource } from '../support/path-resource.ts';
@@ -13,6 +14,7 @@ import {
   type Assignment,
   assignmentPattern,
   assignmentsProbe,
+  defineIsValue,
   isLater,
   isSetTo,
   MAIN_FILE,
@@ -49,10 +51,15 @@ export interface SysctlState {
   readonly persisted?: string | undefined;
   /** The lines that a boot applies after that file, in order. */
   readonly later?: readonly Assignment[];
+  /** The output of the probe; undefined for a predicted state. */
+  readonly printed?: string;
 }
 
 /** The task's file is a link to the main one. */
 const IS_MAIN = 'main';
+
+/** The kernel also changes other settings with these. */
+const SETS_OTHERS = /forward|disable_ipv6|dirty_|overcommit_/;
 
 export const sysctlType: TaskType<SysctlWant, SysctlState> = {
   name: 'sysctl',
@@ -70,7 +77,9 @@ export const sysctlType: TaskType<SysctlWant, SysctlState> = {
     if (earlier === undefined) return now;
     const value = String(earlier['value']);
     const running = now.running === undefined ? undefined : value;
-    return earlier[file] ? { running, persisted: value } : { ...now, running };
+    return earlier[file]
+      ? { running, persisted: value }
+      : { running, persisted: now.persisted, ...(now.later && { later: now.later }) };
   },
   validate({ name, value, persist, file }) {
     if (file !== undefined) validateFile(file);
@@ -89,7 +98,16 @@ ${lines(file !== undefined && sh`[ ! ${file} -ef ${MAIN_FILE} ] || echo ${IS_MAI
     parse: (reply) => parse(reply, name, file),
   }),
   diff,
-  apply,
+  apply: (want, changes, state) => ({
+    script: apply(want, changes, state),
+    joint: jointOf(want, changes, state),
+  }),
+  expects: (want) => (state) => expected(want, state),
+  // The probe prints only the lines of its own setting, which other tasks for the file leave alone.
+  assumes: (want, state, _found, changes = []) =>
+    state.printed === undefined
+      ? undefined
+      : { test: sh`[ "$answer" = ${state.printed} ]`, joint: jointOf(want, changes, state) },
   undo: ({ name }) => ({
     values: [
       {
@@ -138,6 +156,7 @@ function parse({ stdout }: Reply, name: string, file = persisted(name)): SysctlS
     running: now === 'absent' ? undefined : plain(now),
     persisted: all.findLast(({ path }) => path.endsWith(own))?.value,
     ...(later.length > 0 && { later }),
+    printed: stdout,
   };
 }
 
@@ -187,6 +206,50 @@ function apply({ name, value, file }: SysctlWant, changes: readonly Change[], st
         : write(persisted(name, 'zz')),
     ),
   );
+}
+
+/** The value that the kernel should print after the change; undefined if it lacks the setting. */
+function runningAfter({ name, value }: SysctlWant, now: SysctlState): string | undefined {
+  return now.running === undefined || isSetTo(name, now.running, plain(value)) ? now.running : plain(value);
+}
+
+/** No line may have another value, unless the task's file overrides it. */
+function expected(want: SysctlWant, state: SysctlState): Expectation {
+  const { name, value, persist = true, file = persisted(name) } = want;
+  const printed = state.printed ?? '';
+  const own = printed.split('\n').includes(IS_MAIN) ? MAIN_FILE : file;
+  const overridden = parseAssignments(printed)
+    .map(({ path }) => path)
+    .filter((path) => !path.endsWith(own) && !state.later?.some((each) => each.path === path));
+  return {
+    test: lines(
+      defineIsValue,
+      sh`now=\${answer#running: }; is_value "\${now%%persisted:*}" ${runningAfter(want, state) ?? 'absent'} || exit 1`,
+      persist &&
+        sh`printf '%s\n' "$answer" | { saved=; while read -r row; do
+  case $row in ${own}:*) saved=1 ;; /*) case ${`:${overridden.join(':')}:`} in *":\${row%%:*}:"*) continue ;; esac ;; *) continue ;; esac
+  is_value "\${row#*=}" ${plain(value)} || exit 1
+done; [ -n "$saved" ]; }`,
+    ),
+  };
+}
+
+/** For a new line in a file with other settings. The probes after a joint script would blame a setting that a later one has reset. */
+function jointOf(want: SysctlWant, changes: readonly Change[], state: SysctlState): JointApply | undefined {
+  const { name, value, file } = want;
+  const isNew = file !== undefined && state.persisted === undefined && state.later === undefined;
+  if (!isNew || SETS_OTHERS.test(name)) return undefined;
+  const now = runningAfter(want, state);
+  const change = lines(
+    apply(
+      want,
+      changes.filter(({ what }) => what === 'running value'),
+      state,
+    ),
+    defineIsValue,
+    now === undefined ? sh`[ ! -e ${running(name)} ]` : sh`is_value "$(cat ${running(name)})" ${now}`,
+  );
+  return appendedLine({ path: file, line: `${name} = ${value}`, change });
 }
 
 function running(name: string): string {

@@ -68,7 +68,9 @@ export function recording(host: HostView, task: Task, around: (assessment: Asses
         ...(warnings.length > 0 && { warnings: [...(assessment.warnings ?? []), ...warnings] }),
         apply() {
           const [made, { before, after = false }] = [assessment.apply(), around(assessment)];
-          return before || after ? { ...made, script: lines(before, made.script, after) } : made;
+          return before || after
+            ? { ...made, script: lines(before, made.script, after), joint: undefined }
+            : made;
         },
       };
     },

@@ -36,6 +36,13 @@ describe('adjacent jobs of crontabs', () => {
     assert.ok(played.roundTrips <= 3, `${played.roundTrips} round trips`);
   });
 
+  it('share the write of a file', async () => {
+    world().sh(': >jobs');
+    const played = await world().change(times(20, (i) => cron({ ...job(i), file: world().at('jobs') })));
+    assert.equal(world().sh('grep -c @daily jobs'), '20');
+    assert.equal(played.roundTrips, 2);
+  });
+
   it('stop at a table that is rejected', async () => {
     world().sh(': >u2.denied');
     const played = await world().play(times(4, (i) => cron(job(i, `u${i}`))));

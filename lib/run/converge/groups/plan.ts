@@ -49,6 +49,8 @@ export function planSequence(first: Entry, sent: TaskChange, step: HostStep): Pl
   const next =
     joint || step.hasJointFailed ? -1 : all.findIndex((_, at) => at > 0 && jointEnd(all, at, 2) > 0);
   const some = all.slice(0, joint || (next < 0 ? all.length : next));
+  const untestable = joint ? -1 : some.findIndex(({ jointTest }) => jointTest?.isRequired);
+  if (untestable >= 0) some.length = untestable;
   const members = some.slice(0, some.findLastIndex((each) => each.sent) + 1);
   return {
     members: members.length > 1 ? (joint ? members : postponing(members)) : [],

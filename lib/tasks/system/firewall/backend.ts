@@ -26,6 +26,8 @@ export interface Backend {
   /** The `words` of a new rule. */
   wordsOf(rule: Rule, chain: Chain): readonly string[];
   edit(edits: readonly Edit[], isRunning: boolean): Script;
+  /** Succeeds if these edits, which add and remove rules, have taken effect. Undefined if only the probe can tell. */
+  test(edits: readonly Edit[], isRunning: boolean): Script | undefined;
   /** Turns it on or off, now and at boot. */
   turn(on: boolean): Script;
 }

@@ -4,6 +4,7 @@ import { attribute, richRules, trafficIn } from './rich-rule.ts';
 import {
   byPriority,
   type Chain,
+  type Edit,
   familyOf,
   partsOf,
   protocolOf,
@@ -63,22 +64,46 @@ fi`,
     return ['rich-rule', `rule ${parts.filter(Boolean).join(' ')} ${allows ? 'accept' : 'reject'}`];
   },
   edit(edits, isRunning) {
-    // A call takes a third of a second, and accepts many options of one kind.
-    const calls = new Map<string, readonly string[]>();
-    for (const { how, rule, chain } of edits) {
-      const [kind, value] = rule.words ?? [];
-      const program = isRunning
-        ? ['firewall-cmd', ...(chain.isPermanent ? ['--permanent'] : [])]
-        : ['firewall-offline-cmd'];
-      const start = [...program, `--zone=${chain.name}`];
-      const option = `--${how === 'remove' ? how : 'add'}-${kind}${kind === 'service' && how === 'remove' && !isRunning ? '-from-zone' : ''}`;
-      const key = [...start, option].join(' ');
-      calls.set(key, [...(calls.get(key) ?? start), `${option}=${value}`]);
-    }
-    return lines(...[...calls.values()].map((words) => sh`${[...new Set(words)]}`));
+    const calls = callsFor(edits, isRunning, (how, kind) =>
+      how === 'remove'
+        ? `remove-${kind}${kind === 'service' && !isRunning ? '-from-zone' : ''}`
+        : `add-${kind}`,
+    );
+    return lines(...calls.map(({ start, options }) => sh`${[...start, ...options]}`));
   },
+  test: (edits, isRunning) =>
+    lines(
+      sh`:`,
+      ...callsFor(edits, isRunning, (_, kind) => `query-${kind}`).map(
+        ({ start, options, isRemoval }) =>
+          sh`[ "$(${[...start, ...options]} | grep -c ${isRemoval ? 'no$' : 'yes$'})" = ${options.size} ] || exit 1`,
+      ),
+    ),
   turn: (on) => sh`systemctl ${on ? 'enable' : 'disable'} --now firewalld`,
 };
+
+/** A call takes a third of a second, and accepts many options of one kind. */
+function callsFor(
+  edits: readonly Edit[],
+  isRunning: boolean,
+  optionOf: (how: Edit['how'], kind: string) => string,
+) {
+  const calls = new Map<string, { start: readonly string[]; options: Set<string>; isRemoval: boolean }>();
+  for (const { how, rule, chain } of edits) {
+    const [kind = '', value] = rule.words ?? [];
+    const program = isRunning
+      ? ['firewall-cmd', ...(chain.isPermanent ? ['--permanent'] : [])]
+      : ['firewall-offline-cmd'];
+    const [start, isRemoval] = [[...program, `--zone=${chain.name}`], how === 'remove'];
+    const call = calls.getOrInsert([...start, kind, isRemoval].join(' '), {
+      start,
+      options: new Set(),
+      isRemoval,
+    });
+    call.options.add(`--${optionOf(how, kind)}=${value}`);
+  }
+  return [...calls.values()];
+}
 
 type Services = (name: string) => Service;
 

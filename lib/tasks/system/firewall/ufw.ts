@@ -52,9 +52,49 @@ fi`,
   },
   wordsOf: (rule, { isOutgoing = false }) => wordsOf([rule.allows ? 'allow' : 'deny'], rule, isOutgoing),
   // The parts of an application have the same command, and so have the policies of both IP versions.
-  edit: (edits) => lines(...new Map(edits.map(command).map((each) => [String(each), each])).values()),
+  edit: (edits) => lines(...commands(forBothVersions(edits) ?? edits)),
+  test(edits) {
+    const first = edits.filter(({ how }) => how === 'prepend').map(({ chain }) => chain.name);
+    if (edits.some(({ rule }) => rule.service) || new Set(first).size < first.length) return undefined;
+    return lines(sh`:`, ...edits.map((edit) => sh`${isStored(edit)} || exit 1`));
+  },
   turn: (on) => (on ? sh`ufw --force enable` : sh`ufw disable`),
 };
+
+function commands(edits: readonly Edit[]): readonly Script[] {
+  return [...new Map(edits.map(command).map((each) => [String(each), each])).values()];
+}
+
+/** The edits with `any` for all addresses, if they add the same rules to both IP versions. That halves the commands. */
+function forBothVersions(edits: readonly Edit[]): readonly Edit[] | undefined {
+  if (!edits.every(({ how, rule, chain }) => how === 'append' && rule.from === chain.sources[0]))
+    return undefined;
+  const [v4, v6] = ['IPv4', 'IPv6'].map((name) =>
+    edits
+      .filter(({ chain }) => chain.name === name)
+      .map((edit) => {
+        const words = edit.rule.words?.map((word) => (word === edit.rule.from ? 'any' : word));
+        return { ...edit, rule: { ...edit.rule, words } };
+      }),
+  );
+  return v4 && v6 && commands(v4).join('\n') === commands(v6).join('\n') ? v4 : undefined;
+}
+
+/** Succeeds if the file of the chain has the result of the edit. For the line of a rule, see {@link rulesOf}. */
+function isStored({ how, rule, chain }: Edit): Script {
+  const { allows, protocol = 'any', ports, from = '', comment } = rule;
+  const file = `/etc/ufw/user${chain.name === 'IPv6' ? 6 : ''}.rules`;
+  const [own, peer] = [chain.sources[0], from.replace(/(?<=\.\d+)\/32$|\/128$/, '')];
+  const ends = chain.isOutgoing ? `${peer} any ${own} out` : `${own} any ${peer} in`;
+  const traffic = `${protocol} ${ports ? rangeText(ports, ':') : 'any'} ${ends}`;
+  if (how === 'remove')
+    return sh`! grep -qE ${`^### tuple ### (${allows ? 'allow|limit' : 'deny|reject'})[^ ]* ${traffic}( |$)`} ${file}`;
+  const note = comment ? ` comment=${Buffer.from(comment).toString('hex')}` : '';
+  const line = `### tuple ### ${allows ? 'allow' : 'deny'} ${traffic}${note}`;
+  return how === 'append'
+    ? sh`grep -qFx ${line} ${file}`
+    : sh`[ "$(grep -m 1 '^### tuple ' ${file})" = ${line} ]`;
+}
 
 /** A rule that is added again keeps its position, and gets the new comment. */
 function command({ how, rule, chain }: Edit): Script {
