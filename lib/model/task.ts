@@ -114,6 +114,8 @@ export interface JointApply {
   readonly setup?: Script;
   /** @internal The host can't test what the task assumes, so only a joint script can make it after a related change. */
   readonly isRequired?: true;
+  /** @internal The script tests all that `assumes` requires. */
+  readonly testsAssumption?: true;
   /** With fewer changes after the first, the script saves nothing. Default 5. */
   readonly minimum?: number;
   /**

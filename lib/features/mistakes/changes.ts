@@ -9,7 +9,7 @@ import { quotingWarningsOf } from '../../util/late-warnings.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
 import { strictFailure } from '../../validation/rules/strict.ts';
 import { checkHbaText } from './hba-typos.ts';
-import { TaskHistory } from './task-history.ts';
+import { lackingAttributes, TaskHistory } from './task-history.ts';
 
 // Changes that would succeed with a wrong result.
 
@@ -28,12 +28,25 @@ export const changeChecks: TaskHooks = {
 };
 
 /** The hooks that compare each task of a step with the finished tasks of its host. */
-export function orderChecks({ of, shells, batch: { running, planned }, warn }: StepOnHost): TaskHooks {
+export function orderChecks({
+  of,
+  shells,
+  selection,
+  batch: { running, planned },
+  warn,
+}: StepOnHost): TaskHooks {
   const history = historiesOf(running).getOrInsertComputed(of.host, () => new TaskHistory());
   const play = running.playbook.plays.indexOf(planned.play);
   /** The changes of the tasks that have succeeded in their own place, until they are reported. */
   const succeeded = new Map<Task, readonly Change[]>();
+  let dependent: ReadonlySet<Task> | undefined;
   return {
+    mayJoin(task, changes) {
+      // The history has only finished tasks.
+      if (!changes.some(({ from }) => from === 'absent')) return true;
+      dependent ??= lackingAttributes(selection.tasks);
+      return !dependent.has(task);
+    },
     async entry({ task }, _, next) {
       const outcome = await next();
       if (outcome.status === 'ok' || outcome.status === 'changed') succeeded.set(task, outcome.changes);

@@ -6,6 +6,8 @@ import type { Change, Task } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { disagreement } from '../../run/predict/resource-book.ts';
 
+const ATTRIBUTES = ['mode', 'owner', 'group'];
+
 /** What a finished task required of a resource. */
 interface Earlier {
   readonly desired: DesiredState;
@@ -96,7 +98,7 @@ export class TaskHistory {
         ...parents.flatMap((name) => this.#sinceRemoval(name)),
       ];
       for (const { title, desired } of earlier.filter((each) => covers(each.desired))) {
-        const key = ['mode', 'owner', 'group'].find(
+        const key = ATTRIBUTES.find(
           (key) =>
             key in desired.state &&
             (own.state[key] ?? argumentsOf(task)[key]) === undefined &&
@@ -108,6 +110,18 @@ export class TaskHistory {
     }
     return undefined;
   }
+}
+
+/** The tasks that do not set an attribute which the preceding task for the same path requires. */
+export function lackingAttributes(tasks: readonly Task[]): ReadonlySet<Task> {
+  const last = new Map<string, DesiredState['state']>();
+  const found = new Set<Task>();
+  for (const task of tasks)
+    for (const { name, state } of desiredStatesOf(task)) {
+      if (ATTRIBUTES.some((key) => last.get(name)?.[key] !== undefined && !(key in state))) found.add(task);
+      last.set(name, state);
+    }
+  return found;
 }
 
 /** These tasks usually set or end a temporary state. */

@@ -9,6 +9,7 @@ import { RECORDS_UPDATE } from '../../model/results/events.ts';
 import { storedOptions } from '../../model/stored-handler.ts';
 import type { Task } from '../../model/task.ts';
 import { checkingPipes } from '../../model/user-pipes.ts';
+import { portions } from '../../tasks/files/support/joint-paths.ts';
 import { fetchedResource } from '../../tasks/support/path-resource.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
 import { Secret } from '../../util/secrets/secret.ts';
@@ -67,16 +68,21 @@ export function recordFile(block: string, { host, names }: Pick<PrunedRecord, 'h
 
 /** Writes before it removes, so that an interruption loses no resource. */
 export function writeRecords(files: RecordFiles, afterwards?: Script): Script {
-  const writes = [...files].map(
-    ([file, text]) =>
-      text !== undefined &&
-      sh`printf '%s\n' ${JSON.parse(text).hasSecrets ? new Secret(text) : text} | put "$records"/${file}`,
+  const writes = [...files].map(([file, text]) => {
+    if (text === undefined) return undefined;
+    // Only the existence of this file counts, so it needs no rename.
+    if (file.endsWith(CREATED)) return sh`put "$records"/${file} ${text}`;
+    return sh`replace "$records"/${file} ${JSON.parse(text).hasSecrets ? new Secret(text) : text}`;
+  });
+  const removed = [...files].flatMap(([file, text]) => (text === undefined ? file : []));
+  const removals = portions(removed).map(
+    (some) => sh`[ ! -d "$records" ] || (cd "$records" && rm -f -- ${some})`,
   );
-  const removals = [...files].map(([file, text]) => text === undefined && sh`rm -f -- "$records"/${file}`);
   return sh`(
 umask 077
 ${setRecords}
-put() { mkdir -p -- "\${1%/*}" && cat >"$1.new" && mv -- "$1.new" "$1"; }
+put() { printf '%s\n' "$2" 2>/dev/null >"$1" || { mkdir -p -- "\${1%/*}" && printf '%s\n' "$2" | cat >"$1"; }; }
+replace() { put "$1.new" "$2" && mv -- "$1.new" "$1"; }
 ${lines(...writes, ...removals, afterwards)}
 )`;
 }

@@ -43,12 +43,16 @@ export async function removalTasks(
   const units = records.flatMap(
     ({ want }) => (want['kind'] === 'file' && unitOf(String(want['path']))) || [],
   );
+  const users = [...new Set(records.map(userOf))].filter((name) => name !== 'root');
   const script = lines(
     // An interrupted run may already have removed the user that a removal needs.
-    sh`for name in ${[...new Set(records.map(userOf))]}; do id "$name" >/dev/null 2>&1 || echo "$name"; done`,
+    sh`for name in ${users}; do id "$name" >/dev/null 2>&1 || echo "$name"; done`,
     ...units.map((unit) => sh`if ${isOnlyUnitFile(unit)}; then echo unit ${unit}; fi`),
   );
-  const gone = await query({ name: 'missing users', script, parse: ({ stdout }) => stdout.split('\n') });
+  const gone =
+    users.length + units.length === 0
+      ? []
+      : await query({ name: 'missing users', script, parse: ({ stdout }) => stdout.split('\n') });
   const needless = units.flatMap((unit) =>
     gone.includes(`unit ${unit}`) ? [restart(unit), reload(unit)] : [],
   );

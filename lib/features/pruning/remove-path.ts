@@ -1,6 +1,7 @@
 import { defineTask } from '../../model/define-task.ts';
 import type { Change } from '../../model/task.ts';
 import { DIFF_LIMIT, readableText } from '../../tasks/files/support/content.ts';
+import { jointStep, removeFile } from '../../tasks/files/support/joint-steps.ts';
 import { unitFiles } from '../../tasks/services/unit.ts';
 import { pathResource, pathStates } from '../../tasks/support/path-resource.ts';
 import { willExist } from '../../tasks/support/pending.ts';
@@ -73,11 +74,23 @@ else echo absent; fi`,
     return unit ? { repeat: { name: `start ${unit}`, script: sh`systemctl start -- ${unit}` } } : {};
   },
   expects: () => () => sh`absent`,
+  assumes: (_, { type, contents }) =>
+    type === 'absent' || (type === 'directory' && contents.length === 0) ? sh`${type}` : undefined,
   apply({ path, kind }) {
     const unit = unitOf(path);
+    if (kind === 'directory') {
+      const change = sh`rmdir -- ${path}`;
+      return { script: change, joint: jointStep({ isAsFound: sh`[ -d ${path} ]`, change }) };
+    }
+    const isFile = sh`[ ! -L ${path} ] && [ -f ${path} ]`;
+    const removal = removeFile(
+      path,
+      kind === 'link' ? sh`[ -L ${path} ]` : kind === 'file' ? isFile : sh`${isFile} && [ ! -s ${path} ]`,
+    );
     // A unit that loses its only file would keep running, as the job of a timer may.
-    const stop = unit && sh`if ${isRunningFrom(unit)}; then systemctl stop -- ${unit}; fi`;
-    return kind === 'directory' ? sh`rmdir -- ${path}` : lines(stop || false, sh`rm -f -- ${path}`);
+    return unit
+      ? lines(sh`if ${isRunningFrom(unit)}; then systemctl stop -- ${unit}; fi`, removal.script)
+      : removal;
   },
 });
 

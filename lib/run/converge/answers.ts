@@ -158,7 +158,7 @@ export class Answers {
     );
     const sequenceAt = (index: number) => {
       const all = sequenceCandidates(this.#list, index);
-      const beyond = all.filter(({ entry }) => !isCheap(entry.task.probe))[this.#window];
+      const beyond = all.filter((each) => each.overlaps || !isCheap(each.entry.task.probe))[this.#window];
       return beyond ? all.indexOf(beyond) : all.length;
     };
     return Math.max(sequenceAt(from), converged && converged + Math.max(1, sequenceAt(from + converged)));

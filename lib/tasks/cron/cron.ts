@@ -181,7 +181,7 @@ const cronFileType: BuiltInType<CronWant, HostText> = {
   apply: (want, changes, state) =>
     lines(
       requireUser(want),
-      editedFile.apply(want, changes, state),
+      editedFile.apply(want, changes, state).script,
       editOf(want).edit(state.text).trim() === '' && sh`rm -f -- ${pathOf(want)}`,
     ),
 };

@@ -1,11 +1,11 @@
 import type { Deferral } from '../../model/flow/deferral.ts';
-import type { BuiltInType, Change, Pending } from '../../model/task.ts';
+import type { Apply, BuiltInType, Change, Pending } from '../../model/task.ts';
 import { currentStack } from '../../util/caller.ts';
 import type { Origin } from '../../util/secrets/origin.ts';
 import { findOrigin, hasPlainValues } from '../../util/secrets/plain-values.ts';
 import { hasPrivateKey } from '../../util/secrets/private-key.ts';
 import { Secret } from '../../util/secrets/secret.ts';
-import { type Script, sh } from '../../util/sh.ts';
+import { sh } from '../../util/sh.ts';
 import { callerFile } from '../../util/stack.ts';
 import { bytesOf } from '../../util/text/bytes.ts';
 import { containsRevealedSecret } from '../../validation/arguments/plain-secrets.ts';
@@ -19,11 +19,15 @@ import {
   withAttributes,
 } from '../files/support/attributes.ts';
 import { type BackupLocation, validateBackup } from '../files/support/backup.ts';
+import { sha256Of } from '../files/support/checksum.ts';
+import { textContent } from '../files/support/content.ts';
 import { exists, isPrivate, newEntry } from '../files/support/entry.ts';
+import { jointText } from '../files/support/joint-paths.ts';
 import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import type { Validate } from '../files/support/replace.ts';
 import { fragmentOrigin, modeWarnings, secretMode } from '../files/support/secret-mode.ts';
-import { expectedText } from '../support/expected.ts';
+import { jointWrite } from '../files/support/write-many.ts';
+import { assumedEntry, base64Rows, expectedText } from '../support/expected.ts';
 import { losses, MOST_NAMED } from '../support/losses.ts';
 import { editedResource, leftText, textAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -81,7 +85,7 @@ export function isSecretText(value: unknown): boolean {
 }
 
 export interface EditType<Want> extends BuiltInType<Want, HostText> {
-  apply(want: Want, changes: readonly Change[], state: HostText): Script;
+  apply(want: Want, changes: readonly Change[], state: HostText): Apply;
 }
 
 /** For a state with deferred edits: what the host still has, and the mode that the first edit has chosen. */
@@ -145,7 +149,8 @@ export function editType<Want>(
       const { entry, text } = state;
       const edit = editOn(want, state);
       const { file } = edit;
-      if (!file.validate && (!exists(entry) || attributeChanges(entry, file).length > 0)) return undefined;
+      const isPlain = exists(entry) ? attributeChanges(entry, file).length === 0 : entry.kind === 'absent';
+      if (!file.validate && !isPlain) return undefined;
       // Each write to a kernel file has an effect. The size of such a file is not the size of its text.
       if (!deferred.has(state) && exists(entry) && entry.size !== bytesOf(text).length) return undefined;
       const base = exists(entry) ? entry : newEntry('file', isHidden(edit) ? 0o600 : 0o644);
@@ -169,6 +174,7 @@ export function editType<Want>(
       return withOwnerAliases(editOf(want).file, {
         name: `lines of ${path}`,
         script: textProbe(hostPath(path)),
+        joint: jointText(hostPath(path)),
         parse: ({ stdout }) => parseText(stdout.split('\n'), path),
       });
     },
@@ -194,6 +200,8 @@ export function editType<Want>(
     },
     expects: (want) => (state) =>
       expectedText(state.entry, editOn(want, state).file, editFor(want, state).edit(state.text)),
+    assumes: (want, { entry, text }, found) =>
+      assumedEntry(entry, found.entry, editOf(want).file, base64Rows(text)),
     predict: (now, want, pending) => textAfter(pending, editOf(want).file.path, now),
     deferral,
     apply: (want, changes, state) => apply(editOn(want, state), changes, state),
@@ -229,14 +237,15 @@ function diff({ entry, text }: HostText, edit: FileEdit, pending: readonly Pendi
   return [{ what: 'file', from: 'absent', to: 'present', ...texts }];
 }
 
-function apply(edit: FileEdit, changes: readonly Change[], state: HostText): Script {
+function apply(edit: FileEdit, changes: readonly Change[], state: HostText): Apply {
   const { owner, group, validate, backup, backupDirectory } = edit.file;
   const { onHost, mode } = deferred.get(state) ?? { onHost: state, mode: edit.file.mode };
   const path = hostPath(edit.file.path);
   if (!changes.some(({ what }) => what === 'file' || what === edit.change.what))
-    return setChanged(sh`${path}`, edit.file, changes);
+    return { script: setChanged(sh`${path}`, edit.file, changes) };
   const attributes = { owner, group, mode };
-  return writeText(onHost, edit.edit(state.text), {
+  const next = edit.edit(state.text);
+  const script = writeText(onHost, next, {
     path,
     attributes,
     validate,
@@ -244,6 +253,10 @@ function apply(edit: FileEdit, changes: readonly Change[], state: HostText): Scr
     backupDirectory,
     isSecret: isHidden(edit),
   });
+  if (validate || backup || changes.some(({ what }) => what === 'owner' || what === 'group'))
+    return { script };
+  const found = { entry: onHost.entry, sha256: sha256Of(bytesOf(onHost.text)) };
+  return { script, joint: jointWrite(path, textContent(next, isHidden(edit)), attributes, found) };
 }
 
 function isHidden({ file, hasSecret }: FileEdit): boolean {

@@ -1,12 +1,12 @@
 import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
 import type { Resource } from '../../model/resources/resource.ts';
-import type { BuiltInType, Change, Pending } from '../../model/task.ts';
+import type { Apply, BuiltInType, Change, Pending } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { Reply } from '../../util/shell/reply.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { existingPathError } from '../support/existing-path.ts';
-import { expectedEntry } from '../support/expected.ts';
+import { assumedEntry, expectedEntry } from '../support/expected.ts';
 import { relabel } from '../support/new-path.ts';
 import { pathAfter, pathResource, pathStates, typeAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -25,10 +25,12 @@ import { changedContents, removedContents } from './support/contents.ts';
 import { type Entry, type Existing, entryProbe, exists, newEntry, parseEntry } from './support/entry.ts';
 import { newPathWithParents } from './support/home-parents.ts';
 import { jointEntry } from './support/joint-paths.ts';
+import { attributesApply } from './support/joint-steps.ts';
 import { directoryMode, isSymbolic } from './support/mode.ts';
 import { listMounts, refuseMounts, requireNoMounts } from './support/mounts.ts';
 import { withOwnerAliases } from './support/owner-aliases.ts';
 import { parseTree, setTreeAttributes, treeChanges, treeProbe } from './support/tree.ts';
+import { jointNew, removeStages } from './support/write-many.ts';
 
 /**
  * Missing parent directories are created with mode 0755. In a user's home directory, they belong to that user. A
@@ -92,6 +94,13 @@ export const directoryType: BuiltInType<DirectoryWant, DirectoryState> = {
     return want.recurse
       ? undefined
       : (now) => expectedEntry('directory', 'mode' in now ? now : { kind: 'absent' }, want);
+  },
+  assumes(want, now, found) {
+    if (now.kind === 'empty') return 'mounts' in now ? undefined : sh`empty`;
+    // The script for missing parents also works if an earlier task has created them.
+    if (now.kind === 'orphan') return sh`absent|orphan`;
+    if (now.kind === 'absent') return sh`absent`;
+    return 'mode' in now ? assumedEntry(now, 'mode' in found ? found : { kind: 'absent' }, want) : undefined;
   },
 };
 
@@ -188,24 +197,23 @@ function diff(now: DirectoryState, want: DirectoryWant, pending: readonly Pendin
   return [...attributeChanges(now, want), ...treeChanges(now.contents ?? [], want)];
 }
 
-function apply(want: DirectoryWant, _changes: readonly Change[], now: DirectoryState): Script {
+function apply(want: DirectoryWant, _changes: readonly Change[], now: DirectoryState): Script | Apply {
   const path = hostPath(want.path);
   if (want.state === 'absent')
     return want.recurse
       ? lines(requireNoMounts(sh`${path}`), sh`rm -rf -- ${path}`)
       : sh`if [ -d ${path} ]; then rmdir -- ${path}; fi`;
   if ('contents' in now) return setTreeAttributes(sh`${path}`, want);
-  const attributes = setAttributes(sh`${path}`, { ...want, mode: directoryMode(want.mode) });
-  if ('mode' in now && exists(now)) return attributes ?? sh`:`;
+  const wanted = { owner: want.owner, group: want.group, mode: directoryMode(want.mode) };
+  const attributes = setAttributes(sh`${path}`, wanted);
+  if ('mode' in now && exists(now)) return attributesApply(path, now, want, attributes ?? sh`:`);
   // With an octal mode, nobody else can open it until it has that. Otherwise it inherits from its parent, as with mkdir.
   const make =
     want.mode === undefined || isSymbolic(want.mode)
       ? sh`(umask 022; mkdir -p -- ${path})`
       : sh`(umask 022; mkdir -p -- ${posix.dirname(path)})
 [ -d ${path} ] || mkdir -m 0700 -- ${path}`;
-  return lines(
-    now.kind === 'orphan' ? newPathWithParents(path, make) : make,
-    attributes,
-    relabel(sh`${path}`),
-  );
+  const finish = lines(attributes, relabel(sh`${path}`));
+  if (now.kind === 'orphan') return lines(newPathWithParents(path, make), finish);
+  return { script: lines(removeStages([path]), make, finish), joint: jointNew({ path, attributes: wanted }) };
 }

@@ -12,7 +12,7 @@ import { lines, type Script, sh } from '../../util/sh.ts';
 import { unmarked } from '../../validation/rules/warning.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { existingPathError } from '../support/existing-path.ts';
-import { expectedEntry } from '../support/expected.ts';
+import { assumedEntry, expectedEntry } from '../support/expected.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { fileResource, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -30,6 +30,7 @@ import {
 import { type BackupLocation, validateBackup } from './support/backup.ts';
 import { type Content, isLarge, localContent, textContent } from './support/content.ts';
 import { type Entry, exists, isPrivate } from './support/entry.ts';
+import { removeFile } from './support/joint-steps.ts';
 import { modeAfter } from './support/mode.ts';
 import { type Backup, keepOld, replaceFile, type Validate } from './support/replace.ts';
 import {
@@ -123,6 +124,10 @@ export const fileType: BuiltInType<FileWant, FileState> = {
     if (content.upload) return undefined;
     return ({ entry }) =>
       sh`${expectedEntry('file', entry, wantedAttributes(want, entry))}${`\n${content.sha256}`}`;
+  },
+  assumes(want, { entry, sha256 }, found) {
+    if (want.state === 'absent') return sh`${entry.kind === 'dangling' ? 'present' : 'absent'}`;
+    return assumedEntry(entry, found.entry, want, sh`${`\n${sha256 ?? 'unknown'}`}*`);
   },
 };
 
@@ -219,11 +224,10 @@ function apply(want: FileWant, changes: readonly Change[], state: FileState): Sc
   const path = hostPath(want.path);
   const content = contentOf(want);
   if (!content) {
-    return lines(
-      want.backup && sh`umask 077`,
-      want.backup && keepOld(want.backup, path, want.backupDirectory),
-      sh`rm -f -- ${path}`,
-    );
+    const removal = removeFile(path);
+    return want.backup
+      ? lines(sh`umask 077`, keepOld(want.backup, path, want.backupDirectory), removal.script)
+      : removal;
   }
   const wanted = wantedAttributes(want, entry);
   if (!changes.some(({ what }) => what === 'file' || what === 'content')) {

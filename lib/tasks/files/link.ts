@@ -1,15 +1,16 @@
 import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
-import type { BuiltInType, Change, Pending } from '../../model/task.ts';
+import type { Apply, BuiltInType, Change, Pending } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import type { Reply } from '../../util/shell/reply.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { newLink } from '../support/new-path.ts';
 import { pathResource, pathStates, typeAfter } from '../support/path-resource.ts';
 import { besideName, hostPath } from '../support/paths.ts';
-import { requireParent } from '../support/pending.ts';
+import { getsParent, requireParent } from '../support/pending.ts';
 import { removablePath } from '../support/removable.ts';
 import { renameOver } from '../support/rename.ts';
+import { isAbsent, jointNew } from './support/write-many.ts';
 
 /** A symbolic link, which is replaced atomically. Its target does not have to exist. */
 export interface LinkWant {
@@ -43,8 +44,7 @@ export const linkType: BuiltInType<LinkWant, LinkState> = {
   },
   fact: ({ path, to }) => ({
     name: `link ${path}`,
-    script: sh`p=${hostPath(path)} t=${to.startsWith('/') ? to : `${posix.dirname(path)}/${to}`}
-if [ "\${p##*/}" = "\${t##*/}" ] && [ "\${p%/*}/" -ef "\${t%/*}/" ]; then echo itself
+    script: sh`if ${isItself({ path, to })}; then echo itself
 elif [ -L "$p" ]; then echo link; readlink -- "$p"
 elif [ "$p" -ef "$t" ] && [ "$(readlink -f -- "$p")" = "$(readlink -f -- "$t")" ]; then echo itself
 elif [ -d "$p" ]; then if [ -n "$(ls -A -- "$p")" ]; then echo full; else echo directory; fi
@@ -59,6 +59,10 @@ else echo orphan; fi`,
     ({ to }) =>
     () =>
       sh`${`link\n${to}`}`,
+  assumes(_, { kind, to }, found) {
+    if (kind === 'link') return to === found.to ? undefined : sh`${`link\n${to}`}`;
+    return kind === 'absent' ? sh`absent` : undefined;
+  },
 };
 
 /**
@@ -67,6 +71,12 @@ else echo orphan; fi`,
  * link({ path: '/opt/app/current', to: 'releases/1.4' })
  */
 export const link = defineTask(linkType);
+
+/** A shell condition. It sets `$p` to the path, and `$t` to the target. */
+function isItself({ path, to }: LinkWant): Script {
+  return sh`p=${hostPath(path)} t=${to.startsWith('/') ? to : `${posix.dirname(path)}/${to}`} &&
+[ "\${p##*/}" = "\${t##*/}" ] && [ "\${p%/*}/" -ef "\${t%/*}/" ]`;
+}
 
 function parse({ stdout }: Reply, path: string): LinkState {
   const [kind, ...to] = stdout.split('\n');
@@ -82,6 +92,7 @@ function predict(now: LinkState, { path }: LinkWant, pending: readonly Pending[]
   const kind = typeAfter(pending, path);
   if (kind === 'link')
     return { kind, to: pathStates(pending, path).findLast(({ type }) => type === kind)?.content };
+  if ((kind ?? now.kind) === 'orphan' && getsParent(pending, path)) return { kind: 'absent' };
   if (kind === 'absent' || kind === 'orphan') return { kind };
   return kind === undefined || now.kind === 'link' ? now : { kind: kind === 'file' ? 'other' : kind };
 }
@@ -103,15 +114,18 @@ function diff(
   return [{ what: 'link', from: what, to: want.to }];
 }
 
-function apply(want: LinkWant, _changes: readonly Change[], { kind }: LinkState): Script {
+function apply(want: LinkWant, _changes: readonly Change[], { kind }: LinkState): Apply {
   const path = hostPath(want.path);
   const parent = path.slice(0, path.lastIndexOf('/') + 1);
   const beside = `${parent}${besideName(path)}link`;
   const clear =
     kind === 'directory' ? sh`if [ -d ${path} ] && [ ! -L ${path} ]; then rmdir -- ${path}; fi` : sh`:`;
-  return sh`if [ ! -d ${parent} ]; then printf "the directory %s doesn't exist\n" ${parent} >&2; exit 1; fi
+  const script = sh`if [ ! -d ${parent} ]; then printf "the directory %s doesn't exist\n" ${parent} >&2; exit 1; fi
 ${clear}
 rm -f -- ${beside}
 ln -s -- ${want.to} ${beside}
 ${newLink(path, renameOver(beside, path))}`;
+  if (kind !== 'absent') return { script };
+  const isAsFound = sh`${isAbsent(path)} && ! { ${isItself(want)}; }`;
+  return { script, joint: jointNew({ isAsFound, change: sh`ln -sT -- ${want.to} ${path}` }) };
 }

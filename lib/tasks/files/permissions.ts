@@ -2,7 +2,7 @@ import { defineTask } from '../../model/define-task.ts';
 import type { Change, TaskType } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
-import { expectedEntry } from '../support/expected.ts';
+import { assumedEntry, expectedEntry } from '../support/expected.ts';
 import { pathAfter, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import {
@@ -14,6 +14,7 @@ import {
 } from './support/attributes.ts';
 import { type Entry, entryProbe, exists, parseEntry } from './support/entry.ts';
 import { jointEntry } from './support/joint-paths.ts';
+import { attributesApply } from './support/joint-steps.ts';
 import { withOwnerAliases } from './support/owner-aliases.ts';
 
 /** The path must exist. To set permissions recursively, use the `directory` task with `recurse`. */
@@ -44,7 +45,12 @@ export const permissionsType: TaskType<PermissionsWant, Entry> = {
   accounts: accountsOf,
   diff,
   expects: (want) => (entry) => expectedEntry(entry.kind, entry, want),
-  apply: (want, changes) => setChanged(sh`${hostPath(want.path)}`, want, changes),
+  assumes: (want, entry, found) => assumedEntry(entry, found, want),
+  apply(want, changes, entry) {
+    const path = hostPath(want.path);
+    const script = setChanged(sh`${path}`, want, changes);
+    return exists(entry) ? attributesApply(path, entry, want, script) : script;
+  },
 };
 
 /**

@@ -16,7 +16,9 @@ import {
   validateAttributes,
   withOctalMode,
 } from './support/attributes.ts';
+import { textContent } from './support/content.ts';
 import { type Entry, exists } from './support/entry.ts';
+import { jointWrite, removeStages } from './support/write-many.ts';
 
 /** A new file is empty and has mode 0644. */
 export interface TouchWant extends Attributes {
@@ -40,14 +42,18 @@ const touchType: TaskType<TouchWant, Entry> = {
   apply(want, changes, entry) {
     const path = sh`${hostPath(want.path)}`;
     const made = entry.kind === 'dangling' ? sh`"$(readlink -f -- ${path})"` : path;
-    if (!exists(entry) && want.mode === undefined)
-      return lines(newPath(made, sh`(umask 022; touch -- ${path})`), setAttributes(path, want));
-    if (!exists(entry))
-      return lines(
-        newPath(made, sh`(umask 077; touch -- ${path})`),
-        setAttributes(path, withOctalMode(want, 0o644)),
-      );
-    return lines(setChanged(path, want, changes), want.updateTimes && sh`touch -- ${path}`);
+    if (exists(entry))
+      return lines(setChanged(path, want, changes), want.updateTimes && sh`touch -- ${path}`);
+    const script =
+      want.mode === undefined
+        ? lines(newPath(made, sh`(umask 022; touch -- ${path})`), setAttributes(path, want))
+        : lines(
+            newPath(made, sh`(umask 077; touch -- ${path})`),
+            setAttributes(path, withOctalMode(want, 0o644)),
+          );
+    if (want.updateTimes) return script;
+    const joint = jointWrite(hostPath(want.path), textContent(''), want, { entry });
+    return { script: lines(removeStages([hostPath(want.path)]), script), joint };
   },
 };
 

@@ -8,7 +8,7 @@ import { type Entry, exists, newEntry } from '../files/support/entry.ts';
 import { modeAfter } from '../files/support/mode.ts';
 import { fingerprint } from './fingerprint.ts';
 import { hostPath } from './paths.ts';
-import { removedAt } from './pending.ts';
+import { getsParent, removedAt } from './pending.ts';
 
 type DesiredPath = ResourceKinds['file'];
 
@@ -97,6 +97,7 @@ export function pathAfter(pending: readonly Pending[], path: string, now: PathSt
       throw new Error(`the files in the mount point ${id} are not known yet`);
   const kind = removal(pending, path);
   let state: PathState = kind ? { entry: { kind } } : now;
+  if (state.entry.kind === 'orphan' && getsParent(pending, path)) state = { entry: { kind: 'absent' } };
   for (const desired of pathStates(pending, path)) {
     const { type = 'file', content, sha256, text } = desired;
     if (type === 'link') throw new Error(`what the link ${path} leads to is not known yet`);

@@ -4,6 +4,7 @@ import { pendingSummary } from '../../model/resources/pending-summary.ts';
 import { parentsOf } from '../../model/resources/resource.ts';
 import type { Pending } from '../../model/task.ts';
 import type { Entry } from '../files/support/entry.ts';
+import { hostPath } from './paths.ts';
 
 /** By path: the index of the last pending task that removes it, creates it, or creates something below it. */
 const pathsOf = pendingSummary(
@@ -43,12 +44,17 @@ export function isParent(pending: readonly Pending[], path: string): boolean {
   return (pathsOf(pending).filled.get(path) ?? -1) > removedAt(pending, path);
 }
 
+/** Whether an earlier task that is not applied yet will create the directory of the path. */
+export function getsParent(pending: readonly Pending[], path: string): boolean {
+  return willExist(pending, posix.dirname(hostPath(path)), false);
+}
+
 /** Throws if the parent directory of `path`, or of what it links to, is missing and no earlier task will create it. */
 export function requireParent(entry: Entry, path: string, pending: readonly Pending[]): void {
   if (entry.kind === 'broken')
     throw new Error(`${path} is a symbolic link to a path whose directory doesn't exist`);
   if (entry.kind !== 'orphan') return;
   const parent = posix.dirname(path);
-  if (!willExist(pending, parent, false))
+  if (!getsParent(pending, path))
     throw new Error(`the directory ${parent} doesn't exist: add directory({ path: '${parent}' }) before it`);
 }

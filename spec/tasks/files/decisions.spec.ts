@@ -72,7 +72,7 @@ describe('what directory decides', () => {
     const script = (mode?: string) => scriptOf(directory({ path, mode }), 'absent');
     assert.match(script('0750'), /mkdir -p -- '?\/srv'?\).*mkdir -m 0700 .*chmod \S*750/s);
     for (const mode of [undefined, 'g+w'])
-      assert.match(script(mode), /^\(umask 022; mkdir -p -- '?\/srv\/app/);
+      assert.match(script(mode), /^\(umask 022; mkdir -p -- '?\/srv\/app/m);
   });
 
   it('changes only the attributes of an existing directory, and its contents only with recurse', () => {

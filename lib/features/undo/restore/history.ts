@@ -160,7 +160,10 @@ export function withoutBackupSuffix(path: string): string {
 }
 
 function pathEdits({ before, after }: RecordedEntry, tasks: readonly TaskRecord[]): readonly PathEdit[] {
-  const named = new Map(tasks.flatMap((task) => task.list.map((item) => [item.slice(1), task] as const)));
+  // Each task lists the directories above its paths that were missing. The first one has created them.
+  const named = new Map(
+    tasks.toReversed().flatMap((task) => task.list.map((item) => [item.slice(1), task] as const)),
+  );
   const unlisted = new Set([...before.unlisted, ...(after?.unlisted ?? [])]);
   const paths = new Set([...before.nodes.keys(), ...(after?.nodes ?? named).keys(), ...unlisted]);
   return [...paths].flatMap((path): PathEdit | readonly [] => {

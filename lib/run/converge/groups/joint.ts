@@ -3,16 +3,19 @@
 import type { Member } from '../../../host/change-sequence.ts';
 import type { ApplyOptions } from '../../../host/session-options.ts';
 import type { JointApply, TaskChange } from '../../../model/task.ts';
-import { lines, sh } from '../../../util/sh.ts';
+import { lines, type Script, sh } from '../../../util/sh.ts';
 import type { Reply } from '../../../util/shell/reply.ts';
 import type { Entry } from '../task-list.ts';
+import type { Candidate } from './members.ts';
 import type { TaskGroup } from './task-group.ts';
 
+/** The characters of scripts at which a task group ends. */
+export const MAX_SIZE = 4_000_000;
 /** With fewer changes, a joint script saves nothing. */
 const MIN_JOINT_CHANGES = 5;
 
 /** A member of a change sequence, with its task. */
-export interface Planned extends Member {
+export interface Planned extends Member, Pick<Candidate, 'overlaps'> {
   readonly entry: Entry;
   /** The answer to its probe before the sequence. */
   readonly reply: Reply;
@@ -37,7 +40,8 @@ export function jointEnd(members: readonly Planned[], first: number, factor = 1)
     const isAlike =
       type === entry?.task.type || !member.endsSegment || isSameScript(member.jointTest, sent?.apply.joint);
     if (!isAlike || options.as !== entry?.task.options.as) break;
-    if ((member.isAssumed && !member.jointTest) || (options.as !== undefined && member.change?.before)) break;
+    const isUntested = member.overlaps || (member.isAssumed && !jointOf(member)?.testsAssumption);
+    if ((isUntested && !member.jointTest) || (options.as !== undefined && member.change?.before)) break;
     if (!member.sent && !member.jointTest) continue;
     joint ??= jointOf(member);
     if (!isSameScript(jointOf(member), joint)) break;
@@ -52,7 +56,7 @@ function jointOf({ sent, jointTest }: Planned): JointApply | undefined {
   return sent ? sent.apply.joint : jointTest;
 }
 
-function isSameScript(a: JointApply | undefined, b: JointApply | undefined): boolean {
+export function isSameScript(a: JointApply | undefined, b: JointApply | undefined): boolean {
   return a !== undefined && a.script === b?.script && a.setup?.reveal() === b.setup?.reveal();
 }
 
@@ -65,25 +69,14 @@ export function jointScript(
   group: TaskGroup,
 ): NonNullable<ApplyOptions['sequence']> {
   const rest = later.filter(jointOf);
-  const joint = rest[0] && jointOf(rest[0]);
-  const script = joint?.script(
-    rest.map((member) => jointOf(member)?.item),
-    (index, change) => {
-      const indexes = [index].flat();
-      const marks = indexes
-        .map((i) => rest[i]?.change?.before)
-        .map((each) => each && lines(sh`(`, each, sh`)`));
-      return lines(...marks, change, sh`printf 'made %s\n' ${indexes}`);
-    },
-  );
-  const part = { id: 'apply.joint', script: lines(sh`set -eu`, joint?.setup, script), as: first?.change?.as };
+  const script = scriptFor(rest.map((each) => ({ joint: jointOf(each), before: each.change?.before })));
+  const part = { id: 'apply.joint', script, as: first?.change?.as };
   const left = first?.change?.left;
   return {
     parts: left ? [{ ...first.probe, ...left, id: 'left.first' }, part] : [part],
     changeCount: rest.filter(({ sent }) => sent).length + 1,
     take(id, stream, _, raw) {
-      const isOutput = id === part.id && stream === 'stdout';
-      const made = isOutput ? rest[Number(/^made (\d+)$/.exec(raw)?.[1])] : undefined;
+      const made = id === part.id && stream === 'stdout' ? rest[madeIn(raw)] : undefined;
       if (made?.sent) {
         if (made.isAssumed) {
           // No probe has seen the state before its change.
@@ -96,4 +89,24 @@ export function jointScript(
       return id === part.id;
     },
   };
+}
+
+/** @param changes each with the script that must directly precede it */
+export function scriptFor(
+  changes: readonly { readonly joint: JointApply | undefined; readonly before: Script | undefined }[],
+): Script {
+  const script = changes[0]?.joint?.script(
+    changes.map(({ joint }) => joint?.item),
+    (index, change) => {
+      const indexes = [index].flat();
+      const marks = indexes.map((i) => changes[i]?.before).map((each) => each && lines(sh`(`, each, sh`)`));
+      return lines(...marks, change, sh`printf 'made %s\n' ${indexes}`);
+    },
+  );
+  return lines(sh`set -eu`, changes[0]?.joint?.setup, script);
+}
+
+/** The index of the change that a line of {@link scriptFor} reports; -1 for other lines. */
+export function madeIn(line: string): number {
+  return Number(/^made (\d+)$/.exec(line)?.[1] ?? -1);
 }

@@ -15,12 +15,10 @@ import { handlersBefore } from '../pending-handlers.ts';
 import type { HostStep } from '../step.ts';
 import type { Entry } from '../task-list.ts';
 import { editKey } from './edits.ts';
-import { jointEnd, type Planned } from './joint.ts';
+import { jointEnd, MAX_SIZE, type Planned } from './joint.ts';
 import { type Candidate, sequenceCandidates } from './members.ts';
 import { postponing } from './postponing.ts';
 
-/** The characters of scripts at which a task group ends. */
-const MAX_SIZE = 4_000_000;
 /** The most tasks without a change between two changes. In a probe set, their probes would share one script. */
 const MAX_GAP = 10;
 /** Up to this number of adjacent keys of one user, separate writes cost less than a round trip for their common write. */
@@ -88,13 +86,13 @@ function planMembers(candidates: readonly Candidate[], sent: TaskChange, step: H
   let [size, end, hasWritten] = [0, 0, false];
   const adjacent = step.list.adjacent(candidates[0]?.entry.index ?? 0).toArray();
   for (const [at, candidate] of candidates.entries()) {
-    const { entry, relation } = candidate;
+    const { entry, overlaps } = candidate;
     const { task } = entry;
     if (entry !== adjacent[at] || size > MAX_SIZE || at - end > MAX_GAP || (hasWritten && task.sources))
       break;
     const later = adjacent[at + (hasTrait(task, 'changesKeys') ? MAX_SINGLE_KEYS : 1)];
     if (at > 0 && (entry.group?.hasReached(entry) || beginsEdits(entry, later))) break;
-    const endsSegment = opening !== undefined && (relation === 'shared' || !canShareRecords(opening, task));
+    const endsSegment = opening !== undefined && (overlaps || !canShareRecords(opening, task));
     // The timer of `confirmed` must have all records before the first change.
     if (endsSegment && (task.confirmed || sent.task.confirmed)) break;
     // The task reports an error when its turn comes, if it is still so.
@@ -147,7 +145,7 @@ function canShareRecords(first: Task, task: Task): boolean {
  * @param followsJoint whether a joint script could make the previous change
  */
 function planMember(
-  { entry, relation }: Candidate,
+  { entry, relation, overlaps }: Candidate,
   own: TaskChange | undefined,
   pending: readonly Pending[],
   step: HostStep,
@@ -178,6 +176,7 @@ function planMember(
     entry,
     index,
     reply,
+    overlaps,
     isAssumed: assumed !== undefined,
     jointTest,
     probe: { script: read, as: reader, isPrivate },

@@ -1,4 +1,5 @@
 import type { Joint, JointItem, JointProbe } from '../../../model/fact.ts';
+import { LIMITS } from '../../../util/limits.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import type { Reply } from '../../../util/shell/reply.ts';
 import { DIFF_LIMIT } from './content.ts';
@@ -21,8 +22,22 @@ export function jointFile(path: string, shown: string): Joint {
   return { probe: files, item: [path, shown] };
 }
 
-const entries = jointPaths('entries', false);
-const files = jointPaths('files', true);
+/** A file with its text, as `textProbe` reads it. */
+export function jointText(path: string): Joint {
+  return { probe: texts, item: [path, ''] };
+}
+
+const entries = jointPaths('entries', sh`:`);
+const files = jointPaths('files', sh`sums= && sums "$@" && texts "$@"`, true);
+const texts = jointPaths(
+  'texts',
+  sh`n=0 rows=$s nl=${'\n'}
+  while [ $# -gt 0 ]; do
+    if [ -f "$1" ] && [ "\${rows%%:*}" -le ${LIMITS.editedFile} ]; then printf 'text %s\n' "$n"; base64 <"$1" || echo unreadable; fi
+    [ ! -e "$1" ] || rows=\${rows#*"$nl"}
+    shift 2; n=$((n + 1))
+  done`,
+);
 
 /** The results for paths without an entry, by their letter in the script. */
 const ABSENT: ReadonlyMap<string, string> = new Map([
@@ -38,7 +53,7 @@ const ABSENT: ReadonlyMap<string, string> = new Map([
  * Their output follows the order of the paths. If a path appears
  * or disappears in between, the counts differ and the output is discarded.
  */
-function jointPaths(name: string, sums: boolean): JointProbe {
+function jointPaths(name: string, readContents: Script, sums = false): JointProbe {
   return {
     name,
     // The functions take pairs of arguments: a path, and the checksum for which its text is not needed. `found`
@@ -83,7 +98,7 @@ texts() {
     shift 2; n=$((n + 1))
   done
 }
-look() { there "$@"; ${sums ? sh`sums= && sums "$@" && texts "$@"` : sh`:`}; }
+look() { there "$@"; ${readContents}; }
 ${lines(...portions(items).map(look))}`,
     split: ({ stdout }, items) => {
       const outputs = stdout.replace(/^@\n/, '').split('\n@\n');
@@ -121,7 +136,7 @@ function split(stdout: string, items: readonly JointItem[], sums: boolean): read
     const first = ABSENT.get(kind) ?? stats.shift() ?? '';
     const digest = sums && kind === 'f' ? [digests.shift() ?? ''] : [];
     const own = ids.flatMap(([row, , type, name]) =>
-      items[i]?.includes(`${type} ${name}`) ? row.slice(1) : [],
+      !ABSENT.has(kind) && items[i]?.includes(`${type} ${name}`) ? row.slice(1) : [],
     );
     return { code: 0, stdout: [first, ...digest, ...(textOf.get(i) ?? []), ...own].join('\n'), stderr: '' };
   });
