@@ -28,6 +28,7 @@ export interface Member {
   readonly change?: {
     readonly before: Script | undefined;
     readonly script: Script;
+    readonly isPrivate: boolean;
     readonly as: string | undefined;
     /** What it leaves to a later change. The host runs it if the payload ends before that change has succeeded. */
     readonly postponed?: Script;
@@ -107,7 +108,17 @@ function changeParts({ index, probe, found, endsSegment, segment, change }: Memb
     ...(segment ? segmentParts(segment) : []),
     ...(change?.before ? [{ id: `before.${index}`, script: change.before, apply: true }] : []),
     ...postponedParts(change),
-    ...(change ? [{ id: `apply.${index}`, script: change.script, as: change.as, apply: true }] : []),
+    ...(change
+      ? [
+          {
+            id: `apply.${index}`,
+            script: change.script,
+            as: change.as,
+            isPrivate: change.isPrivate,
+            apply: true,
+          },
+        ]
+      : []),
     ...(change?.completes ? [DROP_POSTPONED] : []),
   ];
 }

@@ -241,7 +241,13 @@ export class HostSession {
           isPrivate,
         },
       ];
-      const all = [...records, ...steps, ...(sequence?.parts ?? folder?.removal ?? []), ...probeSet.parts];
+      const all = [
+        ...records,
+        ...steps,
+        ...(folder?.removal ?? []),
+        ...(sequence?.parts ?? []),
+        ...probeSet.parts,
+      ];
       const { restartSeconds } = apply;
       const result =
         restartSeconds === undefined

@@ -54,6 +54,9 @@ export interface Upload {
   };
 }
 
+/** @internal The bytes up to which the upload of a built-in type can be part of a change sequence. */
+export const INLINE_UPLOAD_LIMIT = 256 * 1024;
+
 /** The script that makes a change, and the files that it needs. */
 export interface Apply {
   /** @internal The script may contain secrets as ordinary text, so stored hashes of it need a key. */

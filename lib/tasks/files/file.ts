@@ -1,6 +1,12 @@
 import { defineTask } from '../../model/define-task.ts';
 import type { Removable } from '../../model/resources/removable.ts';
-import type { Apply, BuiltInType, Change, Pending } from '../../model/task.ts';
+import {
+  type Apply,
+  type BuiltInType,
+  type Change,
+  INLINE_UPLOAD_LIMIT,
+  type Pending,
+} from '../../model/task.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { restoredSecret, secretOrigin } from '../../util/secrets/decrypted-secret.ts';
 import { type Origin, UNKNOWN_ORIGIN } from '../../util/secrets/origin.ts';
@@ -121,7 +127,7 @@ export const fileType: BuiltInType<FileWant, FileState> = {
   expects(want) {
     const content = contentOf(want);
     if (content === undefined) return () => sh`absent`;
-    if (content.upload) return undefined;
+    if (content.upload && content.size > INLINE_UPLOAD_LIMIT) return undefined;
     return ({ entry }) =>
       sh`${expectedEntry('file', entry, wantedAttributes(want, entry))}${`\n${content.sha256}`}`;
   },

@@ -16,6 +16,7 @@ import { refuseMounts } from '../files/support/mounts.ts';
 import { setTreeAttributes } from '../files/support/tree.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { existingPathError } from '../support/existing-path.ts';
+import { expectedEntry } from '../support/expected.ts';
 import { losses, MOST_NAMED } from '../support/losses.ts';
 import { fetchedResource, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -29,7 +30,17 @@ import { type ArchiveWant, isMerged, stampOf } from './archive/want.ts';
 import { archivePrograms } from './archive-programs.ts';
 import { newLocalFiles, remadeBy, writeStamp } from './local-files.ts';
 import { replaceTree } from './replace-tree.ts';
-import { absoluteSource, knownSum, obtain, sourceName, sourceSum, validateSource } from './source.ts';
+import {
+  absoluteSource,
+  assumedNew,
+  isSmall,
+  knownSum,
+  obtain,
+  sourceName,
+  sourceRow,
+  sourceSum,
+  validateSource,
+} from './source.ts';
 import { unpack, validateUnpacking } from './unpack.ts';
 
 export type { ArchiveWant } from './archive/want.ts';
@@ -100,6 +111,12 @@ export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
   programs: archivePrograms,
   diff,
   apply,
+  expects(want) {
+    if (isMerged(want) || !isSmall(want)) return undefined;
+    return ({ entry, source }) =>
+      sh`${sourceRow(source)}${expectedEntry('directory', entry, want)}${`\nfull\n${stampOf(want, sourceSum(want, source, []))}`}`;
+  },
+  assumes: (_, state) => assumedNew(state),
 };
 
 /**

@@ -1,5 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
-import type { Apply, Change, Pending, TaskType } from '../../model/task.ts';
+import type { Apply, Change, Expectation, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { Reply } from '../../util/shell/reply.ts';
 import {
@@ -17,6 +17,7 @@ import { replaceFile } from '../files/support/replace.ts';
 import { exposure, PRIVATE_KEY, privateKeyTest } from '../files/support/secret-mode.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { existingPathError } from '../support/existing-path.ts';
+import { expectedEntry } from '../support/expected.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { fetchedResource, fileResource, pathAfter, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -32,6 +33,8 @@ import {
 } from './download-origin.ts';
 import {
   absoluteSource,
+  assumedNew,
+  isSmall,
   knownSum,
   localSource,
   obtain,
@@ -40,6 +43,7 @@ import {
   type SourceState,
   sourceProbe,
   sourcePrograms,
+  sourceRow,
   sourceSum,
   validateSource,
 } from './source.ts';
@@ -129,6 +133,8 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
   warnings,
   diff,
   apply,
+  expects: (want) => (isSmall(want) && !isAskedAgain(want) ? (state) => expected(want, state) : undefined),
+  assumes: (_, state) => assumedNew(state),
 };
 
 /**
@@ -252,6 +258,15 @@ function apply(want: DownloadWant, changes: readonly Change[], state: DownloadSt
     uploads,
     // Some URLs return something else each time.
     ...(isAskedAgain(want) && { probe: downloadType.fact({ ...want, update: false }).script }),
+  };
+}
+
+/** Any further row, such as that of a private key, needs the controller. */
+function expected(want: DownloadWant, state: DownloadState): Expectation {
+  const sum = knownSum(want) ?? state.source?.sha256;
+  const line = expectedEntry('file', state.entry, attributesAfter(want, state));
+  return {
+    test: sh`case $answer in *'  -'?*) false ;; ${sourceRow(state.source)}${line}${'\n'}${sum ?? sh`*`}'  -') ;; *) false ;; esac`,
   };
 }
 

@@ -1,9 +1,10 @@
 import { posix } from 'node:path';
 import type { Program } from '../../model/programs.ts';
-import { type Pending, type Upload, uploadedPath } from '../../model/task.ts';
+import { INLINE_UPLOAD_LIMIT, type Pending, type Upload, uploadedPath } from '../../model/task.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { requireSha256, validateSha256 } from '../files/support/checksum.ts';
+import type { Entry } from '../files/support/entry.ts';
 import { type SourceFile, sourceFile, uploadOf } from '../files/support/source-file.ts';
 import { validateLogin } from '../support/curl-config.ts';
 import { type DownloadOptions, downloadTo, hasLogin, validateUrl, verify } from '../support/download.ts';
@@ -92,6 +93,28 @@ export function sourceProbe({ source }: Sourced): Script | undefined {
   if (!('onHost' in source)) return undefined;
   return sh`p=${hostPath(source.onHost)}
 if [ -f "$p" ] && h=$(sha256sum <"$p"); then echo "source \${h%% *} $(stat -L -c %a -- "$p")"; fi`;
+}
+
+/** Whether the change can share a round trip with others. */
+export function isSmall(want: Sourced): boolean {
+  return (localSource(want)?.size ?? 0) <= INLINE_UPLOAD_LIMIT;
+}
+
+/** What {@link sourceProbe} prints for this state. */
+export function sourceRow(source: SourceState | undefined): Script {
+  return source ? sh`${`source ${source.sha256} ${source.mode.toString(8)}\n`}` : sh``;
+}
+
+/** The `assumes` of a destination that does not exist yet. Its script creates the missing parents. */
+export function assumedNew({
+  entry,
+  source,
+}: {
+  readonly entry: Entry;
+  readonly source?: SourceState;
+}): Script | undefined {
+  const row = sourceRow(source);
+  return entry.kind === 'absent' || entry.kind === 'orphan' ? sh`${row}absent|${row}orphan` : undefined;
 }
 
 /** Separates the row of {@link sourceProbe} from the others. */

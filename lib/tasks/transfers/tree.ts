@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
 import type { TaskType } from '../../model/task.ts';
 import { perRun } from '../../util/run-scope.ts';
+import { sh } from '../../util/sh.ts';
 import { accountsOf, validateAttributes } from '../files/support/attributes.ts';
 import { validateBackup } from '../files/support/backup.ts';
 import { isPrivate } from '../files/support/entry.ts';
@@ -12,6 +13,7 @@ import { hostPath } from '../support/paths.ts';
 import { FIND } from '../support/programs.ts';
 import { changesOf, compare } from './tree/compare.ts';
 import { excluder } from './tree/exclude.ts';
+import { expectedTree, isSmallTree } from './tree/expected.ts';
 import { treeAfter, treeLeaves, treeResources, treeTouches } from './tree/resources.ts';
 import { treeApply } from './tree/script.ts';
 import { readTree, type SourceEntry } from './tree/source.ts';
@@ -38,6 +40,12 @@ const treeType: TaskType<TreeWant, TreeState> = {
     return changesOf(compare(state, want, sourceOf(want)), want);
   },
   apply: (want, _changes, state) => treeApply(compare(state, want, sourceOf(want)), want, state.hasTar),
+  expects: (want) =>
+    isSmallTree(sourceOf(want)) ? (state) => expectedTree(state, want, sourceOf(want)) : undefined,
+  assumes(_, { found, hasTar }) {
+    const tar = hasTar ? '\ntar' : '';
+    return found.size === 0 ? sh`${`absent${tar}`}|${`orphan${tar}`}` : undefined;
+  },
 };
 
 /**

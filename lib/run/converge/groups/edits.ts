@@ -90,7 +90,9 @@ function optionsFor(
       task: { ...task, options: { ...task.options, notify } },
       assessment: write.first.assessment,
       apply: write.apply,
-      edits: write.edits.filter(hasChanges).map((each) => ({ task: each.entry.task, assessment: each.assessment })),
+      edits: write.edits
+        .filter(hasChanges)
+        .map((each) => ({ task: each.entry.task, assessment: each.assessment })),
     };
   });
   const title = `${entry.task.title} (first of ${entries.length} changes)`;
@@ -101,19 +103,19 @@ function optionsFor(
 function jointWrites(own: Write, step: HostStep): readonly Write[] {
   const { options } = own.first.entry.task;
   const writes: Write[] = [];
-  const paths = new Set<string | undefined>();
+  const seen = new Set<string | undefined>();
   let [edits, size] = [own.edits, 0];
   while (edits[0] && size < MAX_SIZE) {
     const { task } = edits[0].entry;
-    const path = task.resources?.[0]?.id;
+    const names = [task.resources?.[0]?.id, task.probe.script.reveal()];
     if (
-      paths.has(path) ||
+      names.some((name) => seen.has(name)) ||
       task.confirmed ||
       task.options.as !== options.as ||
       edits.some((each) => each.refusal)
     )
       break;
-    paths.add(path);
+    for (const name of names) seen.add(name);
     if (edits.some(hasChanges)) {
       const write = edits === own.edits ? own : writeOf(edits);
       if (!write || !isSameScript(write.apply.joint, own.apply.joint)) break;

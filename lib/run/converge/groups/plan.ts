@@ -2,11 +2,12 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { isRefusal } from '../../../connection/shell/frame.ts';
+import { withInlineUpload } from '../../../host/inline-upload.ts';
 import { isHandlerTask } from '../../../model/handler.ts';
 import { desiredStatesOf } from '../../../model/resources/desired-state.ts';
 import { isReversible } from '../../../model/resources/reversible.ts';
 import type { Assessment, Pending, Task, TaskChange } from '../../../model/task.ts';
-import { hasTrait } from '../../../model/type-traits.ts';
+import { CUSTOM_TYPE, hasTrait } from '../../../model/type-traits.ts';
 import { orUndefined } from '../../../util/or-undefined.ts';
 import { sh } from '../../../util/sh.ts';
 import type { Reply } from '../../../util/shell/reply.ts';
@@ -198,14 +199,19 @@ function planMember(
     ...more
   } = apply;
   const output = assessment.expected?.();
-  const isPlain = uploads.length === 0 && !Object.values(more).some(Boolean) && !assessment.consequences?.();
+  const isPlain = !Object.values(more).some(Boolean) && !assessment.consequences?.();
   if (!output || !isPlain || !step.hooks.mayJoin(task, assessment.changes)) return undefined;
+  const [upload, ...others] = uploads;
+  // A custom type may move its upload.
+  if (others.length > 0 || (upload && CUSTOM_TYPE in task)) return undefined;
+  const whole = upload ? withInlineUpload(script, upload) : script;
+  if (whole === undefined) return undefined;
   const left = task.always ? undefined : { script: probe, required: { output, isSilent: hasGuard } };
   const before = own ? undefined : step.markers.before(task, assessment);
   return {
     ...member,
     sent: { task, assessment, apply },
-    change: { before, script, as: task.options.as, left },
+    change: { before, script: whole, isPrivate: upload !== undefined, as: task.options.as, left },
   };
 }
 
