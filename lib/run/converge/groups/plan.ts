@@ -93,7 +93,10 @@ function planMembers(candidates: readonly Candidate[], sent: TaskChange, step: H
       break;
     const later = adjacent[at + (hasTrait(task, 'changesKeys') ? MAX_SINGLE_KEYS : 1)];
     if (at > 0 && (entry.group?.hasReached(entry) || beginsEdits(entry, later))) break;
-    const endsSegment = opening !== undefined && (overlaps || !canShareRecords(opening, task));
+    // A record runs `unmanaged` for each of its directories, so it can have only one such script.
+    const unmanaged = orUndefined(() => members[end - 1]?.sent?.assessment.undo?.()?.unmanaged);
+    const endsSegment =
+      opening !== undefined && (overlaps || unmanaged !== undefined || !canShareRecords(opening, task));
     // The timer of `confirmed` must have all records before the first change.
     if (endsSegment && (task.confirmed || sent.task.confirmed)) break;
     // The task reports an error when its turn comes, if it is still so.
