@@ -183,6 +183,13 @@ at_exit="\${at_exit-}"${` exit_${id};`}; ${TRAP_EXIT}`;
   return apply ? sh`frame ${id} ${run}; [ "$code" = 0 ] || exit 0` : sh`frame ${id} ${run}`;
 }
 
+/** Succeeds if the condition holds for `$answer`. */
+export function testOf(output: Expectation): Script {
+  return 'test' in output
+    ? lines(sh`(`, output.test, sh`) </dev/null >/dev/null 2>&1`)
+    : sh`case $answer in (${output}) ;; *) false ;; esac`;
+}
+
 function requiring(
   id: string,
   probe: Script,
@@ -190,10 +197,7 @@ function requiring(
   as: string | undefined,
   password: Secret | undefined,
 ): Script {
-  const test =
-    'test' in output
-      ? lines(sh`(`, output.test, sh`) </dev/null >/dev/null 2>&1`)
-      : sh`case $answer in (${output}) ;; *) false ;; esac`;
+  const test = testOf(output);
   const call = sh`answers ${lines(isSilent === true && sh`exec 2>&1`, probe).quoted()} ${code} ${test.quoted()}`;
   const framed =
     as === undefined

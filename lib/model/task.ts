@@ -239,7 +239,7 @@ export interface TaskType<Want, State> {
     changes: readonly Change[],
     state: State,
     pending: readonly Pending[],
-  ): Fact<readonly Change[]> | undefined;
+  ): Consequences<readonly Change[]> | undefined;
   /**
    * The state after these changes. Check mode gives it to later tasks of the type that read the same fact, such as two tasks for
    * lines of one file. Without it, they are compared with the state before the change.
@@ -329,6 +329,15 @@ export type Expectation =
        */
       readonly joint?: JointApply | undefined;
     };
+
+/** The fact with the further changes that a task would cause. */
+interface Consequences<T> extends Fact<T> {
+  /**
+   * @internal Holds for its output only if there are none, so that the host can test it in a change sequence. A joint script must
+   * make sure of that itself. `always` is for a fact that can only reject the change, which a run does not read.
+   */
+  readonly none?: Expectation | 'always' | undefined;
+}
 
 /** A task type of the library itself. */
 export interface BuiltInType<Want, State> extends TaskType<Want, State> {
@@ -582,7 +591,7 @@ export interface Assessment {
   /** @internal The titles of the earlier tasks that make the changes an estimate. */
   readonly dependsOn?: readonly string[] | undefined;
   /** Returns a fact that completes this assessment with what the changes would cause. */
-  consequences?(): Fact<Assessment> | undefined;
+  consequences?(): Consequences<Assessment> | undefined;
   /** Returns the state after the changes, if the task type can predict it. */
   after?(): Predicted | undefined;
   /** @internal Returns the state for the next task, whose script then also makes these changes. */

@@ -126,7 +126,10 @@ async function change(
     checkAssessment(entry, current, step);
     return change(entry, step, finish, current, approved);
   }
-  const assessment = await withConsequences(task, found, step.shell(task.options.on), false);
+  // The host has begun a later change of a group only if it has no consequences.
+  const assessment = entry.group?.hasReached(entry)
+    ? found
+    : await withConsequences(task, found, step.shell(task.options.on), false);
   const { changes } = assessment;
   if (changes.length === 0) return OK;
   const { failure, hasChanged = () => true } = task.judge ?? {};
@@ -189,7 +192,7 @@ async function withConsequences(
   isCheck: boolean,
 ): Promise<Assessment> {
   const fact = assessment.changes.length > 0 ? assessment.consequences?.() : undefined;
-  if (fact === undefined) return assessment;
+  if (fact === undefined || (fact.none === 'always' && !isCheck)) return assessment;
   const { as = fact.as, timeLimit = 600 } = task.options;
   const [answer] = await shell.ask([{ script: fact.script, as }], { seconds: timeLimit });
   if (typeof answer !== 'object') throw new Error(`the ${fact.name} did not finish`);

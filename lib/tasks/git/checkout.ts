@@ -55,6 +55,8 @@ export interface Checkout {
   readonly lacksVerifier: boolean;
   /** Undefined if the clone is left as it is. */
   readonly target: Target | undefined;
+  /** What `git ls-remote` has printed. */
+  readonly remote: readonly string[];
 }
 
 /** Refs below this name mark the commits that were checked out. After a forced push they would pass for local work. */
@@ -144,6 +146,18 @@ fi`,
   };
 }
 
+/** The pattern of the fact's output for a clone at its target that has no local work, while the remote is unchanged. */
+export function expectedCheckout(source: GitSource, { target, remote }: Checkout): Script | undefined {
+  if (!target || target.commit.length < 40) return undefined;
+  const { commit, name = '' } = target;
+  const cloned = [`origin ${source.repo}`, `head ${commit}`];
+  if (source.update === false) return sh`${cloned.join('\n')}`;
+  const object = remote.find((row) => row.endsWith(`\t${name}`))?.split('\t')[0];
+  const tag = name === tagName(source) ? [`tag-object ${object}`, `tag ${commit} `] : [];
+  const branch = `branch ${name.startsWith('refs/heads/') ? name : ''}`;
+  return sh`${[...cloned, branch, ...tag, ...remote].join('\n')}`;
+}
+
 function tagName({ ref = 'HEAD' }: GitSource): string {
   return `refs/tags/${ref.replace(/^refs\/tags\//, '')}`;
 }
@@ -168,6 +182,7 @@ function parse(reply: Reply, source: GitSource): Checkout {
     isTagOutdated: tagObject !== undefined && !rows.includes(`${tagObject}\t${tagName(source)}`),
     lacksVerifier: rows.includes('no-verifier'),
     target: head && source.update === false ? undefined : targetOf(reply.stdout, source),
+    remote: rows.filter((row) => /^(?:[0-9a-f]+|ref: \S+)\t/.test(row)),
   };
 }
 

@@ -15,6 +15,7 @@ import {
   type Checkout,
   checkoutFact,
   DEPLOYED,
+  expectedCheckout,
   type GitSource,
   gitEnvironment,
   hasVerifier,
@@ -88,6 +89,7 @@ const gitType: TaskType<GitWant, Checkout> = {
       ? localFilesFact(want, target)
       : undefined,
   apply,
+  expects: (want) => (now) => expectedCheckout(want, now),
 };
 
 /**

@@ -14,7 +14,7 @@ import { type GitSource, gitEnvironment, type Target } from './checkout.ts';
 export function localFilesFact(
   want: GitSource & { readonly force?: boolean | undefined },
   { commit, name }: Target,
-): Fact<readonly Change[]> {
+): Fact<readonly Change[]> & { readonly none: Script | 'always' } {
   const { path, repo, force } = want;
   return {
     name: `local files in ${path}`,
@@ -40,6 +40,7 @@ sed 's/^/new /' "$work/new"
 sed 's|/.*||' "$work/new" | sort -u >"$work/top"
 grep -F -f "$work/top" "$work/local" | sed 's/^/local /'`,
     ),
+    none: force ? sh`''` : 'always',
     parse({ stdout }) {
       const rows = stdout.split('\n');
       const all = (word: string) =>
@@ -72,11 +73,13 @@ const WITH_SUBMODULES = sh`${LIST}
  * @param force whether the task may overwrite untracked files, which then need a copy
  */
 export function untrackedPaths(path: string, force: boolean): Script {
-  return sh`${force ? sh`[ "$1" = after ]` : sh`:`} && cd ${path} 2>/dev/null && [ -e .git ] || exit 0
+  return sh`if [ "$2" -ef ${path} ]; then (
+${force ? sh`[ "$1" = after ]` : sh`:`} && cd ${path} 2>/dev/null && [ -e .git ] || exit 0
 unset GIT_DIR GIT_WORK_TREE GIT_INDEX_FILE
 set -- sh -c ${WITH_SUBMODULES.quoted()}
 if [ -O . ] || [ "$(id -u)" != 0 ]; then "$@"
 elif command -v runuser >/dev/null; then runuser -u "$(stat -c %U .)" -- "$@"
 elif command -v su >/dev/null; then su -s /bin/sh -c "$3" "$(stat -c %U .)"
-else HOME=/ chroot --userspec="$(stat -c %U .)" --skip-chdir / "$@"; fi`;
+else HOME=/ chroot --userspec="$(stat -c %U .)" --skip-chdir / "$@"; fi
+) || exit; fi`;
 }

@@ -1,5 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
-import type { Change, TaskType } from '../../model/task.ts';
+import type { Change, Expectation, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { Reply } from '../../util/shell/reply.ts';
 import { sha256Of, validateSha256 } from '../files/support/checksum.ts';
@@ -68,6 +68,7 @@ ${pinProbe(want)}`,
   }),
   diff,
   apply,
+  expects: (want) => (state) => expected(want, state),
 };
 
 /**
@@ -136,6 +137,18 @@ function diff(
     if (right === 'any' ? sum !== undefined : right.some((text) => sum === sha256Of(text))) return [];
     return [{ what: path, from: sum === undefined ? 'absent' : 'different', to: 'present' }];
   });
+}
+
+/** Only apt's lists tell which preferences are right for `packages`. */
+function expected(want: PackageRepositoryWant, { manager }: PackageRepositoryState): Expectation | undefined {
+  const isAbsent = want.state === 'absent';
+  if (manager === 'apt' && want.packages && !isAbsent) return undefined;
+  const tests = filesOf(manager, want).files.map(({ path, content }) => {
+    const [text] = typeof content === 'string' ? [content] : content.right === 'any' ? [] : content.right;
+    const row = `${isAbsent || text === undefined ? '' : sha256Of(text)}  ${path}\n`;
+    return sh`case $answer in *${row}*) ${isAbsent ? sh`exit 1` : sh`;; *) exit 1`} ;; esac`;
+  });
+  return { test: lines(sh`answer=$answer${'\n'}`, ...tests) };
 }
 
 function apply(

@@ -1,5 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
-import type { Fact, JointProbe } from '../../model/fact.ts';
+import type { JointProbe } from '../../model/fact.ts';
 import { pendingStates } from '../../model/resources/predicted.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import type { Script } from '../../util/sh.ts';
@@ -18,7 +18,7 @@ import {
   type PackageWant,
   packageEffects,
 } from './managers/manager.ts';
-import { managerIn, managerOf, withManager } from './managers/managers.ts';
+import { MANAGERS, managerIn, managerOf, withManager } from './managers/managers.ts';
 
 export type { PackageWant };
 
@@ -73,6 +73,10 @@ export const packageType: TaskType<PackageWant, PackageState> = {
   }),
   diff,
   consequences,
+  expects: (want) =>
+    namesOf(want).some((name) => isDnfName(name) || name.includes(':'))
+      ? undefined
+      : ({ manager }) => managerOf(manager).expects(packagesOf(want)),
   apply(want, changes, state) {
     return managerOf(state.manager).apply(packagesOf(want), changes, state);
   },
@@ -97,12 +101,19 @@ function probe(want: PackageWant): Script {
   return withManager((name) => managerOf(name).probe(packagesOf(want)), want.manager);
 }
 
-/** Reads all packages at once; each task finds its own in the output. */
+/** Reads all packages at once. */
 function joint(manager: ManagerName | undefined): JointProbe {
   return {
     name: `packages ${manager ?? ''}`,
     script: (items) => probe({ names: [...new Set(items.flat())], ...(manager ? { manager } : {}) }),
-    split: (reply, items) => items.map(() => reply),
+    split(reply, items) {
+      const [first, ...rows] = reply.stdout.split('\n');
+      const found = MANAGERS.find((name) => first === `manager|${name}`);
+      const rowsOf = found && managerOf(found).split(rows);
+      return items.map((names) =>
+        rowsOf ? { ...reply, stdout: [first, ...rowsOf(names)].join('\n') } : reply,
+      );
+    },
   };
 }
 
@@ -200,7 +211,7 @@ function consequences(
   changes: readonly Change[],
   state: PackageState,
   pending: readonly Pending[],
-): Fact<readonly Change[]> | undefined {
+) {
   const wanted = packagesOf(want);
   if (changedNames(wanted, changes).length === 0) return undefined;
   const manager = managerOf(state.manager);
@@ -211,7 +222,8 @@ function consequences(
   return {
     name: `simulation for ${wanted.names.join(', ')}`,
     script: manager.simulate(wanted, changes, state),
-    parse({ code, stdout, stderr }) {
+    none: manager.removesOnly(want.state === 'absent' ? wanted.names : []),
+    parse({ code, stdout, stderr }: Reply): readonly Change[] {
       // An earlier task may add the repository.
       if (code === IMPOSSIBLE && pending.length === 0)
         throw new Error(`${state.manager} rejects the change: ${stderr}`);

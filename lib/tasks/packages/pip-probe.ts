@@ -1,6 +1,7 @@
 /**
  * Python code that prints the requirements that are not met, as JSON: `[requirement, installed version]`. Its argument has the wanted
- * state, the options of pip, and lines as in a requirements file. It uses pip's own parser of requirements. `pip install --dry-run` would download packages,
+ * state, the options of pip, and for each line of output a list of lines as in a requirements file.
+ * It uses pip's own parser of requirements. `pip install --dry-run` would download packages,
  * and exists only from pip 22.2. Two more states are for packages from a path: `refresh` reinstalls the packages whose source has
  * changed, and `record` stores the checksums of their sources.
  */
@@ -14,7 +15,7 @@ try:
 except ImportError:
     sys.exit(sys.executable + " has no pip: install python3-pip, or give the task a virtualenv")
 
-state, options, given = json.loads(sys.argv[1])
+state, options, *lists = json.loads(sys.argv[1])
 installed = {}
 for each in metadata.distributions():
     installed.setdefault(canonicalize_name(each.metadata["Name"] or ""), each)
@@ -32,7 +33,6 @@ def read(place):
     text = re.sub(r"\$[{](\w+)[}]", lambda found: os.environ.get(found[1], found[0]), text)
     return re.sub(r"\\\r?\n", "", text).splitlines()
 
-wanted, constraints = [], []
 def collect(rows, into, base):
     for row in map(str.strip, rows):
         nested = re.match(r"(?:--(r)equirement|-(r)|--constraint|-c)[\s=]*(.+)", row)
@@ -42,7 +42,6 @@ def collect(rows, into, base):
             collect(read(place), wanted if nested[1] or nested[2] else constraints, place)
         elif row and not row.startswith("-"):
             into.append(row)
-collect(given, wanted, "")
 
 def parse(text):
     try:
@@ -65,7 +64,6 @@ def comes_from(package, place):
         url = vcs["vcs"] + "+" + "@".join(filter(None, [url, vcs.get("requested_revision")]))
     return url and location(url) == location(place)
 
-limits = [need for need in map(parse, constraints) if need and applies(need)]
 def is_met(need, seen):
     name = canonicalize_name(need.name)
     package = installed.get(name)
@@ -121,31 +119,35 @@ def record(package):
             file.write("%s,,\n" % listing.with_name(STAMP))
     listing.locate().with_name(STAMP).write_text(checksum(package))
 
-unmet = []
-for text in wanted:
-    need = parse(text)
-    if need and not applies(need):
-        continue
-    package = installed.get(canonicalize_name(need.name)) if need else next((p for p in installed.values() if comes_from(p, text)), None)
-    is_local = package and (not need or need.url and comes_from(package, need.url)) and local_source(package)
-    if state == "record":
-        if is_local:
-            record(package)
-    elif state == "refresh":
-        if is_local and is_outdated(package):
-            subprocess.run([sys.executable, "-m", "pip", "--no-input", "install", "--force-reinstall", "--no-deps", "--no-cache-dir", *options, text], check=True)
-    elif is_local and state != "absent" and is_outdated(package):
-        unmet.append([text, "an older build of " + package.version])
-    elif package if state == "absent" else not package or (need and not is_met(need, set())):
-        unmet.append([re.sub(r"(?<=://)[^/]*@", "***@", text), package.version if package else "absent"])
-if unmet and sys.prefix == sys.base_prefix and os.path.exists(sysconfig.get_path("stdlib") + "/EXTERNALLY-MANAGED"):
-    config = subprocess.run([sys.executable, "-m", "pip", "config", "list"], capture_output=True, text=True).stdout
-    if "break-system-packages" not in " ".join([config, *options]):
-        sys.exit("the system manages the packages of %s: give the task a virtualenv" % sys.executable)
-if state == "latest" and wanted and not unmet:
-    from pip import __version__ as version
-    if [int(part) for part in re.findall(r"\d+", version)] < [22, 2]:
-        sys.exit("state: 'latest' needs pip 22.2, but %s has %s: first add a pip task with names: ['pip>=22.2']" % (sys.executable, version))
-if state not in ("record", "refresh"):
-    print(json.dumps(unmet))
+for given in lists:
+    wanted, constraints = [], []
+    collect(given, wanted, "")
+    limits = [need for need in map(parse, constraints) if need and applies(need)]
+    unmet = []
+    for text in wanted:
+        need = parse(text)
+        if need and not applies(need):
+            continue
+        package = installed.get(canonicalize_name(need.name)) if need else next((p for p in installed.values() if comes_from(p, text)), None)
+        is_local = package and (not need or need.url and comes_from(package, need.url)) and local_source(package)
+        if state == "record":
+            if is_local:
+                record(package)
+        elif state == "refresh":
+            if is_local and is_outdated(package):
+                subprocess.run([sys.executable, "-m", "pip", "--no-input", "install", "--force-reinstall", "--no-deps", "--no-cache-dir", *options, text], check=True)
+        elif is_local and state != "absent" and is_outdated(package):
+            unmet.append([text, "an older build of " + package.version])
+        elif package if state == "absent" else not package or (need and not is_met(need, set())):
+            unmet.append([re.sub(r"(?<=://)[^/]*@", "***@", text), package.version if package else "absent"])
+    if unmet and sys.prefix == sys.base_prefix and os.path.exists(sysconfig.get_path("stdlib") + "/EXTERNALLY-MANAGED"):
+        config = subprocess.run([sys.executable, "-m", "pip", "config", "list"], capture_output=True, text=True).stdout
+        if "break-system-packages" not in " ".join([config, *options]):
+            sys.exit("the system manages the packages of %s: give the task a virtualenv" % sys.executable)
+    if state == "latest" and wanted and not unmet:
+        from pip import __version__ as version
+        if [int(part) for part in re.findall(r"\d+", version)] < [22, 2]:
+            sys.exit("state: 'latest' needs pip 22.2, but %s has %s: first add a pip task with names: ['pip>=22.2']" % (sys.executable, version))
+    if state not in ("record", "refresh"):
+        print(json.dumps(unmet))
 `;

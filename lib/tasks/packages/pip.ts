@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
 import { unexpandedReferences } from '../../model/environment.ts';
+import type { JointProbe } from '../../model/fact.ts';
 import { predicted } from '../../model/resources/predicted.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -50,6 +51,8 @@ const NO_ENVIRONMENT = 'no virtualenv';
 /** With these, the installed packages would not tell whether the task is done. */
 const UNSUPPORTED = /^(?:-[Utre]|--(?:upgrade|target|prefix|root|requirement|editable))(?:=|$)/;
 
+const LOCATION = /\/|^\.|\.(?:whl|zip|tar)\b/;
+
 /** The state is what differs; undefined without the virtual environment. */
 const pipType: TaskType<PipWant, readonly Change[] | undefined> = {
   name: 'pip',
@@ -64,23 +67,27 @@ const pipType: TaskType<PipWant, readonly Change[] | undefined> = {
       id: `${row} of ${pythonOf(want)}`,
       state: { exists: want.state !== 'absent', isLatest: want.state === 'latest' || undefined },
     })),
-    { kind: 'python', id: pythonOf(want), state: { exists: true } },
+    ...(rowsOf(want).length === 0 ? [environmentOf(want)] : []),
   ],
+  // Tasks that share a resource can't share a round trip.
+  leaves: (_, want) => [environmentOf(want)],
   validate,
   warnings: (_, { env }, rule) => unexpandedReferences(env, rule),
   fact: (want) => ({
     name: `packages of ${pythonOf(want)}`,
-    script: probe(want),
+    script: probe(want, [rowsOf(want)]),
+    joint: hasOnlyNames(want) ? { probe: jointProbe(want), item: rowsOf(want) } : undefined,
     parse: (reply) => parse(reply, want),
   }),
   diff,
+  // Only the errors of pip tell whether it has reached its index.
+  expects: ({ state }) => (state === 'latest' ? undefined : () => sh`'[]'`),
   apply(want, _changes, state) {
     const { virtualenv = '', python = 'python3', systemPackages, umask = '022' } = want;
     const creator =
       want.creator === 'virtualenv' ? ['virtualenv', '--python', python] : [python, '-m', 'venv'];
     const create = sh`${creator} ${systemPackages ? '--system-site-packages' : []} ${virtualenv}`;
-    const mayBeLocal =
-      want.state !== 'absent' && rowsOf(want).some((row) => /\/|^\.|\.(?:whl|zip|tar)\b/.test(row));
+    const mayBeLocal = want.state !== 'absent' && rowsOf(want).some((row) => LOCATION.test(row));
     const forPaths = (mode: string) =>
       mayBeLocal &&
       sh`${pythonOf(want)} -c ${PIP_PROBE} ${JSON.stringify([mode, want.args ?? [], rowsOf(want)])}`;
@@ -120,6 +127,29 @@ function pythonOf({ virtualenv, python = 'python3' }: PipWant): string {
   return virtualenv === undefined ? python : `${hostPath(virtualenv)}/bin/python`;
 }
 
+function environmentOf(want: PipWant) {
+  return { kind: 'python', id: pythonOf(want), state: { exists: true } };
+}
+
+/** Whether the installed packages alone tell what differs. */
+function hasOnlyNames(want: PipWant): boolean {
+  return want.state !== 'latest' && !rowsOf(want).some((row) => LOCATION.test(row));
+}
+
+/** Starts Python once for the tasks that differ only in their names. */
+function jointProbe(want: PipWant): JointProbe {
+  return {
+    name: probe(want, []).reveal(),
+    script: (items) => probe(want, items),
+    split(reply, items) {
+      const rows = reply.stdout.split('\n');
+      if (rows[0] === NO_ENVIRONMENT) return items.map(() => reply);
+      const isComplete = reply.code === 0 && rows.length === items.length;
+      return isComplete ? rows.map((stdout) => ({ ...reply, stdout })) : undefined;
+    },
+  };
+}
+
 /** What is wanted, as the lines of a requirements file. */
 function rowsOf({ names = [], requirements }: PipWant): readonly string[] {
   return requirements === undefined ? names : [...names, `-r ${requirements}`];
@@ -135,10 +165,10 @@ function callPip(want: PipWant): Script {
   return sh`${pythonOf(want)} -m pip --disable-pip-version-check --no-input ${words} ${names} ${requirements ? ['-r', requirements] : []}`;
 }
 
-function probe(want: PipWant): Script {
+function probe(want: PipWant, lists: readonly (readonly string[])[]): Script {
   const { virtualenv, state = 'present', args = [], python = 'python3' } = want;
   const constraints = args.join('\n').match(/^(?:-c|--constraint)\n?.+/gm) ?? [];
-  const rows = [...rowsOf(want), ...constraints.map((row) => row.replace('\n', ' '))];
+  const rows = lists.map((list) => [...list, ...constraints.map((row) => row.replace('\n', ' '))]);
   return inContext(
     lines(
       sh`export PYTHONDONTWRITEBYTECODE=1`,
@@ -146,7 +176,7 @@ function probe(want: PipWant): Script {
       virtualenv === undefined
         ? requireProgram(python)
         : sh`if [ ! -e ${virtualenv}/bin/pip ]; then ${requireProgram(want.creator === 'virtualenv' ? want.creator : python)}; echo ${NO_ENVIRONMENT}; exit; fi`,
-      sh`unmet=$(${pythonOf(want)} -c ${PIP_PROBE} ${JSON.stringify([state, args, rows])}) || exit
+      sh`unmet=$(${pythonOf(want)} -c ${PIP_PROBE} ${JSON.stringify([state, args, ...rows])}) || exit
 printf '%s\n' "$unmet"`,
       state === 'latest' &&
         rowsOf(want).length > 0 &&

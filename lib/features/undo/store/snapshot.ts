@@ -81,7 +81,7 @@ describe_value() {
 export function omitUnmanaged(script: Script, moment: 'before' | 'after'): Script {
   return sh`managed() {
   all=$(cat)
-  { echo end; sh -c ${script.quoted()} sh ${moment}; } >>"$e.unmanaged" </dev/null || { echo '?'; return; }
+  { echo end; printf '{ %s\n} </dev/null' ${script.quoted()} | sh -s ${moment} "$p"; } >>"$e.unmanaged" || { echo '?'; return; }
   for p in $(printf '%s\n' "$all" | grep -Fxvf "$e.unmanaged" | head -n ${BOUNDS.paths + 1}); do
     if [ "$p" = '?' ] || [ -e "$p" ] || [ -L "$p" ]; then printf '%s\n' "$p"; fi
   done

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isRefusal } from '../../../connection/shell/frame.ts';
 import { withInlineUpload } from '../../../host/inline-upload.ts';
+import { type RequiredReply, testOf } from '../../../host/payload.ts';
 import { isHandlerTask } from '../../../model/handler.ts';
 import { desiredStatesOf } from '../../../model/resources/desired-state.ts';
 import { isReversible } from '../../../model/resources/reversible.ts';
@@ -202,8 +203,9 @@ function planMember(
     ...more
   } = apply;
   const output = assessment.expected?.();
-  const isPlain = !Object.values(more).some(Boolean) && !assessment.consequences?.();
-  if (!output || !isPlain || !step.hooks.mayJoin(task, assessment.changes)) return undefined;
+  const isPlain = !Object.values(more).some(Boolean);
+  const found = own ? member.found : withoutConsequences(member.found, assessment, reader);
+  if (!output || !isPlain || !found || !step.hooks.mayJoin(task, assessment.changes)) return undefined;
   const [upload, ...others] = uploads;
   // A custom type may move its upload.
   if (others.length > 0 || (upload && CUSTOM_TYPE in task)) return undefined;
@@ -213,9 +215,23 @@ function planMember(
   const before = own ? undefined : step.markers.before(task, assessment);
   return {
     ...member,
+    found,
     sent: { task, assessment, apply },
     change: { before, script: whole, isPrivate: upload !== undefined, as: task.options.as, left },
   };
+}
+
+/** Also requires that the change has no consequences. Undefined if the probe's user can't test that. */
+function withoutConsequences(
+  found: RequiredReply,
+  assessment: Assessment,
+  reader: string | undefined,
+): RequiredReply | undefined {
+  const fact = assessment.consequences?.();
+  if (fact === undefined || fact.none === 'always') return found;
+  if (fact.none === undefined || (fact.as ?? reader) !== reader) return undefined;
+  const test = sh`${testOf(found.output)} && answer=$(eval ${fact.script.quoted()}) && ${testOf(fact.none)}`;
+  return { ...found, output: { test } };
 }
 
 function predictedFor(

@@ -1,4 +1,4 @@
-import type { Change } from '../../../model/task.ts';
+import type { Change, Expectation } from '../../../model/task.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import {
   ANY_VERSION,
@@ -14,15 +14,27 @@ import { stageAptLists } from './apt-repository.ts';
 import {
   changedHolds,
   changedNames,
+  hasVersion,
   IMPOSSIBLE,
   type Manager,
   type PackageState,
   type Packages,
   removedNames,
+  setNewline,
 } from './manager.ts';
 
 /** apt and dpkg. Always reads dpkg's own database. */
-export const apt: Manager = { probe, parse, apply, installFiles, simulate, removals };
+export const apt: Manager = {
+  probe,
+  split,
+  parse,
+  expects,
+  apply,
+  installFiles,
+  simulate,
+  removals,
+  removesOnly,
+};
 
 function probe({ names, state, updateCache, purge, targetRelease }: Packages): Script {
   return lines(
@@ -41,7 +53,7 @@ for name in ${names}; do
 "*} in *"|installed|ok|"*) ;; *) missing=1 ;; esac
 done
 if [ -n "$missing" ]; then
-  dpkg-query -W -f 'provides|\${db:Status-Status}|\${Provides}\n' | grep -F ${names.flatMap((name) => ['-e', name])}
+  dpkg-query -W -f 'provides|\${db:Status-Status}|\${Provides}\n' | grep -F ${names.flatMap((name) => ['-e', name])} || :
 fi`,
     purge &&
       sh`for name in ${names}; do
@@ -53,6 +65,27 @@ done`,
       updateCache &&
       sh`if [ -z "$(find /var/lib/apt/lists -maxdepth 0 -mmin -60 2>/dev/null)" ]; then echo 'lists|stale'; fi`,
   );
+}
+
+function split(rows: readonly string[]): (names: readonly string[]) => readonly string[] {
+  const found = rows.filter((row) => row.split('|')[5] === 'dpkg');
+  const provides = rows.filter((row) => row.startsWith('provides|'));
+  const marks = rows.flatMap((row, at) => (row.startsWith('Package: ') ? [rows.slice(at, at + 3)] : []));
+  const nameOf = (row: string) => row.slice(0, row.indexOf('|'));
+  return (names) => {
+    const plain = new Set(names.map((name) => name.replace(/:.*/, '')));
+    const own = found.filter((row) => plain.has(nameOf(row)) || nameOf(row) === 'dpkg');
+    const isMissing = (name: string) => !own.find((row) => nameOf(row) === name)?.includes('|installed|ok|');
+    return [
+      ...own,
+      ...marks
+        .filter(([row = '']) => plain.has(row.slice('Package: '.length)))
+        .flatMap((mark, at) => (at > 0 ? ['--', ...mark] : mark)),
+      ...([...plain].some(isMissing)
+        ? provides.filter((row) => names.some((name) => row.includes(name)))
+        : []),
+    ];
+  };
 }
 
 function parse(rows: readonly string[], { names, purge }: Packages): PackageState {
@@ -113,6 +146,38 @@ function parse(rows: readonly string[], { names, purge }: Packages): PackageStat
     automatic,
     ...(purge && { configured }),
     ...(rows.includes('policy|failed') && { lacksCandidates: true }),
+  };
+}
+
+function expects({ names, state, version, hold, purge, markManual }: Packages): Expectation {
+  if (state === 'absent')
+    return {
+      test: sh`printf '%s\n' "$answer" | while IFS='|' read -r name _ status _; do
+  for each in ${names}; do
+    [ "$name" != "$each" ] || [ "$status" = not-installed ] || ${purge ? sh`false` : sh`[ "$status" = config-files ]`} || exit 1
+  done
+done`,
+    };
+  return {
+    test: lines(
+      sh`${setNewline} answer=$answer$nl
+native=\${answer#*"\${nl}dpkg|"}; native=\${native%%"|"*}
+for name in ${names}; do
+  row=\${answer#*"$nl$name|all|"}
+  [ "$row" != "$answer" ] || row=\${answer#*"$nl$name|$native|"}
+  row=\${row%%"$nl"*} version=\${row#"installed|ok|"}
+  [ "$version" != "$row" ] || exit 1
+  version=\${version%%"|"*}`,
+      version !== undefined && sh`${hasVersion(version)} || exit 1`,
+      hold !== undefined && sh`case $row in *"|dpkg|"${hold ? 'hold' : 'install'}"|"*) ;; *) exit 1 ;; esac`,
+      markManual !== false &&
+        !hold &&
+        sh`case $answer in *"Package: $name\${nl}Architecture: $native\${nl}Auto-Installed: 1"*) exit 1 ;; esac`,
+      state === 'latest' &&
+        sh`case $answer in *"$nl$name:$nl  Installed: $version$nl  Candidate: $version$nl"*) ;; *) exit 1 ;; esac`,
+      sh`done
+case $answer in *"\${nl}lists|stale"* | *"\${nl}policy|failed"*) exit 1 ;; esac`,
+    ),
   };
 }
 
@@ -193,4 +258,12 @@ function removals(output: string): ReadonlyMap<string, string> {
       version,
     ]),
   );
+}
+
+function removesOnly(names: readonly string[]): Expectation {
+  return {
+    test: sh`printf '%s\n' "$answer" | while read -r action name _; do
+  case $action in Remv | Purg) case ${` ${names.join(' ')} `} in *" $name "*) ;; *) exit 1 ;; esac ;; esac
+done`,
+  };
 }

@@ -1,3 +1,6 @@
+import type { Expectation } from '../../../model/task.ts';
+import { sh } from '../../../util/sh.ts';
+
 /** One package of a transaction. */
 type Row = readonly [name: string, version: string];
 
@@ -13,6 +16,12 @@ export function dnfRemovals(table: string): ReadonlyMap<string, string> {
     .map(([, name = '', version = '']): Row => [name, version])
     .filter(([name]) => !added.has(name));
   return new Map([...rowsOf(table, /^Removing\b/), ...replaced]);
+}
+
+/** The condition that a table removes only what the command names. That is under the heading `Removing:`. */
+export function dnfRemovesOnly(names: readonly string[]): Expectation {
+  const others = names.length > 0 ? sh`*'Removing '*` : sh`*Removing*`;
+  return { test: sh`case $answer in ${others} | *' replacing '*) false ;; esac` };
 }
 
 /** Long names push the rest of their row to the next line. */

@@ -1,6 +1,6 @@
 import type { SideEffects } from '../../../model/resources/resource.ts';
-import type { Change } from '../../../model/task.ts';
-import type { Script } from '../../../util/sh.ts';
+import type { Change, Expectation } from '../../../model/task.ts';
+import { type Script, sh } from '../../../util/sh.ts';
 
 export type ManagerName = 'apt' | 'dnf' | 'yum';
 
@@ -92,7 +92,11 @@ export const IMPOSSIBLE = 65;
 /** A package manager. The lines of its output begin with their kind and `|`. */
 export interface Manager {
   probe(want: Packages): Script;
+  /** Gets the rows of a probe for many present packages, and returns what the probe for some of them prints. */
+  split(rows: readonly string[]): (names: readonly string[]) => readonly string[];
   parse(rows: readonly string[], want: Packages): PackageState;
+  /** The condition on the probe's output in the wanted state. The names have no architecture. */
+  expects(want: Packages): Expectation | undefined;
   apply(want: Packages, changes: readonly Change[], state: PackageState): Script;
   /** Installs packages from files. @param files quoted shell words */
   installFiles(files: Script): Script;
@@ -100,7 +104,13 @@ export interface Manager {
   simulate(want: Packages, changes: readonly Change[], state: PackageState): Script;
   /** The versions of the packages that a simulation removes, by name. */
   removals(output: string): ReadonlyMap<string, string>;
+  /** The condition on a simulation's output that it removes no other packages than these. */
+  removesOnly(names: readonly string[]): Expectation;
 }
+
+/** Sets `$nl` to a line break. */
+export const setNewline = sh`nl='
+'`;
 
 /** The packages that these changes remove. */
 export function removedNames(changes: readonly Change[]): readonly string[] {
@@ -132,4 +142,9 @@ export function changedHolds({ names }: Packages, changes: readonly Change[]): r
  */
 export function isVersion(packaged: string, wanted: string): boolean {
   return packaged === wanted || packaged.replace(/^\d+:/, '').replace(/[-+].*$/, '') === wanted;
+}
+
+/** Succeeds only if `$version` is the wanted one, like {@link isVersion}. */
+export function hasVersion(wanted: string): Script {
+  return sh`{ plain=\${version#*:}; [ "$version" = ${wanted} ] || [ "\${plain%%[-+]*}" = ${wanted} ]; }`;
 }

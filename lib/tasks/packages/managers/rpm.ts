@@ -1,4 +1,4 @@
-import type { Change } from '../../../model/task.ts';
+import type { Change, Expectation } from '../../../model/task.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import { CONFIG, excludedOf, excludedProbe, ignoreHold, setHold } from './dnf-hold.ts';
 import {
@@ -10,15 +10,17 @@ import {
   removable,
   resetStreams,
 } from './dnf-names.ts';
-import { dnfRemovals } from './dnf-table.ts';
+import { dnfRemovals, dnfRemovesOnly } from './dnf-table.ts';
 import {
   changedHolds,
   changedNames,
+  hasVersion,
   IMPOSSIBLE,
   isVersion,
   type Manager,
   type PackageState,
   type Packages,
+  setNewline,
 } from './manager.ts';
 
 /** dnf, or yum on hosts without dnf. Reads rpm's own database. */
@@ -28,7 +30,10 @@ export function rpm(manager: 'dnf' | 'yum'): Manager {
     parse: (rows, want) => parse(manager, rows, want),
     apply: (want, changes, state) => apply(manager, want, changes, state),
     simulate: (want, changes, { broken }) => (broken.size > 0 ? sh`:` : simulate(manager, want, changes)),
+    split,
+    expects,
     removals: dnfRemovals,
+    removesOnly: dnfRemovesOnly,
     installFiles: (files) => sh`${manager} -y ${ignoreHold(manager)} install ${files} </dev/null`,
   };
 }
@@ -79,6 +84,41 @@ code=$?
 printf '%s\n' "$updates" | sed 's/^/update|/'
 if [ "$code" != 0 ] && [ "$code" != 100 ]; then echo ${`failed|${manager} check-update`}; fi`,
   );
+}
+
+function split(rows: readonly string[]): (names: readonly string[]) => readonly string[] {
+  const byStart = Map.groupBy(rows, (row) => /^rpm\|[^|]*|^excluded/.exec(row)?.[0] ?? row);
+  const all = (start: string) => byStart.get(start) ?? [];
+  return (names) => {
+    const plain = names.map((name) => name.replace(ARCH, ''));
+    const missing = names.map((name) => all(`package ${name} is not installed`));
+    const found = plain.map((name) => all(`rpm|${name}`));
+    const isComplete = missing.flat().length === 0 && found.every((each) => each.length > 0);
+    return [
+      ...(isComplete ? [] : names.flatMap((name) => all(`provided|${name}`))),
+      ...found.flatMap((each, at) => [...each, ...(missing[at] ?? [])]),
+      ...plain.flatMap((name) => all(`several|${name}`)),
+      ...all('excluded'),
+    ];
+  };
+}
+
+/** The probe for `latest` lists the updates of all packages, and a hold can be a pattern. */
+function expects({ names, state, version, hold }: Packages): Expectation | undefined {
+  if (state === 'latest' || hold !== undefined || names.some((name) => ARCH.test(name))) return undefined;
+  return {
+    test: lines(
+      sh`${setNewline}
+for name in ${names}; do
+  rest=\${answer#*"\${nl}rpm|$name|"}`,
+      state === 'absent'
+        ? sh`[ "$rest" = "$answer" ] || exit 1`
+        : sh`[ "$rest" != "$answer" ] && [ "\${rest#*"\${nl}rpm|$name|"}" = "$rest" ] || exit 1`,
+      version !== undefined &&
+        sh`version=\${rest%%"$nl"*}; version=\${version#*"|"}; ${hasVersion(version)} || exit 1`,
+      sh`done`,
+    ),
+  };
 }
 
 function parse(
