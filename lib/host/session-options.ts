@@ -35,6 +35,8 @@ export interface ApplyOptions {
     readonly opening?: readonly Part[];
     readonly parts: readonly Part[];
     readonly changeCount: number;
+    /** What it adds to the time limit, if it does not stop after the usual time. */
+    readonly seconds?: number;
     /** Those that begin after this change. */
     readonly segments?: readonly Segment[];
     /** Takes a line of output; `raw` still has its secrets. @returns false if `onLine` must get it */

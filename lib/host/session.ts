@@ -200,7 +200,8 @@ export class HostSession {
     const isSequence = sequence !== undefined && sequence.changeCount > 1;
     const title = isSequence ? `${options.title} (first of ${sequence.changeCount} changes)` : options.title;
     const onLine = hasSecretOutput ? () => {} : this.#linesOfApply(options);
-    const timeLimit = (options.timeLimit ?? APPLY_SECONDS) + (isSequence ? SEQUENCE_SECONDS : 0);
+    const timeLimit =
+      (options.timeLimit ?? APPLY_SECONDS) + (isSequence ? (sequence.seconds ?? SEQUENCE_SECONDS) : 0);
     const uploads = apply.uploads ?? [];
     const segments = [options, ...(sequence?.segments ?? [])];
     const records = [...functionParts(segments), ...segmentParts(options), ...(sequence?.opening ?? [])];

@@ -122,6 +122,13 @@ export interface JointApply {
   /** With fewer changes after the first, the script saves nothing. Default 5. */
   readonly minimum?: number;
   /**
+   * @internal Set if the script makes all items at once; only items with the same text share it. The script can call
+   * `begin_transaction` once the tasks can't fall back to their own scripts, `show_output <FILE` and `fail_item INDEX <FILE`.
+   */
+  readonly transaction?: string;
+  /** @internal With `transaction`: the script that it stands for. A role may have wrapped that script in more code. */
+  readonly replaces?: Script;
+  /**
    * The same function for all that can be joined. The script must stop if an item is no longer as it was found, and verify
    * each before the next. It must pass the last, atomic step of each item, or of several, through `around`, in order.
    */

@@ -7,7 +7,7 @@ export interface Undo {
   readonly files?: readonly Resource[] | undefined;
   /**
    * Prints the physical paths below these directories that belong to other programs, one per line. A rollback leaves them alone. It runs
-   * before and after the change, with `before` or `after` as `$1`.
+   * before and after the change, with `before` or `after` as `$1`, and the directory as `$2`.
    */
   readonly unmanaged?: Script | undefined;
   /** All else that it changes. They are restored in this order, after the paths. */

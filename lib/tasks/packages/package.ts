@@ -7,6 +7,7 @@ import type { Reply } from '../../util/shell/reply.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { losses } from '../support/losses.ts';
 import { PACKAGE, VERSION, validateName } from '../support/names.ts';
+import { aptJoint } from './managers/apt-joint.ts';
 import { isCollection, isDnfName } from './managers/dnf-names.ts';
 import {
   changedNames,
@@ -78,7 +79,10 @@ export const packageType: TaskType<PackageWant, PackageState> = {
       ? undefined
       : ({ manager }) => managerOf(manager).expects(packagesOf(want)),
   apply(want, changes, state) {
-    return managerOf(state.manager).apply(packagesOf(want), changes, state);
+    const wanted = packagesOf(want);
+    const script = managerOf(state.manager).apply(wanted, changes, state);
+    const joint = state.manager === 'apt' ? aptJoint(wanted, changes) : undefined;
+    return { script, joint: joint && { ...joint, replaces: script } };
   },
 };
 

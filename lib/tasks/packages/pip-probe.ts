@@ -151,3 +151,36 @@ for given in lists:
     if state not in ("record", "refresh"):
         print(json.dumps(unmet))
 `;
+
+/**
+ * Python code that succeeds if one call of pip installs what a call for each list of requirements would: it replaces no package,
+ * and no package is needed for two lists. Its arguments are the path of pip's report, and the lists as JSON.
+ */
+export const ARE_INDEPENDENT = `
+import json, sys
+from importlib import metadata
+from pip._vendor.packaging.requirements import Requirement
+from pip._vendor.packaging.utils import canonicalize_name
+
+with open(sys.argv[1], encoding="utf-8") as file:
+    new = {canonicalize_name(each["metadata"]["name"]): each["metadata"].get("requires_dist", []) for each in json.load(file)["install"]}
+old = {canonicalize_name(each.metadata["Name"] or ""): each for each in metadata.distributions()}
+if new.keys() & old.keys():
+    sys.exit(1)
+owners, seen = {}, set()
+def follow(texts, extras, owner):
+    for need in map(Requirement, texts):
+        if need.marker and not any(need.marker.evaluate({"extra": extra}) for extra in ["", *extras]):
+            continue
+        name = canonicalize_name(need.name)
+        if owners.setdefault(name, owner) != owner:
+            sys.exit(1)
+        key = (name, *sorted(need.extras))
+        if key not in seen:
+            seen.add(key)
+            follow(old[name].requires or [] if name in old else new.get(name, []), need.extras, owner)
+for owner, texts in enumerate(json.loads(sys.argv[2])):
+    follow(texts, [], owner)
+    if not any(owners.get(name) == owner for name in new):
+        sys.exit(1)
+`;

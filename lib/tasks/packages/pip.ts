@@ -3,7 +3,7 @@ import { defineTask } from '../../model/define-task.ts';
 import { unexpandedReferences } from '../../model/environment.ts';
 import type { JointProbe } from '../../model/fact.ts';
 import { predicted } from '../../model/resources/predicted.ts';
-import type { Change, Pending, TaskType } from '../../model/task.ts';
+import type { Change, JointApply, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { Reply } from '../../util/shell/reply.ts';
 import { inContext, type ScriptContext, validateContext } from '../commands/script-context.ts';
@@ -12,7 +12,7 @@ import { SHAPES } from '../support/argument-shapes.ts';
 import { requireUnchanged } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { printedLines, requireProgram } from '../support/programs.ts';
-import { PIP_PROBE } from './pip-probe.ts';
+import { ARE_INDEPENDENT, PIP_PROBE } from './pip-probe.ts';
 
 /**
  * The host needs Python 3.8 or later, and `state: 'latest'` needs pip 22.2 or later. Only `latest` contacts the package
@@ -97,7 +97,14 @@ const pipType: TaskType<PipWant, readonly Change[] | undefined> = {
       rowsOf(want).length > 0 && callPip(want),
       forPaths('record'),
     );
-    return inContext(state ? all : newPathWithParents(virtualenv, all), want);
+    const script = inContext(state ? all : newPathWithParents(virtualenv, all), want);
+    const isAddition = state?.every(({ from }) => from === 'absent') && want.state !== 'absent';
+    if (!isAddition || !hasOnlyNames(want)) return script;
+    const transaction = `${umask} ${jointProbe(want).name}`;
+    return {
+      script,
+      joint: { item: want, transaction, replaces: script, minimum: 3, script: installTogether },
+    };
   },
 };
 
@@ -153,6 +160,36 @@ function jointProbe(want: PipWant): JointProbe {
 /** What is wanted, as the lines of a requirements file. */
 function rowsOf({ names = [], requirements }: PipWant): readonly string[] {
   return requirements === undefined ? names : [...names, `-r ${requirements}`];
+}
+
+/** pip builds all packages before it installs any, so a failure usually leaves all tasks to their own scripts. */
+function installTogether(items: readonly unknown[], around: Parameters<JointApply['script']>[1]): Script {
+  const wants = items as readonly PipWant[];
+  const lists = wants.map(rowsOf);
+  const all = { ...wants[0], names: lists.flat() };
+  const install = sh`if ${callPip(all)} >"$work/log" 2>&1; then show_output <"$work/log"; else
+  met=$(${pythonOf(all)} -c ${PIP_PROBE} ${JSON.stringify(['present', all.args ?? [], ...lists])})
+  case $met in *'[]'*) ;; *) exit ;; esac
+  at=0 failed= later=
+  for names in ${lists.map((names) => names.join(' '))}; do
+    at=$((at + 1))
+    if [ "$(printf '%s\n' "$met" | sed -n "\${at}p")" != '[]' ]; then failed=\${failed:-$at}
+    elif [ -n "$failed" ]; then later="$later $names"; fi
+  done
+  [ -z "$later" ] || echo "the same call has installed packages of later tasks:$later" >>"$work/log"
+  fail_item $((\${failed:-1} - 1)) <"$work/log"
+fi`;
+  return inContext(
+    lines(
+      sh`umask ${all.umask ?? '022'}
+work=$(mktemp -d); trap 'rm -rf -- "$work"' EXIT
+${callPip(all)} --dry-run --report "$work/report" >"$work/log" 2>&1
+if grep -qF 'multiple versions' "$work/log"; then exit; fi
+${pythonOf(all)} -c ${ARE_INDEPENDENT} "$work/report" ${JSON.stringify(lists)}`,
+      around([...items.keys()], install),
+    ),
+    all,
+  );
 }
 
 function callPip(want: PipWant): Script {

@@ -3,6 +3,7 @@ import { action, sh } from '../../../lib/index.ts';
 import { taskContract } from '../../../lib/testing/index.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { lab, on } from '../support/lab.ts';
+import { describeAdjacentInstallations } from './adjacent-installations.ts';
 import { describeCommandLine } from './command-line.ts';
 import { describeWebSite } from './everyday/web-site.ts';
 import { MAIN_GROUPS, OTHER_GROUPS } from './groups.ts';
@@ -48,6 +49,7 @@ describe('task types on a host with a history @full', function () {
   describeCommandLine();
   describeLogins();
   describePeople(HOST);
+  describeAdjacentInstallations(HOST);
 
   compareWithAnsible();
 

@@ -11,8 +11,12 @@ describe('adjacent git tasks', () => {
   beforeEach(() => execFileSync('sh', ['-ec', makeRemote(repo).reveal()]));
 
   async function play(...wants: readonly Partial<GitWant>[]) {
-    const { tasks, hosts } = await runHere(wants.map((want, i) => git({ repo, path: `${root}/${i}`, ...want })));
-    const texts = wants.map((_, i) => existsSync(`${root}/${i}/f`) && readFileSync(`${root}/${i}/f`, 'utf8').trim());
+    const { tasks, hosts } = await runHere(
+      wants.map((want, i) => git({ repo, path: `${root}/${i}`, ...want })),
+    );
+    const texts = wants.map(
+      (_, i) => existsSync(`${root}/${i}/f`) && readFileSync(`${root}/${i}/f`, 'utf8').trim(),
+    );
     return { tasks, texts, trips: hosts['here']?.roundTrips };
   }
 

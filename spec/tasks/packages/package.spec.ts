@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { type PackageWant, packages } from '../../../lib/tasks/packages/package.ts';
 import { statesOf } from '../../resources.ts';
@@ -11,6 +12,40 @@ const changes = (want: PackageWant, stdout: string) =>
   assess(want, stdout).changes.map(({ what, from, to }) => `${what}: ${from} → ${to}`);
 
 describe('package', () => {
+  it('lets the host accept only the wanted state', () => {
+    const row = (status: string, version = '1-1', arch = 'amd64', selected = 'install') =>
+      `manager|apt\na|${arch}|${status}|ok|${version}|dpkg|${selected}|${arch === 'all' ? '' : 'same'}\ndpkg|amd64|installed|ok|1|dpkg|install|`;
+    const outputs = [
+      ...['installed', 'unpacked', 'config-files', 'not-installed'].map((status) => row(status)),
+      row('installed', '1:2-1'),
+      row('installed', '1', 'i386'),
+      row('installed', '1', 'all', 'hold'),
+      `${row('installed')}\nPackage: a\nArchitecture: amd64\nAuto-Installed: 1`,
+      ...['1-1', '2'].map((newest) => `${row('installed')}\na:\n  Installed: 1-1\n  Candidate: ${newest}`),
+      ...['package a is not installed', 'rpm|a|x86_64|2-1', 'rpm|a|x86_64|1-1\nrpm|a|x86_64|2-1'].map(
+        (rows) => `manager|dnf\n${rows}`,
+      ),
+    ];
+    const wants: readonly Omit<PackageWant, 'names'>[] = [
+      {},
+      { version: '2' },
+      { hold: true },
+      { hold: false },
+      { state: 'latest' },
+      { state: 'absent' },
+      { state: 'absent', purge: true },
+    ];
+    for (const want of wants) {
+      const accepted = outputs.filter((answer) => {
+        const expected = assess({ names: 'a', ...want }, answer).expected?.();
+        const test = expected && 'test' in expected ? expected.test.reveal() : 'false';
+        return spawnSync('/bin/sh', ['-c', test], { env: { answer } }).status === 0;
+      });
+      assert.notDeepEqual(accepted, [], JSON.stringify(want));
+      for (const answer of accepted) assert.deepEqual(changes({ names: 'a', ...want }, answer), [], answer);
+    }
+  });
+
   it('interprets the status words of dpkg', () => {
     const output = (status: string, flag = 'ok') => `manager|apt\ncurl|amd64|${status}|${flag}|7.88|dpkg`;
     assert.deepEqual(changes({ names: 'curl' }, output('installed')), []);

@@ -10,6 +10,7 @@ import { sendEdits } from './edits.ts';
 import { jointScript } from './joint.ts';
 import { planSequence, type SegmentChanges, segmentsOf } from './plan.ts';
 import { TaskGroup } from './task-group.ts';
+import { asTransaction } from './transaction.ts';
 
 /** Makes a task's change, if possible in a task group with the next ones, unless an earlier task's group has started it. */
 export async function sendChange(entry: Entry, sent: TaskChange, step: HostStep): Promise<Applied['reply']> {
@@ -105,7 +106,7 @@ function startGroup(entry: Entry, sent: TaskChange, step: HostStep): TaskGroup {
       return step.answers.send(entry, options, task.always ? index + 1 : index);
     }
     const sequence = isJoint
-      ? jointScript(members, group)
+      ? asTransaction(jointScript(members, group), members, group)
       : new ChangeSequence(
           members.map((each) => ({ ...each, segment: segments.get(each.entry) })),
           group,

@@ -2,7 +2,8 @@
 
 import type { Member } from '../../../host/change-sequence.ts';
 import type { ApplyOptions } from '../../../host/session-options.ts';
-import type { JointApply, TaskChange } from '../../../model/task.ts';
+import type { Assessment, JointApply, TaskChange } from '../../../model/task.ts';
+import { orUndefined } from '../../../util/or-undefined.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import type { Reply } from '../../../util/shell/reply.ts';
 import type { Entry } from '../task-list.ts';
@@ -24,6 +25,7 @@ export interface Planned extends Member, Pick<Candidate, 'overlaps'> {
   /** Tests that state in a joint script. */
   readonly jointTest?: JointApply | undefined;
   readonly sent?: TaskChange;
+  readonly assessment: Assessment;
 }
 
 /**
@@ -34,7 +36,9 @@ export function jointEnd(members: readonly Planned[], first: number, factor = 1)
   const { entry, sent } = members[first] ?? {};
   let joint: JointApply | undefined;
   let [count, end] = [0, 0];
+  const lead = members.find((each, at) => at > first && each.sent)?.sent?.apply.joint;
   for (const [at, member] of sent ? members.slice(first + 1).entries() : []) {
+    if (lead?.transaction !== undefined && !fitsTransaction(member, lead)) break;
     const { options, type } = member.entry.task;
     // The first change and the script have one record, and the script can't mark handlers as another user.
     const isAlike =
@@ -109,4 +113,12 @@ export function scriptFor(
 /** The index of the change that a line of {@link scriptFor} reports; -1 for other lines. */
 export function madeIn(line: string): number {
   return Number(/^made (\d+)$/.exec(line)?.[1] ?? -1);
+}
+
+/** A task without a change must be one that the transaction can't affect. After a failure, no later task may take its turn. */
+function fitsTransaction({ entry, sent, assessment }: Planned, lead: JointApply): boolean {
+  const { joint, script } = sent?.apply ?? orUndefined(() => assessment.apply()) ?? {};
+  if (!isSameScript(joint, lead) || joint?.transaction !== lead.transaction) return false;
+  const isWhole = lines(joint?.setup, joint?.replaces).reveal() === script?.reveal();
+  return isWhole && !entry.task.options.ignoreFailure;
 }

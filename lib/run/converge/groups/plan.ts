@@ -182,6 +182,7 @@ function planMember(
     index,
     reply,
     overlaps,
+    assessment,
     isAssumed: assumed !== undefined,
     jointTest,
     probe: { script: read, as: reader, isPrivate },
