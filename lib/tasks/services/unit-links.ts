@@ -8,7 +8,7 @@ import { unitFact } from './unit-state.ts';
 import type { ScopedUnit } from './user-manager.ts';
 
 /** systemd follows the links of these targets only during a boot. */
-const BOOT_TARGETS = ['multi-user', 'graphical', 'default', 'timers', 'sockets', 'paths'];
+const BOOT_TARGETS = sh`multi-user | graphical | default | timers | sockets | paths`;
 
 export function systemctl(...verbs: readonly string[]): Script {
   return sh`systemctl --no-ask-password ${verbs} -- "$unit" </dev/null`;
@@ -24,7 +24,7 @@ export function changeLinks({ name, scope }: ScopedUnit, isEnabled: boolean): Sc
   links=$(SYSTEMCTL_INSTALL_CLIENT_SIDE=1 ${systemctl(verb, '--no-reload')} 2>&1) || { printf '%s\n' "$links" >&2; exit 1; }
   printf '%s\n' "$links" | while read -r link; do
     target=\${link%%.target.wants/"$unit"*}
-    case ${` ${BOOT_TARGETS.join(' ')} `} in *" \${target##*/} "*) ;; *) ${daemonReload.script}; break ;; esac
+    case \${target##*/} in ${BOOT_TARGETS}) ;; *) ${daemonReload.script}; break ;; esac
   done
 else ${systemctl(verb)}; fi`;
   return lines(
