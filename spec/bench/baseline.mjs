@@ -9,7 +9,7 @@ import { row, times } from './table.mjs';
 /** @type {{ clone: string, version: string, cache: string } | undefined} */
 let baseline;
 let isRunning = false;
-/** @type {{ what: string, own: number[], earlier: number[] }[]} */
+/** @type {{ what: string, own: number[], earlier: number[], target: number }[]} */
 const pairs = [];
 
 /** @param {string} clone @param {string} temp */
@@ -39,10 +39,11 @@ export function cacheOr(own) {
  * Makes a contestant also run with the baseline, on the same hosts. The versions take turns to go first.
  * @param {string} what
  * @param {() => Promise<number>} run must read `root` at each call
- * @param {{ needsWarmUp?: boolean }} options whether an unmeasured run fills the baseline's caches first
+ * @param {{ needsWarmUp?: boolean, target?: number }} options whether an unmeasured run fills the baseline's caches first, and
+ * the share of the baseline's time that this version may take
  * @returns {() => Promise<number>} the contestant, which returns the milliseconds of this version
  */
-export function paired(what, run, { needsWarmUp = true } = {}) {
+export function paired(what, run, { needsWarmUp = true, target = 1 } = {}) {
   if (baseline === undefined) return run;
   const { clone, cache } = baseline;
   const runBaseline = () => {
@@ -55,7 +56,7 @@ export function paired(what, run, { needsWarmUp = true } = {}) {
     });
   };
   /** @type {(typeof pairs)[number]} */
-  const pair = { what, own: [], earlier: [] };
+  const pair = { what, own: [], earlier: [], target };
   pairs.push(pair);
   return async () => {
     const round = pair.own.length;
@@ -70,18 +71,18 @@ export function paired(what, run, { needsWarmUp = true } = {}) {
 
 /** The rows of the `paired` contestants since the last call. */
 export function takeBaselineRows() {
-  return pairs.splice(0).map(({ what, own, earlier }) => baselineRow(what, own, earlier));
+  return pairs.splice(0).map(({ what, own, earlier, target }) => baselineRow(what, own, earlier, target));
 }
 
 /** This version must not be slower than the baseline. @param {string} what @param {number[]} own @param {number[]} earlier */
-export function baselineRow(what, own, earlier) {
+export function baselineRow(what, own, earlier, target = 1) {
   return row({
     what: `${what}, compared with ${baselineName()}`,
     measured: times(own),
     against: `${baselineName()}: ${times(earlier)}`,
     figure: ratio(own, earlier),
     bound: 'most',
-    target: 1,
+    target,
     unit: '× the time',
   });
 }

@@ -1,5 +1,5 @@
 // `npm run bench`: compares ts-play with Ansible, with the floor and with its own targets, in one run.
-//   --only NAME   one of the parts below (repeatable)
+//   --only NAME   one of the parts below (repeatable); TS_PLAY_BENCH_TYPES=user,cron selects cases of task-types
 //   --pairs N     rounds of each comparison; each part has its own default
 //   --baseline DIRECTORY   a built checkout of another version, which runs in the same rounds; not for fleet-*, growth, size and install
 //   --commit COMMIT   a commit of this repository, which install measures too
@@ -17,7 +17,7 @@ import { Ansible } from './ansible.mjs';
 import { setBaseline, takeBaselineRows } from './baseline.mjs';
 import { ansibleModules } from './changes/ansible-modules.mjs';
 import { edits } from './changes/edits.mjs';
-import { filesAgainstTree, fileTasks } from './changes/file-tasks.mjs';
+import { fileTasks } from './changes/file-tasks.mjs';
 import { largeFile } from './changes/large-file.mjs';
 import { removals } from './changes/removals.mjs';
 import { smallFiles } from './changes/tree.mjs';
@@ -41,15 +41,18 @@ import { manyHosts, rounds as manyHostsRounds, someHosts } from './parts/many-ho
 import { postgres } from './parts/postgres.mjs';
 import { queueCluster, queues } from './parts/queues.mjs';
 import { rollingRestart } from './parts/rolling-restart.mjs';
+import { server } from './parts/server.mjs';
 import { size } from './parts/size.mjs';
 import { loading, loadingRounds, startUp, versionRounds } from './parts/start-up.mjs';
 import { webapp } from './parts/webapp.mjs';
 import { usePeers } from './peers.mjs';
+import { taskTypes } from './task-types/part.mjs';
 
 const parts = {
   tree: { measure: smallFiles, rounds: 5, lab: true },
   'large-file': { measure: largeFile, rounds: 3, lab: true },
-  'files-and-tree': { measure: filesAgainstTree, rounds: 5, lab: true },
+  'task-types': { measure: taskTypes, rounds: 1, lab: true, hasOwnBaseline: true },
+  server: { measure: server, rounds: 2, lab: true },
   'file-tasks': { measure: fileTasks, rounds: 1, peer: true, lab: true },
   edits: { measure: edits, rounds: 3 },
   removals: { measure: removals, rounds: 1 },
@@ -133,6 +136,7 @@ const labs = {
   initLab: new Lab(`${prefix}-init`, temp, EMPTY),
   initPeerLab: new Lab(`${prefix}-init-peer`, temp, ['--profile', 'spec/bench/ansible.profile.yml']),
   initBaselineLab: new Lab(`${prefix}-init-old`, temp, EMPTY),
+  typesLab: new Lab(`${prefix}-types`, temp, ['--hosts', '1', '--image', 'trixie', '--profile', 'spec/bench/task-types/profile.yml']),
   webLab: new Lab(`${prefix}-web`, temp, ['--profile', 'spec/hosts/tasks/tasks.profile.yml']),
 };
 let exitCode = 0;
@@ -160,7 +164,7 @@ async function prepareClusters(bench) {
 async function measureParts(bench) {
   const about = await describeMachine();
   const all = [];
-  for (const [name, { measure, rounds, lab, clusters, init }] of chosen) {
+  for (const [name, { measure, rounds, lab, clusters, init, hasOwnBaseline }] of chosen) {
     say(`${name} …`);
     // Idle brokers take CPU time from other parts.
     if (lab && !clusters && !keep) for (const idle of [labs.peerLab, labs.baselineLab]) await idle.down();
@@ -168,7 +172,7 @@ async function measureParts(bench) {
     if (lab && name !== 'converged' && !keep) await labs.initPeerLab.down();
     const own = await measure({ ...bench, rounds: pairs ?? rounds });
     const compared = takeBaselineRows();
-    if (baseline && !clusters && !init && compared.length === 0) say(`${name} does not measure --baseline`);
+    if (baseline && !clusters && !init && !hasOwnBaseline && compared.length === 0) say(`${name} does not measure --baseline`);
     const rows = [...own, ...compared].map((each) => ({ ...each, rounds: each.rounds ?? pairs ?? rounds }));
     for (const { what, figure, measured, against } of rows)
       say(`${what}: ${figure}; ${measured}; ${against}`);

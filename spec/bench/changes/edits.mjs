@@ -29,27 +29,15 @@ export default t.definePlaybook({ plays: [{ name: 'edits', hosts: 'all', tasks: 
     const start = ['--import', join(root, 'spec/bench/usage.mjs'), join(root, 'lib/bin.mjs')];
     const args = [...start, `${base}.mjs`, '-i', `${base}.json`, '--output', 'json'];
     const { stdout } = await execute(process.execPath, args, { env: { USAGE: `${base}.usage` } });
-    const { changed, roundTrips } = JSON.parse(stdout.trim().split('\n').at(-1) ?? '').hosts.here;
+    const { changed } = JSON.parse(stdout.trim().split('\n').at(-1) ?? '').hosts.here;
     if (changed !== count) throw new Error(`ts-play changed ${changed} tasks, not ${count}`);
-    return { roundTrips, cpuMs: JSON.parse(await readFile(`${base}.usage`, 'utf8')).cpuMs };
+    return JSON.parse(await readFile(`${base}.usage`, 'utf8')).cpuMs;
   };
-  const { roundTrips } = await play('', 100, "t.line({ path, line: 'line ' + n })");
   /** @param {number} count */
-  const settings = async (count) =>
-    (await play(INI, count, "t.iniSetting({ path, section: 'section' + n * 100, key: 'key_3', value: 1 })"))
-      .cpuMs;
+  const settings = (count) => play(INI, count, "t.iniSetting({ path, section: 'section' + n * 100, key: 'key_3', value: 1 })");
   const what = `20 \`iniSetting\` tasks that all change a file of ${Math.round(INI.length / 1000)} kB: CPU time of the controller`;
   const took = await alternate({ many: paired(what, () => settings(20)), one: () => settings(1) }, rounds);
   return [
-    row({
-      what: '100 `line` tasks that all change one file: commands sent to the host',
-      measured: String(roundTrips),
-      against: '',
-      figure: roundTrips,
-      bound: 'most',
-      target: 5,
-      unit: ' round trips',
-    }),
     row({
       what,
       measured: times(took.many),

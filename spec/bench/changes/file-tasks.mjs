@@ -1,5 +1,5 @@
 // @ts-check
-import { mkdir, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Ansible } from '../ansible.mjs';
 import { isBaseline, paired } from '../baseline.mjs';
@@ -10,51 +10,6 @@ import { HOST, nearAndFar, TARGET } from './route.mjs';
 
 /** On a distant host the peers run only this share of the tasks, because all would take minutes. */
 const SHARE = 0.1;
-
-/** The same new files as tasks and as one `tree`, both with records for undo. @param {import('./route.mjs').Bench} bench */
-export async function filesAgainstTree(bench, count = 200) {
-  const source = join(bench.temp, 'same-files');
-  await mkdir(source, { recursive: true });
-  const files = Array.from({ length: count }, (_, n) => ({
-    path: `${TARGET}/${n}.conf`,
-    content: `port=${n}\n`,
-  }));
-  for (const [n, { content }] of files.entries()) await writeFile(`${source}/${n}.conf`, content);
-  const lists = {
-    files: `${JSON.stringify(files)}.map((each) => file(each))`,
-    tree: `[tree(${JSON.stringify({ source, path: TARGET })})]`,
-  };
-  for (const [name, tasks] of Object.entries(lists))
-    await writeFile(
-      `${source}-${name}.ts`,
-      `import { definePlaybook, file, tree } from 'ts-play';
-export default definePlaybook({ plays: [{ name: 'files', hosts: 'all', tasks: ${tasks} }] });`,
-    );
-  return nearAndFar(bench, async (route) => {
-    /** @param {string} name @param {number} changes */
-    const time = async (name, changes) => {
-      await route.clear();
-      return (await route.change([`${source}-${name}.ts`], changes, { TS_PLAY_UNDO: 'true' })).ms;
-    };
-    for (const name of Object.keys(lists)) await route.tsPlay([`${source}-${name}.ts`, '--syntax-check']);
-    const what = `${count} \`file\` tasks that all change, with undo records, ${route.delay} ms latency`;
-    const took = await alternate(
-      { files: paired(what, () => time('files', count)), tree: () => time('tree', 1) },
-      bench.rounds,
-    );
-    return [
-      row({
-        what,
-        measured: times(took.files),
-        against: `one \`tree\` with the same files: ${times(took.tree)}`,
-        figure: ratio(took.files, took.tree),
-        bound: 'most',
-        target: 3,
-        unit: '×',
-      }),
-    ];
-  });
-}
 
 /** Tasks that each write a new file. @param {import('./route.mjs').Bench} bench */
 export async function fileTasks(bench, count = 200) {

@@ -1,0 +1,9 @@
+// @ts-check
+// Without a case: fetchFile and http, which change no host, and reboot, postgresPrimary and postgresReplica, which wait for a start.
+import { fileCases } from './files.mjs';
+import { packageCases } from './packages.mjs';
+import { postgresCases } from './postgres.mjs';
+import { systemCases } from './system.mjs';
+
+/** Docker comes last, because it changes the firewall. */
+export const cases = { ...fileCases, ...packageCases, ...postgresCases, ...systemCases };
