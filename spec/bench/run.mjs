@@ -136,7 +136,14 @@ const labs = {
   initLab: new Lab(`${prefix}-init`, temp, EMPTY),
   initPeerLab: new Lab(`${prefix}-init-peer`, temp, ['--profile', 'spec/bench/ansible.profile.yml']),
   initBaselineLab: new Lab(`${prefix}-init-old`, temp, EMPTY),
-  typesLab: new Lab(`${prefix}-types`, temp, ['--hosts', '1', '--image', 'trixie', '--profile', 'spec/bench/task-types/profile.yml']),
+  typesLab: new Lab(`${prefix}-types`, temp, [
+    '--hosts',
+    '1',
+    '--image',
+    'trixie',
+    '--profile',
+    'spec/bench/task-types/profile.yml',
+  ]),
   webLab: new Lab(`${prefix}-web`, temp, ['--profile', 'spec/hosts/tasks/tasks.profile.yml']),
 };
 let exitCode = 0;
@@ -172,7 +179,8 @@ async function measureParts(bench) {
     if (lab && name !== 'converged' && !keep) await labs.initPeerLab.down();
     const own = await measure({ ...bench, rounds: pairs ?? rounds });
     const compared = takeBaselineRows();
-    if (baseline && !clusters && !init && !hasOwnBaseline && compared.length === 0) say(`${name} does not measure --baseline`);
+    if (baseline && !clusters && !init && !hasOwnBaseline && compared.length === 0)
+      say(`${name} does not measure --baseline`);
     const rows = [...own, ...compared].map((each) => ({ ...each, rounds: each.rounds ?? pairs ?? rounds }));
     for (const { what, figure, measured, against } of rows)
       say(`${what}: ${figure}; ${measured}; ${against}`);

@@ -34,7 +34,8 @@ export default t.definePlaybook({ plays: [{ name: 'edits', hosts: 'all', tasks: 
     return JSON.parse(await readFile(`${base}.usage`, 'utf8')).cpuMs;
   };
   /** @param {number} count */
-  const settings = (count) => play(INI, count, "t.iniSetting({ path, section: 'section' + n * 100, key: 'key_3', value: 1 })");
+  const settings = (count) =>
+    play(INI, count, "t.iniSetting({ path, section: 'section' + n * 100, key: 'key_3', value: 1 })");
   const what = `20 \`iniSetting\` tasks that all change a file of ${Math.round(INI.length / 1000)} kB: CPU time of the controller`;
   const took = await alternate({ many: paired(what, () => settings(20)), one: () => settings(1) }, rounds);
   return [

@@ -32,12 +32,16 @@ export async function server({ typesLab: lab, temp, rounds }) {
     await lab.delay(DELAY);
     const { ms, stdout } = await tsPlay(['site.ts', '--output', 'json'], { cwd });
     if (!isBaseline()) trips = JSON.parse(stdout.trimEnd().split('\n').at(-1) ?? '').hosts[HOST].roundTrips;
-    const working = 'for home in /home/person*; do test -s $home/.ssh/authorized_keys && runuser -u ${home##*/} -- sudo -n whoami; done';
+    const working =
+      'for home in /home/person*; do test -s $home/.ssh/authorized_keys && runuser -u $(basename $home) -- sudo -n whoami; done';
     const state = await lab.exec(HOST, `${working}; ufw status | head -1`);
     assert.equal(state.stdout, `${'root\n'.repeat(PEOPLE)}Status: active\n`);
     return ms;
   };
   const what = `\`server\` template: first run for ${PEOPLE} people, ${DELAY} ms latency`;
-  const { own } = await alternate({ own: paired(what, firstRun, { needsWarmUp: false, target: 0.33 }) }, rounds);
+  const { own } = await alternate(
+    { own: paired(what, firstRun, { needsWarmUp: false, target: 0.33 }) },
+    rounds,
+  );
   return [{ what, measured: times(own), against: '', figure: `${trips} round trips`, met: true }];
 }

@@ -2,13 +2,13 @@
 // What a case of the part task-types is. Its playbook imports the cases too, so they import no library.
 
 /** @typedef {typeof import('../../../lib/index.ts') & typeof import('../../../lib/extras/postgres/api.ts')} Library */
-/** @typedef {import('../../../lib/index.ts').TaskList} TaskList */
+/** @typedef {import('../../../lib/index.ts').TaskList[number]} Tasks */
 
 /**
  * All shell code runs on the host with `set -e`, in {@link DIR}, with the size in `$N` and with {@link FUNCTIONS}.
  * @typedef {object} Case
  * @property {readonly number[]} [sizes] by default 5 and 50
- * @property {(t: Library, numbers: number[], sources: string) => TaskList} tasks `sources` is a directory of the controller
+ * @property {(t: Library, numbers: number[], sources: string) => Tasks} tasks `sources` is a directory of the controller
  * @property {string} script checks and changes the same things by hand
  * @property {boolean} [isLocal] the script runs on the controller instead, in `sources`, with `$SSH` and `$HOST`
  * @property {string} [setup] runs once, also if several cases have it
@@ -36,7 +36,7 @@ export const loop = (code) => `for i in $(seq "$N"); do\n${code}\ndone`;
 
 /**
  * One task for each number.
- * @param {(t: Library, i: number, sources: string) => TaskList} task
+ * @param {(t: Library, i: number, sources: string) => Tasks} task
  * @returns {Case['tasks']}
  */
 export const each = (task) => (t, numbers, sources) => numbers.map((i) => task(t, i, sources));

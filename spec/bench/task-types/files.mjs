@@ -28,7 +28,9 @@ for name in $due; do touch $name; done`,
   },
   template: {
     sizes: MANY,
-    tasks: each((t, i, sources) => t.template({ source: `${sources}/port.j2`, path: `${DIR}/f${i}`, vars: { port: i } })),
+    tasks: each((t, i, sources) =>
+      t.template({ source: `${sources}/port.j2`, path: `${DIR}/f${i}`, vars: { port: i } }),
+    ),
     script: FILES,
   },
   directory: {
@@ -101,7 +103,9 @@ for name in $due; do touch $name; done`,
     tasks: each((t, i) => t.git({ repo: `${FIXTURES}/git`, path: `${DIR}/c${i}`, ref: 'main' })),
     setup: `git init -qb main ${FIXTURES}/git; cd ${FIXTURES}/git; date >file; git add file
 git -c user.name=bench -c user.email=bench@example.org commit -qm first`,
-    script: loop(`if [ -d c$i ]; then git -C c$i pull -q --ff-only; else git clone -qb main ${FIXTURES}/git c$i; fi`),
+    script: loop(
+      `if [ -d c$i ]; then git -C c$i pull -q --ff-only; else git clone -qb main ${FIXTURES}/git c$i; fi`,
+    ),
     state: 'files . -name file; cat c*/.git/HEAD || :',
   },
   command: {

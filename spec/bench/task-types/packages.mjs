@@ -83,16 +83,20 @@ export const packageCases = {
     // The host has no gpg to sign with.
     given: `echo 'Acquire::AllowInsecureRepositories "true";' >/etc/apt/apt.conf.d/bench\n${loop(`ln -sfn apt ${FIXTURES}/bench$i`)}`,
     script: `${loop(`put /etc/apt/keyrings/bench$i.asc '${KEY}'
-set -- /etc/apt/sources.list.d/bench$i.list "deb [signed-by=/etc/apt/keyrings/bench$i.asc] ${URL}/bench$i ./"
+set -- /etc/apt/sources.list.d/bench$i.list "deb [signed-by=/etc/apt/keyrings/bench$i.asc] ${URL}/bench$i /"
 if differs "$@"; then write "$@"; changed=1; fi`)}
 [ -z "$changed" ] || apt-get -q update`,
-    state: "apt-cache madison bench1 | sort",
+    state: 'apt-cache madison bench1 | sort',
     reset: 'rm /etc/apt/*/bench* /var/lib/apt/lists/127.0.0.1*',
   },
   pip: {
     sizes: [2, 20],
     tasks: each((t, i) =>
-      t.pip({ names: [`bench${i}`], virtualenv: VENV, args: ['--no-index', '--find-links', `${FIXTURES}/wheels`] }),
+      t.pip({
+        names: [`bench${i}`],
+        virtualenv: VENV,
+        args: ['--no-index', '--find-links', `${FIXTURES}/wheels`],
+      }),
     ),
     setup: `python3 -m venv ${VENV}; mkdir -p ${FIXTURES}/wheels; cd ${FIXTURES}/wheels
 for i in $(seq 20); do

@@ -1,5 +1,6 @@
 // @ts-check
 // Each task type beside a handwritten script. TS_PLAY_BENCH_TYPES=user,cron selects cases.
+import assert from 'node:assert/strict';
 import { baselineName } from '../baseline.mjs';
 import { ensurePackage } from '../execute.mjs';
 import { median } from '../measure.mjs';
@@ -17,14 +18,15 @@ const GOALS = { ratio: 3, roundTrips: 5, growth: 12 };
 export async function taskTypes(bench) {
   const { typesLab: lab, temp, baseline, say } = bench;
   const chosen = process.env['TS_PLAY_BENCH_TYPES']?.split(',') ?? Object.keys(cases);
-  const unknown = chosen.find((name) => !(name in cases));
-  if (unknown !== undefined) throw new Error(`there is no case "${unknown}": choose from ${Object.keys(cases)}`);
+  for (const name of chosen) caseNamed(name);
   await Promise.all([ensurePackage('rsync'), lab.up()]);
   const trials = new Trials(lab, temp);
+  await using _connection = await trials.connect();
   // Fills the caches of each version.
-  const { file } = cases;
+  const file = caseNamed('file');
   await trials.prepare(file, 1);
-  for (const clone of new Set([undefined, baseline])) await trials.measure(file, 1, trials.tsPlay('file', 1, clone));
+  for (const clone of new Set([undefined, baseline]))
+    await trials.measure(file, 1, trials.tsPlay('file', 1, clone));
   const measured = [];
   const failed = [];
   for (const [name, each] of Object.entries(cases).filter(([name]) => chosen.includes(name))) {
@@ -41,17 +43,48 @@ export async function taskTypes(bench) {
     }
   }
   measured.sort((a, b) => b.ratio - a.ratio);
-  const head = ['case', 'size', 'round trips', 'processes', 'script', 'first run', 'script', 'ratio', 'growth'];
-  head.push('rerun: round trips, processes, time', 'script', ...(baseline ? [`${baselineName()}: first run; rerun`] : []), 'misses');
+  const head = [
+    'case',
+    'size',
+    'round trips',
+    'processes',
+    'script',
+    'first run',
+    'script',
+    'ratio',
+    'growth',
+  ];
+  head.push(
+    'rerun: round trips, processes, time',
+    'script',
+    ...(baseline ? [`${baselineName()}: first run; rerun`] : []),
+    'misses',
+  );
   process.stdout.write(`${aligned([head, ...measured.map(({ cells }) => cells)])}\n`);
   /** @param {string} what @param {string[]} names */
   const count = (what, names) =>
-    row({ what, measured: names.join(', ') || 'none', against: '', figure: names.length, bound: 'most', target: 0, unit: '' });
+    row({
+      what,
+      measured: names.join(', ') || 'none',
+      against: '',
+      figure: names.length,
+      bound: 'most',
+      target: 0,
+      unit: '',
+    });
   return [
     ...measured.map((each) => each.row),
-    count('Task types that miss a goal', measured.flatMap(({ name, misses }) => (misses.length > 0 ? [name] : []))),
+    count(
+      'Task types that miss a goal',
+      measured.flatMap(({ name, misses }) => (misses.length > 0 ? [name] : [])),
+    ),
     count('Task types whose case failed', failed),
   ];
+}
+
+/** @param {string} name */
+function caseNamed(name) {
+  return cases[name] ?? assert.fail(`there is no case "${name}": choose from ${Object.keys(cases)}`);
 }
 
 /**
@@ -60,7 +93,7 @@ export async function taskTypes(bench) {
  * @returns {Promise<Result>}
  */
 async function compare(trials, name, size, isLargest, { rounds, baseline, say }) {
-  const each = cases[name];
+  const each = caseNamed(name);
   await trials.prepare(each, size);
   /** @type {Record<'own' | 'script' | 'baseline', Trial[]>} */
   const all = { own: [], script: [], baseline: [] };
@@ -70,7 +103,9 @@ async function compare(trials, name, size, isLargest, { rounds, baseline, say })
     const measure = async (clone) => {
       const trial = await trials.measure(each, size, trials.tsPlay(name, size, clone));
       if (trial.state === script.state) return trial;
-      throw new Error(`the states differ\nts-play:\n${trial.state.slice(0, 1000)}\nscript:\n${script.state.slice(0, 1000)}`);
+      throw new Error(
+        `the states differ\nts-play:\n${trial.state.slice(0, 1000)}\nscript:\n${script.state.slice(0, 1000)}`,
+      );
     };
     all.script.push(script);
     all.own.push(await measure());
@@ -80,7 +115,12 @@ async function compare(trials, name, size, isLargest, { rounds, baseline, say })
         (error) => say(`${name} failed with ${baselineName()}: ${error.message}`),
       );
   }
-  return { size, own: typical(all.own), script: typical(all.script), baseline: all.baseline[0] && typical(all.baseline) };
+  return {
+    size,
+    own: typical(all.own),
+    script: typical(all.script),
+    baseline: all.baseline[0] && typical(all.baseline),
+  };
 }
 
 /** The median of each figure. @param {Trial[]} trials @returns {Trial} */
@@ -96,14 +136,17 @@ function typical(trials) {
 
 /** @param {string} name @param {Result[]} results from the smallest size to the largest */
 function summarize(name, results) {
-  const [small, large] = [results[0], results[results.length - 1]];
+  const [small, large] = [results[0], results.at(-1)];
+  assert.ok(small && large);
   const { own, script, baseline, size } = large;
   const figures = {
     ratio: own.first.ms / script.first.ms,
     roundTrips: own.first.roundTrips,
     growth: Math.max(own.first.ms / small.own.first.ms, own.first.processes / small.own.first.processes),
   };
-  const misses = /** @type {const} */ (['ratio', 'roundTrips', 'growth']).filter((key) => figures[key] > GOALS[key]);
+  const misses = /** @type {const} */ (['ratio', 'roundTrips', 'growth']).filter(
+    (key) => figures[key] > GOALS[key],
+  );
   /** @param {(result: Result) => unknown} cell */
   const bySize = (cell) => results.map(cell).join('→');
   /** @param {Cost} cost */
@@ -127,12 +170,25 @@ function summarize(name, results) {
   const what = `First run of \`${name}\`, size ${size}`;
   const against = `a script: ${time(script.first.ms)}`;
   const { ratio } = figures;
-  return { name, ratio, misses, cells, row: row({ what, measured, against, figure: ratio, bound: 'most', target: GOALS.ratio, unit: '×' }) };
+  return {
+    name,
+    ratio,
+    misses,
+    cells,
+    row: row({ what, measured, against, figure: ratio, bound: 'most', target: GOALS.ratio, unit: '×' }),
+  };
 }
 
 /** @param {string[][]} rows */
 function aligned(rows) {
   /** @param {number} at */
-  const width = (at) => Math.max(...rows.map((cells) => cells[at].length));
-  return rows.map((cells) => cells.map((cell, at) => cell.padEnd(width(at))).join('  ').trimEnd()).join('\n');
+  const width = (at) => Math.max(...rows.map((cells) => cells[at]?.length ?? 0));
+  return rows
+    .map((cells) =>
+      cells
+        .map((cell, at) => cell.padEnd(width(at)))
+        .join('  ')
+        .trimEnd(),
+    )
+    .join('\n');
 }

@@ -61,7 +61,8 @@ fi`),
     given: `${loop('echo link add bench$i group 7 type veth peer peer$i')} | ip -batch -`,
     script: loop(`name=net.ipv4.conf.bench$i.log_martians; put /etc/sysctl.d/60-$name.conf "$name = 1"
 [ "$(sysctl -n $name)" = 1 ] || sysctl -qw $name=1`),
-    state: "grep -h bench /etc/sysctl.d/* | tr -d ' ' | sort; cat /proc/sys/net/ipv4/conf/bench*/log_martians",
+    state:
+      "grep -h bench /etc/sysctl.d/* | tr -d ' ' | sort; cat /proc/sys/net/ipv4/conf/bench*/log_martians",
     reset: 'ip link delete group 7; rm /etc/sysctl.d/*bench*',
   },
   mount: {
@@ -80,7 +81,8 @@ systemctl daemon-reload`,
 systemctl -q is-active bench$i || systemctl start bench$i`)}
 [ -z "$changed" ] || systemctl daemon-reload`,
     state: 'systemctl show -p ActiveState,UnitFileState $(seq -f bench%g "$N")',
-    reset: "systemctl stop 'bench*'; rm /etc/systemd/system/bench* /etc/systemd/system/*.wants/bench*; systemctl daemon-reload",
+    reset:
+      "systemctl stop 'bench*'; rm /etc/systemd/system/bench* /etc/systemd/system/*.wants/bench*; systemctl daemon-reload",
   },
   alternative: {
     tasks: each((t, i) => t.alternative({ name: `bench${i}`, link: `${DIR}/l${i}`, path: '/usr/bin/true' })),
@@ -100,7 +102,8 @@ systemctl -q is-active bench$i || systemctl start bench$i`)}
   timezone: {
     sizes: [1],
     tasks: (t) => t.timezone({ name: 'Europe/Berlin' }),
-    script: '[ "$(readlink -f /etc/localtime)" = /usr/share/zoneinfo/Europe/Berlin ] || ln -sf /usr/share/zoneinfo/Europe/Berlin /etc/localtime',
+    script:
+      '[ "$(readlink -f /etc/localtime)" = /usr/share/zoneinfo/Europe/Berlin ] || ln -sf /usr/share/zoneinfo/Europe/Berlin /etc/localtime',
     state: 'readlink -f /etc/localtime',
     reset: 'ln -sf /usr/share/zoneinfo/Etc/UTC /etc/localtime; rm /etc/timezone',
   },

@@ -15,17 +15,35 @@ import { buildPackage } from './packages.mjs';
 
 /** Limits each command, so that a case that hangs does not stop the others. */
 const SECONDS = 120;
-const LAST_PID = 'read -r pid </proc/sys/kernel/ns_last_pid; read -r most </proc/sys/kernel/pid_max; echo "$pid $most"';
+const LAST_PID = 'echo $(cat /proc/sys/kernel/ns_last_pid /proc/sys/kernel/pid_max)';
 
 export class Trials {
   #lab;
   #folder;
+  #socket;
   #setUp = new Set();
 
   /** @param {import('../lab.mjs').Lab} lab @param {string} temp */
   constructor(lab, temp) {
     this.#lab = lab;
     this.#folder = join(temp, 'task-types');
+    this.#socket = join(temp, 'task-types.socket');
+  }
+
+  /** Opens the connection for everything that is not measured. A `lab exec` for each command would take minutes in all. */
+  async connect() {
+    const master = ['ssh', '-F', this.#lab.sshConfig, '-MNf', '-S', this.#socket, HOST];
+    await this.#lab.enter(['sh', '-c', '"$@" >/dev/null 2>&1', 'sh', ...master]);
+    return {
+      [Symbol.asyncDispose]: async () =>
+        void (await this.#ssh(['-O', 'exit', HOST], { always: true, codes: [0, 255] })),
+    };
+  }
+
+  /** @param {string[]} args @param {object} options */
+  #ssh(args, options) {
+    // Without the master, ssh must not look for the host outside the lab.
+    return execute('ssh', ['-F', 'none', '-o', 'ProxyCommand=false', '-S', this.#socket, ...args], options);
   }
 
   /** Writes the project and the sources of a case, and prepares the host. @param {Case} each @param {number} size */
@@ -35,7 +53,8 @@ export class Trials {
     await mkdir(join(folder, 'sources'), { recursive: true });
     await writeFile(join(folder, 'sources/port.j2'), 'port={{ port }}\n');
     const sources = `mkdir tree packages; ${loop(`echo $i >tree/f$i\n[ $i -gt 50 ] || (cd packages; ${buildPackage(1)}; rm -r new)`)}`;
-    if (isLocal) await execute('sh', ['-ec', sources], { cwd: join(folder, 'sources'), env: { N: String(size) } });
+    if (isLocal)
+      await execute('sh', ['-ec', sources], { cwd: join(folder, 'sources'), env: { N: String(size) } });
     const vars = { ansible_user: 'root', ansible_ssh_common_args: `-F ${this.#lab.sshConfig}` };
     await writeFile(join(folder, 'hosts.json'), JSON.stringify({ all: { hosts: { [HOST]: vars } } }));
     await writeFile(
@@ -43,7 +62,7 @@ export class Trials {
       `// @ts-nocheck
 import * as library from 'ts-play';
 import * as postgres from 'ts-play/postgres';
-import { cases } from ${JSON.stringify(join(import.meta.dirname, 'cases.mjs'))};
+const { cases } = await import(String(${JSON.stringify(join(import.meta.dirname, 'cases.mjs'))}));
 const numbers = Array.from({ length: Number(process.env.N) }, (_, at) => at + 1);
 const tasks = cases[process.env.CASE].tasks({ ...library, ...postgres }, numbers, ${JSON.stringify(join(folder, 'sources'))});
 export default { plays: [{ name: 'bench', hosts: 'all', tasks: [tasks] }] };`,
@@ -56,7 +75,15 @@ export default { plays: [{ name: 'bench', hosts: 'all', tasks: [tasks] }] };`,
   tsPlay(name, size, clone = root) {
     const own = join(this.#folder, clone === root ? 'own' : 'baseline');
     const env = { CASE: name, N: String(size), TS_PLAY_CACHE: `${own}/cache`, TS_PLAY_STATE: `${own}/state` };
-    const argv = [process.execPath, join(clone, 'lib/bin.mjs'), 'site.ts', '-i', 'hosts.json', '--output', 'json'];
+    const argv = [
+      process.execPath,
+      join(clone, 'lib/bin.mjs'),
+      'site.ts',
+      '-i',
+      'hosts.json',
+      '--output',
+      'json',
+    ];
     return async () => {
       const { ms, stdout } = await this.#lab.enter(argv, { cwd: this.#folder, env, seconds: SECONDS });
       const { changed, roundTrips } = JSON.parse(stdout.trimEnd().split('\n').at(-1) ?? '').hosts[HOST];
@@ -68,7 +95,11 @@ export default { plays: [{ name: 'bench', hosts: 'all', tasks: [tasks] }] };`,
   script({ script, isLocal }, size) {
     const ssh = ['ssh', '-F', this.#lab.sshConfig];
     const argv = isLocal ? ['sh', '-ec', script] : [...ssh, HOST, inContext(script, size)];
-    const options = { cwd: join(this.#folder, 'sources'), env: { N: String(size), SSH: ssh.join(' '), HOST }, seconds: SECONDS };
+    const options = {
+      cwd: join(this.#folder, 'sources'),
+      env: { N: String(size), SSH: ssh.join(' '), HOST },
+      seconds: SECONDS,
+    };
     return async () => ({ ms: (await this.#lab.enter(argv, options)).ms, roundTrips: 1 });
   }
 
@@ -80,7 +111,10 @@ export default { plays: [{ name: 'bench', hosts: 'all', tasks: [tasks] }] };`,
   async measure({ given = ':', state = 'files .', reset = ':', alwaysChanges }, size, run) {
     /** Reads the state, and the last process ID before and after that. */
     const look = async (before = ':') => {
-      const output = await this.#onHost(`{\n${before}\n} >/dev/null\n${LAST_PID}\n${state}\n${LAST_PID}`, size);
+      const output = await this.#onHost(
+        `{\n${before}\n} >/dev/null\n${LAST_PID}\n${state}\n${LAST_PID}`,
+        size,
+      );
       const [start = '', ...lines] = output.trimEnd().split('\n');
       const [from = 0, most = 0] = start.split(' ').map(Number);
       return { from, most, to: Number.parseInt(lines.pop() ?? '', 10), state: lines.join('\n') };
@@ -96,7 +130,8 @@ export default { plays: [{ name: 'bench', hosts: 'all', tasks: [tasks] }] };`,
       const first = await step(start);
       if (first.state === start.state) throw new Error('the first run did not change the state');
       const rerun = await step(first);
-      if (rerun.state !== first.state || (rerun.changed && !alwaysChanges)) throw new Error('the rerun changed the host');
+      if (rerun.state !== first.state || (rerun.changed && !alwaysChanges))
+        throw new Error('the rerun changed the host');
       return { first, rerun, state: first.state };
     } finally {
       await this.#onHost(`set +e\n${reset}\ncd /; rm -rf ${DIR} /var/lib/ts-play*`, size);
@@ -105,11 +140,12 @@ export default { plays: [{ name: 'bench', hosts: 'all', tasks: [tasks] }] };`,
 
   /** @param {string} code @param {number} size */
   async #onHost(code, size) {
-    return (await this.#lab.exec(HOST, `mkdir -p ${DIR} ${FIXTURES}\n${inContext(code, size)}`, SECONDS)).stdout;
+    const script = `mkdir -p ${DIR} ${FIXTURES}\n${inContext(code, size)}`;
+    return (await this.#ssh([HOST, script], { seconds: SECONDS })).stdout;
   }
 }
 
 /** @param {string} code @param {number} size */
 function inContext(code, size) {
-  return `set -e; cd ${DIR}; N=${size}\n${FUNCTIONS}\n${code}`;
+  return `set -e; cd ${DIR}; export N=${size}\n${FUNCTIONS}\n${code}`;
 }
