@@ -1,4 +1,3 @@
-import { hasTrait } from '../../model/type-traits.ts';
 import type { Shell } from '../../host/session.ts';
 import type { Probe } from '../../model/fact.ts';
 import { willHaveAccount } from '../../model/resources/accounts.ts';
@@ -6,6 +5,7 @@ import { desiredStatesOf } from '../../model/resources/desired-state.ts';
 import { pendingSummary } from '../../model/resources/pending-summary.ts';
 import { WHOLE_STATE } from '../../model/resources/whole-state.ts';
 import type { Assessment, Pending, Task } from '../../model/task.ts';
+import { hasTrait } from '../../model/type-traits.ts';
 import { announce } from '../../util/secrets/secret.ts';
 import { sh } from '../../util/sh.ts';
 import { applyOf } from './basis.ts';

@@ -1,4 +1,3 @@
-import { exists } from '../files/support/entry.ts';
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { defineTask } from '../../model/define-task.ts';
@@ -7,12 +6,20 @@ import type { BuiltInType, Change, Pending } from '../../model/task.ts';
 import { reveal, type Secret } from '../../util/secrets/secret.ts';
 import { linesOf, mapLines, spliced, withOnly } from '../edits/edit.ts';
 import { accountsOf } from '../files/support/attributes.ts';
+import { exists } from '../files/support/entry.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
 import { editedResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { requireParent } from '../support/pending.ts';
-import { expectedKeyFile, isIgnoredBySshd, type KeyFile, keyFileFact, withKeys, writeKeyFile } from './key-file.ts';
+import {
+  expectedKeyFile,
+  isIgnoredBySshd,
+  type KeyFile,
+  keyFileFact,
+  withKeys,
+  writeKeyFile,
+} from './key-file.ts';
 import { keyFileAfter, keyFileLeaves, refuseWholeFile } from './key-resources.ts';
 
 /** A line of `authorized_keys`, as sshd(8) describes it. */
@@ -103,7 +110,9 @@ const authorizedKeyType: BuiltInType<AuthorizedKeyWant, KeyFile> = {
     key: () => 'keys',
     after(state, want) {
       const next = after(state, want);
-      return state.account && next.text !== state.text ? { ...next, onHost: state.onHost ?? state } : undefined;
+      return state.account && next.text !== state.text
+        ? { ...next, onHost: state.onHost ?? state }
+        : undefined;
     },
   },
 };

@@ -1,4 +1,3 @@
-import { assumedUser, expectedUser } from './user-expectations.ts';
 import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
 import { willHaveAccount } from '../../model/resources/accounts.ts';
@@ -16,6 +15,7 @@ import { makeHome, passwordProblem, setPassword, userPrograms, validatePasswordH
 import { expiryOf, expiryOption } from './expiry.ts';
 import { recordNoPassword, withReservedIds } from './former-users.ts';
 import { removableMember } from './membership.ts';
+import { assumedUser, expectedUser } from './user-expectations.ts';
 import { groupsOf, userFact } from './user-fact.ts';
 import { removeUser } from './user-removal.ts';
 import { userAfter, userResource } from './user-resource.ts';
