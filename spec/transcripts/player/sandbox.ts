@@ -7,7 +7,9 @@ import type { Case } from './case.ts';
 import { type Answer, type Channel, payloadMarkIn, type Request } from './channel.ts';
 import { realTime } from './controller.ts';
 
-const BOOT = `mount -t tmpfs tmpfs /mnt; cd /mnt; mkdir upper work root
+const BOOT = `mount -t tmpfs tmpfs /mnt; cd /mnt; mkdir -p upper/var/lib work root
+# A whiteout hides this machine's labs, which may be running.
+mknod upper/var/lib/ts-play c 0 0
 mount -t overlay overlay -o lowerdir=/,upperdir=upper,workdir=work root; cd root
 for folder in dev run tmp var/tmp var/cache root home srv; do mount -t tmpfs -o mode=755 tmpfs $folder; done
 mkdir -m 1777 dev/shm run/lock; mkdir var/cache/apt; chmod 1777 tmp var/tmp; ln -s /proc/self/fd dev/fd
