@@ -150,7 +150,7 @@ export {
   type StepContext,
   step,
 } from './model/step.ts';
-export type { Expectation } from './model/task.ts';
+export type { Consequences, Expectation } from './model/task.ts';
 export {
   type Apply,
   type Assessment,

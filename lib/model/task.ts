@@ -338,9 +338,9 @@ export type Expectation =
     };
 
 /** The fact with the further changes that a task would cause. */
-interface Consequences<T> extends Fact<T> {
+export interface Consequences<T> extends Fact<T> {
   /**
-   * @internal Holds for its output only if there are none, so that the host can test it in a change sequence. A joint script must
+   * Holds for its output only if there are none, so that the host can test it in a change sequence. A joint script must
    * make sure of that itself. `always` is for a fact that can only reject the change, which a run does not read.
    */
   readonly none?: Expectation | 'always' | undefined;

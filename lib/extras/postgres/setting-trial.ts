@@ -1,5 +1,5 @@
 // Lets the server judge its future settings. ALTER SYSTEM checks a value alone, a reload only logs a fault, and the next start fails.
-import { type Fact, type Script, sh } from '../../index.ts';
+import { type Consequences, type Script, sh } from '../../index.ts';
 import { NO_CONNECTION, type PostgresServer, psql } from './server.ts';
 import { nextSettings, type Values } from './setting-files.ts';
 import { literal, raising, type Sql } from './sql.ts';
@@ -107,8 +107,9 @@ export const REQUIRE_RULES: Sql = raising(
 );
 
 /** Makes check mode fail if the SQL does. */
-export function trialFact(server: PostgresServer | undefined, trial: Sql): Fact<readonly never[]> {
+export function trialFact(server: PostgresServer | undefined, trial: Sql): Consequences<readonly never[]> {
   return {
+    none: 'always',
     name: 'trial of the settings',
     script: psql(server, trial),
     exitCodes: [1, NO_CONNECTION, 3],

@@ -209,7 +209,13 @@ function tests(cluster: () => Cluster, programs: () => string): void {
         "SELECT string_agg(name, ' ') FROM pg_file_settings WHERE sourcefile ~ 'auto' AND applied",
       );
     await share(
-      settings({ work_mem: '5MB', enable_sort: 'off', deadlock_timeout: '7min', search_path: ['A b'] }),
+      settings({
+        work_mem: '5MB',
+        enable_sort: 'off',
+        deadlock_timeout: '7min',
+        search_path: ['A b'],
+        log_checkpoints: 'off',
+      }),
     );
     assert.equal(cluster().sql('SHOW deadlock_timeout; SHOW search_path'), '7min\n"A b"');
     assert.equal((await world().undo()).exitCode, 0);
