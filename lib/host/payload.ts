@@ -9,7 +9,13 @@ import type { Secret } from '../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
 import { defineBoot } from './boot.ts';
 import { claimPayload, endPayload, relayed } from './lease/apply-log.ts';
-import { type ApplyRecord, type Author, markShell, recordedShell } from './lease/apply-record.ts';
+import {
+  type ApplyRecord,
+  type Author,
+  defineChain,
+  markShell,
+  recordedShell,
+} from './lease/apply-record.ts';
 import { guard, nameChange, requireLease } from './lease/guard.ts';
 import { writeReceipt } from './lease/receipt.ts';
 import { readStamps } from './lease/stamps.ts';
@@ -70,10 +76,17 @@ const defineAnswers = sh`answers() {
   printf '%s\n' "$answer"; return "$2"
 }`;
 
-/** Defines `is_accepted`, which follows `answers`. */
-const defineIsAccepted = sh`clock() { { read -r clock </proc/uptime; } 2>/dev/null || clock=0; clock=\${clock%%.*}; }
-clock; begun=$clock
-is_accepted() { clock; [ "$code" != 255 ] && [ $((clock - begun)) -lt ${SEQUENCE_SECONDS} ] && [ "$code" = "$1" ]; }`;
+/**
+ * Defines `is_accepted EXIT`, which follows `answers`. It also fails when the payload is too old, or has other parent processes than
+ * at its start: then the controller is gone. That test is slow, so it runs at most every tenth of a second.
+ */
+const defineIsAccepted = sh`${defineChain}
+clock() { { read -r clock _ </proc/uptime; } 2>/dev/null || clock=0.00; clock=\${clock%?}; }
+clock; begun=\${clock%.*} tested=$clock; chain $$; connected=$chain
+is_accepted() {
+  clock; [ "$clock" = "$tested" ] || { tested=$clock; chain $$; }
+  [ "$chain" = "$connected" ] && [ $((\${clock%.*} - begun)) -lt ${SEQUENCE_SECONDS} ] && [ "$code" != 255 ] && [ "$code" = "$1" ]
+}`;
 
 /**
  * Combines the scripts of a payload into one. Each runs in a subshell of its own with an empty stdin, between lines with

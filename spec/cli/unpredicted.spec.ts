@@ -21,7 +21,7 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: [
 
   it('are ok with one note; apply rejects a manual edit, and counts the changes that the command causes', async () => {
     const { stdout } = await place.run('plan', ...site, '-o', 'plan.json');
-    assert.match(stdout, /^1 host, 2 unknown, /m);
+    assert.match(stdout, /^1 host, 1 without undo, 2 unknown, /m);
     assert.doesNotMatch(stdout, /^[?~+!] .*(?:conf|reload)$/m);
     assert.match(stdout, /^note: one: the effects of "migrate".* are not predicted.* 2 later tasks$/m);
     place.write({ conf: 'hotfix' });

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import {
   action,
   command,
@@ -18,6 +20,9 @@ import {
   type Task,
   type TaskOptions,
 } from '../../../../lib/index.ts';
+import { orUndefined } from '../../../../lib/util/or-undefined.ts';
+import { packageRoot } from '../../../../lib/util/package.ts';
+import { until } from '../../../support/polling.ts';
 
 describe('a change sequence of different types', () => {
   let root: string;
@@ -174,6 +179,33 @@ describe('a change sequence of different types', () => {
     );
     assert.equal(result.exitCode, 2);
     assert.ok(!existsSync(at('log')));
+  });
+
+  it('begins no further task after its controller is killed', async () => {
+    const library = pathToFileURL(join(packageRoot, 'dist/lib/index.js'));
+    const program = `import * as t from '${library}';
+      const step = (title, code) => t.action({ title, cwd: ${JSON.stringify(root)}, run: t.sh\`sh -c \${code}\` });
+      const kill = 'kill -9 ' + process.pid + '; sleep 0.3; echo finished >>log';
+      const tasks = [step('first', ':'), step('kill', kill), step('later', 'echo later >>log')];
+      const inventory = t.parseInventory('all: { hosts: { h: } }', 'hosts.yml');
+      await t.run({ plays: [{ name: 'p', hosts: 'all', tasks }] }, { inventory, connect: async () => t.connectLocal() });`;
+    const env = { ...process.env, TS_PLAY_APPLY_NAME: `killed-${process.pid}` };
+    assert.equal(
+      spawnSync(process.execPath, ['--input-type=module', '-e', program], { env }).signal,
+      'SIGKILL',
+    );
+    const isRunning = () =>
+      readdirSync('/proc').some((pid) =>
+        orUndefined(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8'))?.match(
+          `killed-${process.pid} .*"task"`,
+        ),
+      );
+    await until(
+      async () => isRunning(),
+      (running) => !running,
+      30,
+    );
+    assert.equal(read('log'), 'finished\n');
   });
 
   describe('with handlers', () => {
