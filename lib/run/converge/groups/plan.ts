@@ -163,9 +163,9 @@ function planMember(
     return undefined;
   // The paths that later tasks create are compared with a recursive task once it has finished.
   if (desiredStatesOf(task).some(({ state }) => state['recurse'])) return undefined;
-  // A role that rolls back by itself decides before each script, and stored progress must precede an action.
-  const isScript = hasTrait(task, 'runsScript') || isHandlerTask(task);
-  if ((step.isSelfContained && isScript) || (step.hasCheckpoints && task.always)) return undefined;
+  // A role that rolls back by itself decides before each script, and so does a worker, which may be stopping or replaced.
+  const isScript = task.always || hasTrait(task, 'runsScript') || isHandlerTask(task);
+  if (isScript && (step.isSelfContained || step.hasCheckpoints)) return undefined;
   // After the failure of another host, nothing but files may still change.
   if (step.whyStop && (task.hasUndo || !isReversible(task))) return undefined;
   const predicted =
