@@ -43,6 +43,8 @@ function compared(kind: string, predicted: Seen, made: Seen, given: Case, seen?:
   const predictions = new Map(predicted.tasks.map((task) => [task.id, task]));
   for (const other of made.tasks) {
     const one = predictions.get(other.id);
+    // Only a run has handlers after which it repeats a check. If that check holds, there was nothing to predict.
+    if (!one && other.status === 'ok' && other.task.endsWith(' after the handlers')) continue;
     const sides = { predicted: one ? told(one) : 'nothing', made: told(other) };
     if (one?.task === other.task && sides.predicted === sides.made) continue;
     // A task that deviates decides whether its handlers run.

@@ -117,7 +117,9 @@ const resultIsTrue: Check = (seen) => {
 const countsAreTrue: Check = ({ counted, after, events, isSuccess, world }) => {
   const [text] = events.flatMap((event) => (event.type === 'report' ? event.text : []));
   if (counted === undefined || text === undefined) return [counted && isSuccess && 'no counts'];
-  const paths = changedPaths(counted, after).filter((path) => !path.includes('/.ts-play.')).length;
+  const paths = changedPaths(counted, after).filter(
+    (path) => !/\/\.ts-play(?:\.|-archive$)/.test(path),
+  ).length;
   const services = readdirSync(world.top).filter((name) => name.endsWith('.loaded')).length;
   const restored = Number(/(\d+) restored/.exec(text)?.[1]);
   return [!(restored >= paths && restored <= paths + services) && `${text}, but ${paths} paths changed`];
