@@ -77,14 +77,15 @@ const defineAnswers = sh`answers() {
 }`;
 
 /**
- * Defines `is_accepted EXIT`, which follows `answers`. It also fails when the payload is too old, or has other parent processes than
- * at its start: then the controller is gone. That test is slow, so it runs at most every tenth of a second.
+ * Defines `is_accepted EXIT`, which follows `answers`. It also fails after `stopSequences`, when the payload is too old, and when it has
+ * other parent processes than at its start: then the controller is gone. That test is slow, so it runs at most every tenth of a second.
  */
-const defineIsAccepted = sh`${defineChain}
+const defineIsAccepted = (log = '/dev/null') => sh`${defineChain}
 clock() { { read -r clock _ </proc/uptime; } 2>/dev/null || clock=0.00; clock=\${clock%?}; }
 clock; begun=\${clock%.*} tested=$clock; chain $$; connected=$chain
 is_accepted() {
   clock; [ "$clock" = "$tested" ] || { tested=$clock; chain $$; }
+  [ ! -e ${`${log}/stop`} ] || return
   [ "$chain" = "$connected" ] && [ $((\${clock%.*} - begun)) -lt ${SEQUENCE_SECONDS} ] && [ "$code" != 255 ] && [ "$code" = "$1" ]
 }`;
 
@@ -116,7 +117,7 @@ export function payloadScript(
         parts.map(({ script }) => script),
         needs === 'all',
       ),
-    parts.some(({ required }) => required) && lines(defineAnswers, defineIsAccepted),
+    parts.some(({ required }) => required) && lines(defineAnswers, defineIsAccepted(log)),
     ...parts.map((part) => partScript(part, password)),
   );
 }

@@ -1,3 +1,4 @@
+import { addAbortListener } from 'node:events';
 import PQueue from 'p-queue';
 import { runScript } from '../connection/become/become.ts';
 import { isLoss } from '../connection/renewable.ts';
@@ -11,7 +12,7 @@ import type { Redactor } from '../util/secrets/redact.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import type { Script } from '../util/sh.ts';
 import type { Reply } from '../util/shell/reply.ts';
-import { type Logged, leaveLog } from './lease/apply-log.ts';
+import { type Logged, leaveLog, stopSequences } from './lease/apply-log.ts';
 import type { ApplyRecord } from './lease/apply-record.ts';
 import { follow } from './lease/follow.ts';
 import { Lease, type LeaseOptions } from './lease/lease.ts';
@@ -175,6 +176,7 @@ export class HostPayloads {
         await lease.endLost();
         if (!isChange) this.boot = (await lease.retake(options.signal)) ?? this.boot;
         shell = lease.shell(isChange);
+        using _ = parts.some(({ required }) => required) ? this.#stoppingAtTakeover(shell) : undefined;
         return await lease.run(shell, parts, options);
       } catch (thrown) {
         const trace = shell?.trace;
@@ -194,6 +196,15 @@ export class HostPayloads {
         lease.giveUp(trace.log);
       }
     }
+  }
+
+  /** After the takeover of any host, the running change of a sequence must be its last. */
+  #stoppingAtTakeover(shell: HostShell): Disposable {
+    const { connection, become, holdings } = this.#options;
+    return addAbortListener(holdings.signal, () => {
+      if (shell.log !== undefined)
+        void runScript(connection, become, stopSequences(shell.log)).catch(() => {});
+    });
   }
 
   /**

@@ -68,6 +68,11 @@ export function claimPayload(log: string, mark: string): Script {
 ! own ${log} || (set -C; : >${`${log}/${mark}`}) 2>/dev/null || exit 0`;
 }
 
+/** Makes the change sequences of a shell begin no further change. */
+export function stopSequences(log: string): Script {
+  return inLogs([log], sh`true >"$log/stop"`);
+}
+
 /** Marks a payload as over. */
 export function endPayload(log: string, mark: string): Script {
   return sh`${defineOwn}

@@ -16,6 +16,7 @@ export class Holdings {
   readonly #since = new Map<string, Since>();
   /** The hosts that the run itself is rebooting. */
   readonly #rebooting = new Set<string>();
+  readonly #lost = new AbortController();
   readonly #onTakeover: (() => void) | undefined;
   #takeover: { readonly host: string; readonly by: Underway | undefined } | undefined;
   /** The hosts that the run may have changed, with the titles of the tasks that have reported a change. */
@@ -26,6 +27,11 @@ export class Holdings {
   constructor(onTakeover?: () => void, isPart = false) {
     this.#onTakeover = onTakeover;
     this.#isPart = isPart;
+  }
+
+  /** Aborts at a takeover. */
+  get signal(): AbortSignal {
+    return this.#lost.signal;
   }
 
   get isTakenOver(): boolean {
@@ -69,6 +75,7 @@ export class Holdings {
     if (this.#takeover) return;
     const other = typeof by === 'string' ? readUnderway(`0 0 0 ${by} `)[0] : by;
     this.#takeover = { host, by: by === REBOOTED ? undefined : other };
+    this.#lost.abort();
     this.#onTakeover?.();
   }
 

@@ -112,6 +112,8 @@ export class TaskList {
     for (let index = from, count = 0; count < MAX_GROUP_TASKS; index += 1) {
       const entry = this.#entries[index];
       if (entry === undefined || !isDeepStrictEqual(blocksOf(entry), blocks)) return;
+      // A task that does not run may still insert the tasks of its stored result.
+      if (!this.willRun(entry) && entry.task.continuation) return;
       if (!this.willRun(entry)) continue;
       count += 1;
       yield entry;

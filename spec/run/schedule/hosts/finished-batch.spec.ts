@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { Connection } from '../../../../lib/connection/connection.ts';
 import { action, check, type Play, parseInventory, type RunOptions, run, sh } from '../../../../lib/index.ts';
 import { APPLIES, rebasedLocal } from '../../../host/hosts.ts';
+import { until } from '../../../support/polling.ts';
 
 describe('the connections of finished batches @ci', () => {
   let folder: string;
@@ -50,7 +51,17 @@ describe('the connections of finished batches @ci', () => {
 
   it('are closed, and opened again for a later play', async () => {
     let seen: string[] = [];
-    const gates = [atEnd(() => (seen = connected()))];
+    // The next batch does not wait until they have ended.
+    const gates = [
+      atEnd(
+        async () =>
+          (seen = await until(
+            async () => connected(),
+            ({ length }) => length <= 2,
+            20,
+          )),
+      ),
+    ];
     const plays: Play[] = [
       { name: 'read', hosts: 'all', serial: 2, tasks: [probe], gates },
       { name: 'again', hosts: 'h01', tasks: [check({ that: 'again', probe: sh`:`, holds: () => true })] },
