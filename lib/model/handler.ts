@@ -189,7 +189,7 @@ export function handlerTask(
       return {
         state: paths.length > 0 ? 'pending' : '',
         changes: paths.length > 0 ? [{ what: 'pending', to: 'run' }] : [],
-        expected: () => sh`''`,
+        expected: () => sh`${''}`,
         discard: () => sh`rm -f -- ${paths}`,
         apply: () => ({
           // The subshell makes sure that the markers are removed even if the handler calls `exit 0`.

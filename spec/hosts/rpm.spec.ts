@@ -281,7 +281,7 @@ printf '[zz]\nbaseurl=file:///tmp/noarch\nenabled=0\ngpgcheck=1\n' >/etc/yum.rep
       assertRejected(played);
       return played.events.flatMap((event) => (event.type === 'gate' ? event.reasons : [])).join('\n');
     };
-    const bare = await refusal({ ...PROXY, keepalived_install: 'package' });
+    const bare = await refusal({ ...PROXY, haproxy_install: 'source', keepalived_install: 'package' });
     assert.match(bare, /rabbitmq-server.*^rabbit_source: \{ upstream: true, series: '4\.3' \}$/ms);
     assert.match(bare, /pcre2-devel.*haproxy_install: package/);
     assert.match(bare, /keepalived.*keepalived_install: source/);

@@ -1,6 +1,6 @@
 import type { Answer } from '../../host/probe-set.ts';
 import type { Fact } from '../../model/fact.ts';
-import type { Assessment, Predicted } from '../../model/task.ts';
+import type { Assessment, Pending, Predicted } from '../../model/task.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { strictFailure } from '../../validation/rules/strict.ts';
 import { isStrictCode } from '../../validation/rules/warning-codes.ts';
@@ -53,7 +53,7 @@ export function assessAnswer(
   entry: Entry,
   step: HostStep,
   preview?: Fact<Predicted>,
-  pending = step.prediction.pending(entry.task),
+  pending?: readonly Pending[],
 ): Assessment {
   const { task } = entry;
   if (typeof answer !== 'object')
@@ -67,7 +67,13 @@ export function assessAnswer(
   const { originOf } = step;
   const origin = originOf && (() => originOf(task, step.list.tasks));
   try {
-    return task.assess(reply, pending, preview?.parse(reply), resources, origin);
+    return task.assess(
+      reply,
+      pending ?? step.prediction.pending(task),
+      preview?.parse(reply),
+      resources,
+      origin,
+    );
   } catch (thrown) {
     // A missing user explains the failure better than the probe's empty output.
     refuseWithoutUser(answer, task, false);

@@ -33,7 +33,7 @@ export const actionType: TaskType<ActionWant, null> = {
   fact: () => NO_STATE,
   diff: () => [{ what: 'run' }],
   // Its exit code is all that can be verified.
-  expects: () => () => sh`''`,
+  expects: () => () => sh`${''}`,
   apply: (want) => inContext(fromUser(want.run), want),
 };
 

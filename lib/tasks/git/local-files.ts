@@ -40,7 +40,7 @@ sed 's/^/new /' "$work/new"
 sed 's|/.*||' "$work/new" | sort -u >"$work/top"
 grep -F -f "$work/top" "$work/local" | sed 's/^/local /'`,
     ),
-    none: force ? sh`''` : 'always',
+    none: force ? sh`${''}` : 'always',
     parse({ stdout }) {
       const rows = stdout.split('\n');
       const all = (word: string) =>

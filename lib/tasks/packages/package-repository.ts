@@ -146,7 +146,9 @@ function expected(want: PackageRepositoryWant, { manager }: PackageRepositorySta
   const tests = filesOf(manager, want).files.map(({ path, content }) => {
     const [text] = typeof content === 'string' ? [content] : content.right === 'any' ? [] : content.right;
     const row = `${isAbsent || text === undefined ? '' : sha256Of(text)}  ${path}\n`;
-    return sh`case $answer in *${row}*) ${isAbsent ? sh`exit 1` : sh`;; *) exit 1`} ;; esac`;
+    return isAbsent
+      ? sh`case $answer in *${row}*) exit 1 ;; esac`
+      : sh`case $answer in *${row}*) ;; *) exit 1 ;; esac`;
   });
   return { test: lines(sh`answer=$answer${'\n'}`, ...tests) };
 }

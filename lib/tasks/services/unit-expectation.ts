@@ -40,7 +40,7 @@ export function expectedUnit(
   const conditions = [
     masked
       ? sh`[ "$load $file" = 'masked masked' ]`
-      : sh`[ "$load $reload" = ${`loaded ${needs('unit file') ? 'yes' : 'no'}`} ] && [ "$file" = "\${file#masked}" ]`,
+      : sh`[ "$load" = loaded ] && [ "$reload" = ${needs('unit file') ? 'yes' : 'no'} ] && [ "$file" = "\${file#masked}" ]`,
     enabled !== undefined &&
       !masked &&
       sh`[ "$install" != no ] && [ "$file" = ${enabled === needs('enabled') ? 'disabled' : 'enabled'} ]`,

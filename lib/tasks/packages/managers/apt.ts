@@ -160,7 +160,8 @@ done`,
     };
   return {
     test: lines(
-      sh`${setNewline} answer=$answer$nl
+      sh`${setNewline}
+answer=$answer$nl
 native=\${answer#*"\${nl}dpkg|"}; native=\${native%%"|"*}
 for name in ${names}; do
   row=\${answer#*"$nl$name|all|"}
