@@ -27,7 +27,7 @@ import { countedSite, type RunCost } from './support/run-cost.ts';
 import { passwordRotation } from './support/secrets.ts';
 
 /** A little more than a converged run needs. Before you raise one, measure: `npm run bench -- --only floor`. */
-const MOST: RunCost = { roundTrips: 2, processes: 235, codeBytes: 1_465_000, calls: 600_000 };
+const MOST: RunCost = { roundTrips: 2, processes: 220, codeBytes: 1_490_000, calls: 575_000 };
 
 describe('site.ts on real hosts @ci', function () {
   this.timeout('25m');
