@@ -125,6 +125,7 @@ function undo({ state, ...unit }: ServiceWant): Undo {
     ...value,
     name: value.name + scopeSuffix(unit),
     read: inScope(unit, value.read),
+    joint: unit.scope === 'user' ? undefined : value.joint,
     restore: inScope(unit, value.restore),
   });
   const [enabled, running] = [scoped(enablement(unitName(name))), activity(unitName(name))];

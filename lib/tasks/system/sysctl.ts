@@ -1,6 +1,7 @@
 import { defineTask } from '../../model/define-task.ts';
 import { pendingStates, predicted } from '../../model/resources/predicted.ts';
 import type { Resource } from '../../model/resources/resource.ts';
+import type { JointRead } from '../../model/resources/undo.ts';
 import type { Change, Expectation, JointApply, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { Reply } from '../../util/shell/reply.ts';
@@ -108,16 +109,15 @@ ${lines(file !== undefined && sh`[ ! ${file} -ef ${MAIN_FILE} ] || echo ${IS_MAI
     state.printed === undefined
       ? undefined
       : { test: sh`[ "$answer" = ${state.printed} ]`, joint: jointOf(want, changes, state) },
-  undo: ({ name }) => ({
-    values: [
-      {
-        name: `kernel setting ${dotted(name)}`,
-        read: sh`[ ! -e ${running(name)} ] || cat ${running(name)}`,
-        restore: sh`cat >${running(name)}`,
-      },
-    ],
-  }),
+  undo({ name }) {
+    const read = sh`[ ! -e ${running(name)} ] || cat ${running(name)}`;
+    const [joint, restore] = [{ item: read, script: readEach }, sh`cat >${running(name)}`];
+    return { values: [{ name: `kernel setting ${dotted(name)}`, read, joint, restore }] };
+  },
 };
+
+const readEach: JointRead['script'] = (reads, record) =>
+  lines(...(reads as readonly Script[]).map((read, index) => record(index, read)));
 
 /**
  * Sets a kernel parameter persistently.

@@ -10,6 +10,7 @@ while [ $# != 0 ]; do
   case $1 in -p) properties=$2; shift ;; --no-reload) reloads= ;; -*) ;; *) [ -z "$verb" ] && verb=$1 || units="$units $1" ;; esac
   shift
 done
+echo "$verb$units" >>../calls
 reload() { echo reload >>log; echo *.enabled >known; }
 [ "$verb" != daemon-reload ] || reload
 gap=
@@ -50,6 +51,7 @@ describe('adjacent services', () => {
     assert.equal(statusesOf(played), 'changed changed changed changed');
     assert.equal(log(), 'start u0, start u1, start u2, reload, start u3');
     assert.equal(played.roundTrips, 2);
+    assert.equal(world().sh('grep -c ^is-active ../calls'), '2', 'the record reads all units at once');
     assert.equal((await world().undo()).exitCode, 0);
     assert.equal(world().sh('ls'), 'etc\nknown\nlog\nusr');
   });

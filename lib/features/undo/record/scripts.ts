@@ -5,7 +5,14 @@ import { lines, type Script, sh } from '../../../util/sh.ts';
 import { recordAcls } from '../store/acls.ts';
 import { type About, FORMAT, type StoredRun } from '../store/format.ts';
 import { STORE } from '../store/location.ts';
-import { defineSnapshot, defineValue, LISTS, omitUnmanaged } from '../store/snapshot.ts';
+import {
+  defineSnapshot,
+  defineValue,
+  defineValues,
+  keepValue,
+  LISTS,
+  omitUnmanaged,
+} from '../store/snapshot.ts';
 import { BOUNDS, defineErase, findStore, findStoreWith, openStore, prune } from '../store/store.ts';
 import { type Entry, isUndo } from './entry.ts';
 import type { Footprint } from './footprint.ts';
@@ -55,7 +62,7 @@ contents() { for p in $(pick c c); do if [ -L "$p" ] || [ ! -d "$p" ]; then prin
 
 /** Defines `ts_play_state`, which defines the functions that record a state. */
 export const defineState = sh`ts_play_state() {
-${lines(LISTS, defineErase, definePlace, defineSnapshot, defineValue, defineCopy)}
+${lines(LISTS, defineErase, definePlace, defineSnapshot, defineValue, defineValues, defineCopy)}
 }`;
 
 /** Whether the entry has paths whose contents or backups only a snapshot can list. */
@@ -88,31 +95,28 @@ function resolvePaths({ tasks }: { readonly tasks: readonly Pick<Footprint, 'pat
   return items.length === tasks.length ? sh`list=` : sh`list=$(place ${items}) || exit`;
 }
 
-/** Prints the lines of `value`. @param fileOf where a whole value is kept */
-function printValues(
-  entry: Pick<Entry, 'values'>,
-  fileOf: (key: string) => Script,
-  onUnreadable: Script,
-): Script {
+/** Prints the lines of `value`. Before a change, it keeps each whole value in `$e.KEY`. */
+function printValues(entry: Pick<Entry, 'values'>, moment: 'before' | 'after', onUnreadable = sh`:`): Script {
   const groups = Map.groupBy(distinctValues(entry), ({ joint }) => joint?.script);
+  const isKept = moment === 'before';
   const scripts = [...groups].map(([script, values]) => {
     const each = lines(
-      ...values.map(({ key, read }) => sh`value ${key} ${read.quoted()} ${fileOf(key)} || ${onUnreadable}`),
+      ...values.map(
+        ({ key, read }) =>
+          sh`value ${key} ${read.quoted()} ${isKept ? sh`"$e".${key}` : []} || ${onUnreadable}`,
+      ),
     );
     if (script === undefined || values.length === 1) return each;
     const all = script(
       values.map(({ joint }) => joint?.item),
-      (index, print) => {
-        const key = values[index]?.key ?? '';
-        return sh`text=$(${print} && echo .) && describe_value ${key} ${fileOf(key)} || exit`;
-      },
+      (index, print) => keepValue(values[index]?.key ?? '', print),
     );
-    const code = lines(sh`set -e`, defineValue, all).quoted();
-    return sh`if printed=$(printf '{ %s\n} </dev/null\n' ${code} | env e="$e" nl="$nl" timeout 30 sh 2>/dev/null)
-then printf '%s\n' "$printed"
-else
+    return lines(
+      sh`values ${lines(defineValue, all).quoted()} ${isKept ? sh`"$e"` : sh`"$e.new"`} || {
 ${each}
-fi`;
+}`,
+      !isKept && sh`(set +f; rm -f -- "$e".new.*)`,
+    );
   });
   return lines(...scripts);
 }
@@ -124,7 +128,7 @@ function snapshotBefore(entry: Entry, onUnreadableValue: Script): Script {
     unmanaged && omitUnmanaged(unmanaged, 'before'),
     sh`printf '%s\n' "$list" >"$e.list" || exit
 { snapshot "$list" || exit
-${printValues(entry, (key) => sh`"$e".${key}`, onUnreadableValue)}
+${printValues(entry, 'before', onUnreadableValue)}
 echo end; } >"$e.before" || exit`,
     paths.some(({ scope }) => scope === 'C' || scope === 'S') && recordAcls,
   );
@@ -138,7 +142,7 @@ export function snapshotAfter(entry: Pick<Entry, 'paths' | 'values' | 'unmanaged
     unmanaged &&
       sh`[ ! -f "$e.unmanaged" ] || sed -n 's|^[ac]:[^/]*||p' "$e.before" | grep -Fxf "$e.unmanaged" | sed 's/^/unmanaged /'
 rm -f "$e.unmanaged"`,
-    printValues(entry, () => sh``, sh`:`),
+    printValues(entry, 'after'),
   );
   return lines(
     unmanaged && omitUnmanaged(unmanaged, 'after'),

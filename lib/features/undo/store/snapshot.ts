@@ -58,21 +58,37 @@ snapshot() {
 
 /**
  * Defines `value KEY CODE [FILE]`. It prints `value KEY SHA256 TEXT`, and writes the whole value to the file. The text is there
- * only if it is short and simple. `describe_value KEY [FILE]` does the same for `$text`, which ends with an additional dot.
+ * only if it is short and simple. `take_text` removes the additional dot at the end of `$text`, and sets `$short` to that TEXT.
  */
 export const defineValue = sh`value() {
-  text=$(printf '{ :\n%s\n} </dev/null\n' "$2" | timeout 30 sh 2>/dev/null && echo .) || return
-  describe_value "$1" \${3+"$3"}
+  text=$(printf '{ :\n%s\n} </dev/null\n' "$2" | timeout 30 sh 2>/dev/null && echo .) && take_text || return
+  if [ $# = 2 ]; then sum=$(printf %s "$text" | sha256sum)
+  else printf %s "$text" >"$3" && sum=$(sha256sum <"$3"); fi || return
+  printf 'value %s %s %s\n' "$1" "\${sum%% *}" "$short"
 }
-describe_value() {
-  text=\${text%.}
-  [ \${#text} -le 1048576 ] || return
-  if [ $# = 1 ]; then sum=$(printf %s "$text" | sha256sum)
-  else printf %s "$text" >"$2" && sum=$(sha256sum <"$2"); fi || return
-  text=\${text%"$nl"}
-  case $text in *[!A-Za-z0-9.[:blank:]_-]* | ?????????????????????????*) text= ;; esac
-  printf 'value %s %s %s\n' "$1" "\${sum%% *}" "$text"
+take_text() {
+  text=\${text%.}; short=\${text%"$nl"}
+  case $short in *[!A-Za-z0-9.[:blank:]_-]* | ?????????????????????????*) short= ;; esac
+  [ \${#text} -le 1048576 ]
 }`;
+
+/**
+ * Defines `values CODE PREFIX`, which is `value` for all values that the code passes to {@link keepValue}, with the files `PREFIX.KEY`.
+ * It prints nothing if it fails.
+ */
+export const defineValues = sh`# shellcheck disable=SC2046,SC2086
+values() {
+  rows=$(printf '{ set -e\n%s\n} </dev/null\n' "$1" | env prefix="$2" nl="$nl" timeout 30 sh 2>/dev/null) &&
+    sums=$(for row in $rows; do set -- "$@" "$2.\${row%% *}"; done; shift 2; sha256sum -- "$@" </dev/null) || return
+  set -- $sums
+  for row in $rows; do sum=\${1#\\}; shift; printf 'value %s %s %s\n' "\${row%% *}" "\${sum%% *}" "\${row#* }"; done
+}`;
+
+/** For the code of `values`, after {@link defineValue}. */
+export function keepValue(key: string, print: Script): Script {
+  return sh`text=$(${print} && echo .) && take_text && printf %s "$text" >"$prefix".${key} || exit
+printf '%s %s\n' ${key} "$short"`;
+}
 
 /**
  * Redefines `managed` to omit the paths that a script prints, and collects them in `$e.unmanaged`. The script runs after the directory
