@@ -1,11 +1,12 @@
-import { posix } from 'node:path';
+import { dirname, posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
-import { type Apply, type Change, type TaskType, uploadedPath } from '../../model/task.ts';
+import type { Apply, Change, TaskType } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { localFile, requireSha256, validateSha256 } from '../files/support/checksum.ts';
 import { sourceFile } from '../files/support/source-file.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { downloadTo, validateUrl } from '../support/download.ts';
+import { pack } from '../transfers/tree/pack.ts';
 import { type PackageState, packageEffects } from './managers/manager.ts';
 import { managerOf } from './managers/managers.ts';
 import { packageType } from './package.ts';
@@ -102,25 +103,30 @@ function apply({ files }: PackageFilesWant, _changes: readonly Change[], { manag
   const format = manager === 'apt' ? 'deb' : 'rpm';
   const other = files.map(packageOf).find((each) => each.format !== format);
   if (other) throw new Error(`${manager} can't install ${other.name} from a .${other.format} file`);
-  const fetched = files.map((file, i) => {
-    const sha256 = file.sha256.toLowerCase();
-    const target = sh`"$dir"/${`${i}.${format}`}`;
-    return file.url === undefined
-      ? sh`cp -- ${uploadedPath({ sha256 })} ${target}`
-      : downloadTo(file.url, sha256, target, 'give the package as a path');
-  });
+  const named = files.map((file, i) => ({
+    ...file,
+    to: `./${i}.${format}`,
+    sha256: file.sha256.toLowerCase(),
+  }));
+  const local = named.flatMap(({ path, to, sha256 }) =>
+    path === undefined ? [] : { from: path, to, sha256, size: localFile(path).size },
+  );
+  const folders = new Set(local.map(({ from }) => dirname(from)));
+  const packed = local.length > 0 ? pack([...folders].join(', '), local, false) : undefined;
   return {
     script: lines(
       sh`(
 dir=$(mktemp -d)
 trap 'rm -rf -- "$dir"' EXIT
 chmod 0755 "$dir"`,
-      ...fetched,
+      packed && lines(sh`(cd "$dir"`, packed.unpack, sh`)`),
+      ...named.map(
+        ({ url, to, sha256 }) =>
+          url !== undefined && downloadTo(url, sha256, sh`"$dir"/${to}`, 'give the package as a path'),
+      ),
       managerOf(manager).installFiles(sh`"$dir"/*`),
       sh`)`,
     ),
-    uploads: files.flatMap(({ path, sha256 }) =>
-      path === undefined ? [] : [{ from: localFile(path).path, sha256: sha256.toLowerCase() }],
-    ),
+    uploads: packed ? [packed.upload] : [],
   };
 }

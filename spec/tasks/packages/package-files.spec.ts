@@ -1,5 +1,10 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { uploadedPath } from '../../../lib/model/task.ts';
 import { packageFiles, packageOf } from '../../../lib/tasks/packages/package-files.ts';
+import { sha256Of } from '../../../lib/util/sha256.ts';
+import { emptyFolder } from '../../support/local-contract.ts';
 
 const sha256 = 'a'.repeat(64);
 const url = 'https://example.com/rabbitmq-server_4.1.2-1_all.deb';
@@ -35,5 +40,30 @@ describe('packages from files', () => {
       [],
     );
     assert.throws(() => apply(), /apt can't install curl from a \.rpm file/);
+  });
+
+  describe('on the controller', () => {
+    const root = emptyFolder();
+
+    it('are one upload, and are verified before the installation', () => {
+      const files = ['first', 'x'.repeat(513), 'last'].map((text, i) => {
+        const path = `${root}/p${i}-1-1.noarch.rpm`;
+        writeFileSync(path, text);
+        return { path, sha256: sha256Of(text).toUpperCase() };
+      });
+      const { apply } = packageFiles({ files }).assess({ code: 0, stdout: 'manager|dnf', stderr: '' }, []);
+      const { script, uploads: [upload, ...others] = [] } = apply();
+      assert.ok(upload?.made && others.length === 0);
+      const dnf = 'dnf() { for each; do [ ! -f "$each" ] || wc -c <"$each"; done; }';
+      const install = () => {
+        writeFileSync(`${root}/upload`, Buffer.concat([...(upload.made?.chunks() ?? [])]));
+        const code = script.withPath(uploadedPath(upload), `${root}/upload`).reveal();
+        const { status, stdout } = spawnSync('sh', ['-euc', `${dnf}\n${code}`], { encoding: 'utf8' });
+        return [status, stdout];
+      };
+      assert.deepEqual(install(), [0, '5\n513\n4\n']);
+      writeFileSync(`${root}/p2-1-1.noarch.rpm`, 'lost');
+      assert.deepEqual(install(), [1, '']);
+    });
   });
 });

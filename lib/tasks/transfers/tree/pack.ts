@@ -1,4 +1,4 @@
-// The files of a tree as one stream, in the format of GNU tar. It has only regular files, and its offsets are known in advance.
+// Many files as one stream, in the format of GNU tar. It has only regular files, and its offsets are known in advance.
 
 import { readSync } from 'node:fs';
 import { type Upload, uploadedPath } from '../../../model/task.ts';
