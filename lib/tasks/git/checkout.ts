@@ -108,31 +108,37 @@ export function checkoutFact(source: GitSource & { readonly verify?: unknown }):
       sh`p=${path} head=
 if [ -e "$p/.git" ]; then
   cd "$p" || exit
-  if ! top=$(git rev-parse --show-toplevel) || [ ! "$top" -ef . ]; then
+  if top=$(git rev-parse --show-toplevel -q --verify HEAD); then head=\${top##*[!0-9a-f]}; top=\${top%?"$head"}; fi
+  if [ ! "$top" -ef . ]; then
     [ -O . ] || echo "$p belongs to another user: give the task as: '$(stat -c %U .)'" >&2
     ${abort(`git can't use the clone in ${path}`)}
   fi
   printf 'origin %s\n' "$(git config remote.origin.url)"
-  head=$(git rev-parse -q --verify HEAD)
 elif [ -e "$p" ] && [ -n "$(ls -A "$p/" 2>&1 | grep -vxF lost+found)" ]; then
   ${abort(`${path} is neither empty nor a clone: move it away, or use another path`)}
 fi
 unpushed() { [ -z "$(git rev-list -1 --ignore-missing "$1" --not FETCH_HEAD \${2-} --remotes --glob=${DEPLOYED} --)" ] || echo "unpushed $1"; }
-branches() { for branch in $(git for-each-ref --format='%(refname)' refs/heads); do unpushed "$branch"; done; }
+read_refs() {
+  refs=$(git for-each-ref --format='%(if)%(HEAD)%(then):%(end)%(refname)' refs/heads ${tag}) || exit
+  current=; for each in $refs; do case $each in :*) current=\${each#:} ;; esac; done
+}
+branches() { for each in $refs; do case \${each#:} in refs/heads/*) unpushed "\${each#:}" ;; esac; done; }
 tag() {
+  case $refs in *${tag}*) ;; *) return 0 ;; esac
   commit=$(git rev-parse -q --verify ${`${tag}^{commit}`}) || return 0
   printf 'tag-object '; git rev-parse -q --verify ${tag}
   echo "tag $commit $(unpushed "$commit" "$(cat "$(git rev-parse --git-path shallow)" 2>/dev/null)")"
 }
 if [ -z "$head" ]; then
-  [ ! -e "$p/.git" ] || { branches; tag; }
+  [ ! -e "$p/.git" ] || { read_refs; branches; tag; }
 else
   echo "head $head"
   ${update ? sh`:` : sh`exit 0`}
-  echo "branch $(git symbolic-ref -q HEAD)"
+  read_refs
+  echo "branch $current"
   status=$(git status --porcelain --untracked-files=no --ignore-submodules=all) || exit
-  printf '%s\n' "$status" | sed -n 's/^.../modified /p'
-  unpushed HEAD '--branches --tags'
+  [ -z "$status" ] || printf '%s\n' "$status" | sed -n 's/^.../modified /p'
+  [ -n "$current" ] || unpushed HEAD '--branches --tags'
   branches
   tag
   if [ -f .gitmodules ]; then

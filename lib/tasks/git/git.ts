@@ -156,21 +156,22 @@ function apply(want: GitWant, _changes: readonly Change[], { target }: Checkout)
   const branch = branchOf(target.name);
   return lines(
     gitEnvironment(want),
-    sh`p=${path} made=
+    sh`p=${path} made= is_new= old=
 [ -d "$p" ] || { ${newPathWithParents(hostPath(path), sh`mkdir -p -- ${sh`"$p"`}`)}; made=1; }
 cd "$p"
 if [ ! -e .git ]; then
   trap 'rm -rf -- "$p/.git"; [ -z "$made" ] || rmdir -- "$p"' EXIT
   git init -q
+  is_new=1
 fi
 git config remote.origin.url ${repo}
-git config remote.origin.fetch >/dev/null || git config remote.origin.fetch ${ALL_BRANCHES}
+[ -z "$is_new" ] && git config remote.origin.fetch >/dev/null || git config remote.origin.fetch ${ALL_BRANCHES}
 ${fetchTarget(target, want)}
 commit=$(git rev-parse -q --verify ${`${target.commit}^{commit}`}) || ${abort(`${repo} has no commit ${target.commit}`)}`,
     want.verify && verifySignature(target, want.verify),
     !want.force && refuseLostSubmodules(submodules),
     sh`trap - EXIT
-old=$(git rev-parse -q --verify HEAD) || old=
+[ -n "$is_new" ] || old=$(git rev-parse -q --verify HEAD) || old=
 git checkout -q ${want.force ? force : KEEP_FILES} ${branch ? ['-B', branch] : '--detach'} "$commit" --
 git update-ref ${`${DEPLOYED}/${branch ? `heads/${encodeURIComponent(branch)}` : 'detached'}`} "$commit"`,
     branch !== undefined &&
@@ -205,7 +206,7 @@ git checkout -q ${KEEP_FILES} --detach "$sha1" --`;
 
 /** Git deletes a submodule where `$commit` has a file, and overwrites the files in the folder of one that is not checked out. */
 function refuseLostSubmodules(areUpdated: boolean): Script {
-  return sh`git -c core.quotePath=false ls-files -s | sed -n 's/^160000 [^[:space:]]* .[[:space:]]//p' | while IFS= read -r sub; do
+  return sh`[ -n "$is_new" ] || git -c core.quotePath=false ls-files -s | sed -n 's/^160000 [^[:space:]]* .[[:space:]]//p' | while IFS= read -r sub; do
   case $(git ls-tree "$commit" -- "$sub") in
     160000*) ${areUpdated ? sh`[ ! -e "$sub/.git" ] || continue` : sh`continue`} ;;
     '' | 040000*) continue ;;
@@ -239,7 +240,7 @@ function fetchTarget({ commit, name }: Target, { depth }: GitWant): Script {
   const only = local ? `+${name}:${local}` : (name ?? commit);
   if (depth !== undefined && commit.length >= 40) return sh`${fetch} --depth ${depth} origin ${only}`;
   return sh`fetch_all() {
-  [ "$(git rev-parse --is-shallow-repository)" != true ] || set -- "$@" --unshallow
+  [ -n "$is_new" ] || [ "$(git rev-parse --is-shallow-repository)" != true ] || set -- "$@" --unshallow
   ${fetch} --prune "$@" origin ${ALL_BRANCHES} ${local && !branch ? only : []}
 }
 fetch_all --tags || fetch_all --no-tags
