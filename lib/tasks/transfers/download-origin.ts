@@ -52,6 +52,6 @@ export function recordOrigin(path: string, url: string | undefined, replaced?: s
     'transfers.1',
     path,
     file,
-    sh`sed 1d ${file} 2>/dev/null | tail -n 20; ${former}sum=$(sha256sum <${path}); echo "\${sum%% *}" ${url === undefined ? NO_URL : sha256Of(url)}`,
+    sh`[ ! -f ${file} ] || sed 1d ${file} 2>/dev/null | tail -n 20; ${former}sum=$(sha256sum <${path}); echo "\${sum%% *}" ${url === undefined ? NO_URL : sha256Of(url)}`,
   );
 }

@@ -9,8 +9,9 @@ export function newPathWithParents(path: string, make = sh`mkdir -p -- ${path}`)
 
 /** Creates only the missing parents of a path, in the same way. */
 export function newParents(path: string): Script {
-  const make = sh`mkdir -p -- ${posix.dirname(path)}`;
-  return newPath(posix.dirname(path), lines(homeParents(path), make));
+  const parent = posix.dirname(path);
+  const make = newPath(parent, lines(homeParents(path), sh`mkdir -p -- ${parent}`));
+  return lines(sh`if [ ! -d ${parent} ]; then`, make, sh`fi`);
 }
 
 /**

@@ -31,7 +31,8 @@ export function fragmentOrigin(text: string): Origin | undefined {
 /** A shell condition: whether a file, given as a quoted word, contains a private key. */
 export function privateKeyTest(file: Script): Script {
   return sh`{ size=$(wc -c <${file}) && [ "$size" -le ${KEY_FILE_LIMIT} ] && {
-  od -An -tx1 -N${DER_START} <${file} 2>/dev/null | tr -d ' ' | grep -E -e ${DER_PATTERN} >/dev/null || {
+  start=$(od -An -tx1 -N${DER_START} <${file} 2>/dev/null) && [ "\${start# 30}" != "$start" ] &&
+  echo "$start" | tr -d ' ' | grep -E -e ${DER_PATTERN} >/dev/null || {
   tr -d '\r\n\t\\' <${file} | grep -E -e ${KEY_PATTERN} >/dev/null && [ "$(tr -d '\000' <${file} | wc -c)" = "$size" ]; }; }; }`;
 }
 
