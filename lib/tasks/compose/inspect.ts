@@ -3,12 +3,14 @@ import { lines, type Script, sh } from '../../util/sh.ts';
 import { requireProgram } from '../support/programs.ts';
 import { printRecord, readRow } from './docker.ts';
 
+/** Defines `section KEY`, which prints a top-level object of the indented JSON in `$config`. */
+export const defineSection = sh`section() { printf '%s\n' "$config" | sed -n '/^  "'"$1"'": {$/,/^  }/p'; }`;
+
 /**
  * Defines `variables`, which prints a Compose file whose service `x` has the project's `$settings`, and the variables from which
- * configs and secrets are read. The probe is one round trip, so it must take these names from the indented JSON in `$config` itself.
+ * configs and secrets are read. The probe is one round trip, so it must take these names from `$config` itself.
  */
-const defineVariables = sh`section() { printf '%s\n' "$config" | sed -n '/^  "'"$1"'": {$/,/^  }/p'; }
-variables() {
+const defineVariables = sh`variables() {
   names=$({ { section configs; section secrets; } | sed -n 's/^      "environment": "\(.*\)",*$/\1/p'; printf %s "$settings"; } | sort -u | sed 's/.*/"&"/' | tr '\n' ,)
   [ -z "$names" ] || printf '{"name":"x","services":{"x":{"image":"x","environment":[%s]}}}' "\${names%,}" | interpolate
 }`;
@@ -36,7 +38,7 @@ export const defineIsReplaced = sh`is_replaced() {
 export const BINDS =
   '{{range .Mounts}}{{if eq .Type "bind"}}{{println $.State.Pid .Destination}}{{println .Source}}{{end}}{{end}}';
 
-/** For the probe, with the containers in `$rows`. */
+/** For the probe, with `section`, and the containers in `$rows` and `$inspected`. */
 export function inspectDefinitions(): Script {
   return lines(
     defineVariables,
@@ -46,6 +48,7 @@ export function inspectDefinitions(): Script {
     sh`! { section configs; section secrets; } | grep -qE '^      "(content|environment)":' ||
   ! section services | grep -qE '^      "(configs|secrets)": \[' || ${requireProgram('tar')}
 for kind in network volume; do
+  case $config in *\""$kind"'s": {'*) ;; *) continue ;; esac
   names=$(docker "$kind" ls --quiet 2>/dev/null | grep -vxE '[0-9a-f]{64}')
   # shellcheck disable=SC2086
   [ -z "$names" ] || tagged "existing-$kind" "$(docker "$kind" inspect --format '{{json .}}' $names 2>/dev/null)"
@@ -54,7 +57,7 @@ tagged built "$(${printRecord('builds')})"
 values=$(variables) || exit
 tagged variables "$values"
 [ -z "$rows" ] || printf '%s\n' "$rows" | while ${readRow}; do
-  binds=$(docker container inspect --format ${BINDS} "$name")
+  binds=; case $inspected in *'"bind"'*) binds=$(docker container inspect --format ${BINDS} "$name") ;; esac
   printf '%s\n' "$binds" | while read -r pid target && read -r file; do
     file=\${root-}$file; ! is_replaced || tagged replaced "$name $target"
   done

@@ -149,7 +149,6 @@ export class DockerStandIn {
     const all = Object.entries(project.services);
     if (args.includes('--hash')) return all.map(([name, each]) => `${name} ${this.#label(each)}`);
     if (args.includes('--services')) return all.map(([name]) => name);
-    if (args.includes('--images')) return all.map(([, { image }]) => image);
     if (verb === 'config')
       return [JSON.stringify({ name: 'shop', ...project }, undefined, 2).replaceAll('$', '$$$$')];
     const shown = args.slice(args.indexOf('up') + 1).join(' ');

@@ -5,6 +5,8 @@ import { eachWorld, rewriting } from '../../features/undo/world.ts';
 
 const PATH = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
+const SERVICES = '  "services": {\\n    "web": {\\n      "image": "%s"\\n    }\\n  }';
+
 /** Imitates Docker for one service whose image is the text of compose.yaml. The tag `bad` is unhealthy, and `404` is in no registry. */
 const DOCKER = `#!/bin/sh
 top=\${0%/bin/docker}
@@ -15,9 +17,8 @@ case "$*" in
   'compose version') ;;
   *'--hash'*) sed -n 's/.*"image": "\\(.*\\)".*/web hash-\\1/p' ;;
   *--no-interpolate*) echo '{ "x-text": "$NAME" }' ;;
-  *'--format json'*) cat "$top/warnings" >&2 2>/dev/null; printf '{\\n  "name": "shop",\\n  "services": { "web": { "image": "%s" } }\\n}' "$image" ;;
+  *'--format json'*) cat "$top/warnings" >&2 2>/dev/null; printf '{\\n  "name": "shop",\\n${SERVICES}\\n}' "$image" ;;
   *--services) echo web ;;
-  *--images) echo "$image" ;;
   *' pull web') [ "$image" != 404 ] && echo "$image" >>"$top/images" ;;
   *' up '*) cat "$top/warnings" >&2 2>/dev/null; echo "$image" >"$top/container" ;;
   *' down '*) rm "$top/container" ;;
@@ -167,11 +168,22 @@ describe('the scripts of compose @ci', function () {
 
   it('fail if an image that can also be built stays outdated after a failed pull', async () => {
     await deploy('1');
-    const buildable = DOCKER.replace('{ "image": "%s" }', '{ "build": {}, "image": "%s" }');
+    const buildable = DOCKER.replace('"web": {', '"web": {\\n      "build": {},');
     install('docker', buildable.replace('[ "$image" != 404 ]', 'false'));
     const { exitCode, said } = await deploy('1', { pull: 'always', build: 'missing' });
     assert.match(said, /the pull of 1 failed, so no container was changed: if no registry has it/);
     assert.equal(exitCode, 2);
+  });
+
+  it('start Compose three times for an unchanged project, and list no networks or volumes without need', async () => {
+    await deploy('1');
+    writeFileSync(`${world().top}/calls`, '');
+    await deploy('1');
+    assert.deepEqual(read('calls').match(/^(?:compose|network|volume)\b/gm), [
+      'compose',
+      'compose',
+      'compose',
+    ]);
   });
 
   it('keep the volumes of an absent project', async () => {
@@ -187,8 +199,8 @@ describe('the scripts of compose @ci', function () {
   ] as const)
     it(`${isNeeded ? 'name' : 'need no'} tar before the first release if a ${user} gets an inline file`, async () => {
       const top = '  "secrets": {\\n    "a": {\\n      "content": "x"\\n    }\\n  },\\n';
-      const services = `  "services": {\\n    "web": {\\n${indent}"secrets": [\\n${indent}],\\n "image": "%s" }\\n  }`;
-      install('docker', DOCKER.replace('  "services": { "web": { "image": "%s" } }', top + services));
+      const services = SERVICES.replace('"web": {', `"web": {\\n${indent}"secrets": [\\n${indent}],`);
+      install('docker', DOCKER.replace(SERVICES, top + services));
       const { said } = await world().play(
         [file({ path: world().at('compose.yaml'), content: 'v1' }), compose({ path: world().root })],
         {
