@@ -359,6 +359,8 @@ export interface BuiltInType<Want, State> extends TaskType<Want, State> {
 export interface Judge {
   /** Returns the error in one clause, or undefined for success. Default: the exit code must be 0. */
   readonly failure?: ((reply: Reply) => string | undefined) | undefined;
+  /** @internal The script counts as a change if its exit code is 0, and else fails. So it can be part of a change sequence. */
+  readonly followsExitCode?: boolean;
   /** Whether the script has changed something; `false` for one that never does. Default: it has. */
   readonly hasChanged?: false | ((reply: Reply) => boolean) | undefined;
   /** @internal For check mode, with `hasChanged`: the changes that are certain, and why there may be more. */

@@ -154,6 +154,18 @@ export function requestScript(request: HttpRequest): Script {
   );
 }
 
+/** Like {@link requestScript}, but it fails unless the response has such a status. Default: 200 to 299. */
+export function requireStatus(request: HttpRequest, status: number | readonly number[] | undefined): Script {
+  return lines(
+    sh`response=$(`,
+    requestScript(request),
+    sh`) || exit
+printf %s "$response"
+for status in ${[status ?? '2??'].flat()}; do case $response in *'status '$status', exit 0') exit 0 ;; esac; done
+exit 1`,
+  );
+}
+
 /** The response, or why there is none. Throws if no request could be made. */
 export function parseResponse({ stdout, stderr }: Reply): HttpResponse | string {
   const last = stdout.split(`\n${ATTEMPT}\n`).at(-1) ?? '';

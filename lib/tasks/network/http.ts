@@ -1,6 +1,7 @@
 import { defineTask } from '../../model/define-task.ts';
 import type { GivenTaskOptions, Task, TaskType } from '../../model/task.ts';
 import { checkTaskArguments } from '../../model/task-arguments.ts';
+import { sh } from '../../util/sh.ts';
 import type { PositiveNumber } from '../../util/shapes/scalars.ts';
 import type { Reply } from '../../util/shell/reply.ts';
 import { judgeOf } from '../commands/result-rules.ts';
@@ -13,6 +14,7 @@ import {
   parseResponse,
   requestName,
   requestScript,
+  requireStatus,
   responseOf,
   validateRequest,
 } from './http-request.ts';
@@ -49,7 +51,6 @@ const common = {
         `${requestName(want)} is sent once: to repeat it, use the task option "retry" instead of "within"`,
       );
   },
-  apply: requestScript,
 };
 
 /** The state is what is wrong with the response. */
@@ -66,6 +67,7 @@ const checkType: TaskType<HttpWant, string | undefined> = {
     if (within === undefined) throw new Error(what);
     return [{ what }];
   },
+  apply: requestScript,
 };
 
 const sendType: TaskType<HttpWant, null> = {
@@ -76,8 +78,14 @@ const sendType: TaskType<HttpWant, null> = {
   judge(want) {
     const given = want.changedWhen;
     const changedWhen = typeof given === 'function' ? (reply: Reply) => given(responseOf(reply)) : given;
-    return { ...judgeOf({ changedWhen }), failure: (reply) => objection(reply, want) };
+    return {
+      ...judgeOf({ changedWhen }),
+      failure: (reply) => objection(reply, want),
+      followsExitCode: canHostJudge(want),
+    };
   },
+  expects: (want) => (canHostJudge(want) ? () => sh`${''}` : undefined),
+  apply: (want) => (canHostJudge(want) ? requireStatus(want, want.status) : requestScript(want)),
 };
 
 const [check, send] = [defineTask(checkType), defineTask(sendType)];
@@ -94,6 +102,10 @@ export function http(want: HttpWant, options?: GivenTaskOptions): Task {
 
 function isCheck(want: HttpWant): boolean {
   return isReadOnly(want) && want.changedWhen === undefined;
+}
+
+function canHostJudge({ contains, holds, changedWhen = true }: HttpWant): boolean {
+  return changedWhen === true && (contains ?? holds) === undefined;
 }
 
 function objection(reply: Reply, { status, contains, holds }: HttpWant): string | undefined {

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { download, type HttpWant, http, httpFact, secret, waitForPort } from '../../../lib/index.ts';
-import { emptyFolder, statuses } from '../../support/local-contract.ts';
+import { emptyFolder, runHere, statuses } from '../../support/local-contract.ts';
 
 describe('http and waitForPort @ci', () => {
   let seen: string[];
@@ -143,6 +143,26 @@ describe('http and waitForPort @ci', () => {
       'PUT /409 application/x-www-form-urlencoded a=b+c',
       'PATCH /500 text/plain @a\n',
     ]);
+  });
+
+  it('send changes in one round trip, and none after a rejected one', async () => {
+    const put = (path: string, want: Partial<HttpWant> = {}) =>
+      http({ url: `http://127.0.0.1:${port}${path}`, proxy: false, method: 'PUT', ...want });
+    const accepted = [put('/201'), put('/409', { status: [200, 409] }), put('/large')];
+    const { tasks, hosts } = await runHere([...accepted, put('/202', { status: 200 }), put('/')]);
+    assert.deepEqual(
+      tasks.map(({ status, error }) => error?.what ?? status),
+      ['changed', 'changed', 'changed', 'the status is 202, not 200', 'skipped'],
+    );
+    assert.deepEqual(
+      seen.splice(0).map((each) => each.split(' ')[1]),
+      ['/201', '/409', '/large', '/202'],
+    );
+    assert.ok((hosts['here']?.roundTrips ?? 9) <= 2);
+    for (const rejected of [put('/500'), put('/', { contains: 'other' }), put('/', { holds: () => 'no' })]) {
+      await runHere([put('/'), rejected, put('/')]);
+      assert.equal(seen.splice(0).length, 2);
+    }
   });
 
   it('tell an open port from a closed one', async () => {

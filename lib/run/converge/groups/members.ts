@@ -60,7 +60,8 @@ function isPlainDirectory({ state }: Resource): boolean {
 /** Whether the change of a task may be made before its turn. */
 export function canJoinGroup({ task, kind }: Entry): boolean {
   if (!['state', 'action', 'handler'].includes(kind.name) || !task.isVerifiable) return false;
-  if (task.judge || task.hasSecretOutput || task.flushesHandlers || task.temporary) return false;
+  if (task.judge && !task.judge.followsExitCode) return false;
+  if (task.hasSecretOutput || task.flushesHandlers || task.temporary) return false;
   return task.options.on === undefined && !runsAlone(task) && !needsResult(task);
 }
 
