@@ -13,7 +13,7 @@
  * @property {boolean} [isLocal] the script runs on the controller instead, in `sources`, with `$SSH` and `$HOST`
  * @property {string} [setup] runs once, also if several cases have it
  * @property {string} [given] runs before each first run, in an empty directory
- * @property {string} [state] prints what both must reach; by default the directory's files
+ * @property {string} [state] prints what both must reach; by default the directory's files. The controller's files in `sources/fetched` count too.
  * @property {string} [reset] removes what is outside the directory, and may fail
  * @property {boolean} [alwaysChanges]
  */

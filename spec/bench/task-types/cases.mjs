@@ -1,5 +1,5 @@
 // @ts-check
-// Without a case: fetchFile and http, which change no host, and reboot, postgresPrimary and postgresReplica, which wait for a start.
+// Without a case: reboot, postgresPrimary and postgresReplica, which wait for a start.
 import { fileCases } from './files.mjs';
 import { packageCases } from './packages.mjs';
 import { postgresCases } from './postgres.mjs';

@@ -2,6 +2,8 @@
 import { DIR, each, FIXTURES, loop, SERVE, URL } from './case.mjs';
 
 const MANY = [20, 200];
+const UPLOAD_PORT = 8098;
+const UPLOADS = `http://127.0.0.1:${UPLOAD_PORT}`;
 const path = `${DIR}/conf`;
 /** @param {import('./case.mjs').Library} t @param {number} i @param {import('../../../lib/index.ts').TaskOptions} [options] */
 const file = (t, i, options) => t.file({ path: `${DIR}/f${i}`, content: `port=${i}\n` }, options);
@@ -84,6 +86,24 @@ for name in $due; do touch $name; done`,
     setup: SERVE,
     given: loop(`seq $i 9999 >${FIXTURES}/f$i`),
     script: loop(`[ -e f$i ] || { curl -fsSo new ${URL}/f$i; mv new f$i; }`),
+  },
+  fetchFile: {
+    tasks: each((t, i, sources) => t.fetchFile({ path: `${DIR}/f${i}`, to: `${sources}/fetched/f${i}` })),
+    given: loop('seq $i 9999 >f$i'),
+    isLocal: true,
+    script: `rsync -rc -e "$SSH" "$HOST:${DIR}/" fetched`,
+  },
+  http: {
+    tasks: each((t, i) => t.http({ url: `${UPLOADS}/f${i}`, method: 'PUT', body: `port=${i}` })),
+    setup: `systemd-run -q -u uploads python3 -c 'from http.server import *
+class Handler(BaseHTTPRequestHandler):
+  def do_PUT(self):
+    with open("${DIR}" + self.path, "wb") as file: file.write(self.rfile.read(int(self.headers["Content-Length"])))
+    self.send_response(204); self.end_headers()
+HTTPServer(("127.0.0.1", ${UPLOAD_PORT}), Handler).serve_forever()'
+curl -so /dev/null --retry 9 --retry-connrefused --retry-delay 1 ${UPLOADS}`,
+    script: loop(`curl -fsS -X PUT --data-binary port=$i ${UPLOADS}/f$i`),
+    alwaysChanges: true,
   },
   archive: {
     sizes: [500, 5000],

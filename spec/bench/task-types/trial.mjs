@@ -109,6 +109,7 @@ export default { plays: [{ name: 'bench', hosts: 'all', tasks: [tasks] }] };`,
    * @returns {Promise<Trial>}
    */
   async measure({ given = ':', state = 'files .', reset = ':', alwaysChanges }, size, run) {
+    const fetched = join(this.#folder, 'sources/fetched');
     /** Reads the state, and the last process ID before and after that. */
     const look = async (before = ':') => {
       const output = await this.#onHost(
@@ -117,7 +118,9 @@ export default { plays: [{ name: 'bench', hosts: 'all', tasks: [tasks] }] };`,
       );
       const [start = '', ...lines] = output.trimEnd().split('\n');
       const [from = 0, most = 0] = start.split(' ').map(Number);
-      return { from, most, to: Number.parseInt(lines.pop() ?? '', 10), state: lines.join('\n') };
+      const to = Number.parseInt(lines.pop() ?? '', 10);
+      const copies = await execute('sh', ['-c', '[ ! -d "$1" ] || sha256sum "$1"/*', 'sh', fetched]);
+      return { from, most, to, state: `${lines.join('\n')}${copies.stdout}` };
     };
     /** @param {{ to: number }} before */
     const step = async (before) => {
@@ -134,6 +137,7 @@ export default { plays: [{ name: 'bench', hosts: 'all', tasks: [tasks] }] };`,
         throw new Error('the rerun changed the host');
       return { first, rerun, state: first.state };
     } finally {
+      await rm(fetched, { recursive: true, force: true });
       await this.#onHost(`set +e\n${reset}\ncd /; rm -rf ${DIR} /var/lib/ts-play*`, size);
     }
   }
