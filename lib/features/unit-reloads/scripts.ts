@@ -3,6 +3,7 @@
 import type { ApplyOptions } from '../../host/session-options.ts';
 import { handlerTask, notifies } from '../../model/handler.ts';
 import type { Resource, ResourceKinds } from '../../model/resources/resource.ts';
+import type { Task } from '../../model/task.ts';
 import type { HostStep } from '../../run/converge/step.ts';
 import type { Entry } from '../../run/converge/task-list.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -13,25 +14,38 @@ const UNIT_PATH =
 
 const FAILED = 'reload failed: ';
 
-/**
- * Reloads systemd at the end of a payload that changes unit files. The host does that by itself, so the reload also happens if a
- * later task fails or the controller is lost. A self-contained role chooses the time of its reloads.
- */
-export function unitReload(
-  entries: readonly Entry[],
-  step: HostStep,
-  onError: (text: string) => void,
-): ApplyOptions['atExit'] {
-  const reloads = (step.isSelfContained ? [] : entries).flatMap((entry) =>
+/** The reload that a changed file needs. */
+export interface Reload {
+  readonly task: Task;
+  readonly script: Script;
+  /** The later task or handler that includes it. */
+  readonly by: Entry | undefined;
+}
+
+/** A self-contained role chooses the time of its reloads. */
+export function reloadsFor(entries: readonly Entry[], step: HostStep): readonly Reload[] {
+  return (step.isSelfContained ? [] : entries).flatMap((entry) =>
     (entry.task.resources ?? []).flatMap((resource) => {
       const found = canChangeUnit(resource) && UNIT_PATH.exec(resource.id)?.groups;
-      if (!found || isReloadedLater(entry, found['unit'], step)) return [];
+      if (!found) return [];
       return {
         task: entry.task,
         script: found['scope'] === 'system' ? reloadSystem : reloadUsers(found['home']),
+        by: reloadingEntry(entry, found, step),
       };
     }),
   );
+}
+
+/**
+ * Reloads systemd at the end of a payload. The host does that by itself, so the reload also happens if a later task fails or the
+ * controller is lost.
+ */
+export function reloadAtExit(
+  reloads: readonly Reload[],
+  step: HostStep,
+  onError: (text: string) => void,
+): ApplyOptions['atExit'] {
   const [first] = reloads;
   if (!first) return undefined;
   const all = lines(...new Map(reloads.map(({ script }) => [script.reveal(), script])).values());
@@ -60,18 +74,24 @@ function canChangeUnit({ kind, state }: Resource): boolean {
   return kind === 'file' && (exists === false || content !== undefined);
 }
 
-/** Whether a handler of the task or a `service` task reloads systemd for this unit, before any other task could start the unit. */
-function isReloadedLater({ task, index }: Entry, unit: string | undefined, { list }: HostStep): boolean {
+/** The handler of the task or the `service` task that reloads systemd for this unit, before any other task could start the unit. */
+function reloadingEntry(
+  { task, index }: Entry,
+  { unit = '', scope }: Partial<Record<string, string>>,
+  { list }: HostStep,
+): Entry | undefined {
   const next = list.entries.slice(index + 1).find((later) => list.willRun(later) && !changesOnlyFiles(later));
-  // The tasks of a continuation are not in the list yet.
-  if (next === undefined || task.continuation) return false;
+  // The tasks of a continuation are not in the list yet. A unit for all users needs a reload of each manager.
+  if (next === undefined || task.continuation || scope === 'user') return undefined;
   const { title, options, resources = [] } = next.task;
-  if (next.kind.name === 'handler')
-    return notifies(task, title) && ['daemon-reload', `restart ${unit}`, `reload ${unit}`].includes(title);
-  return (
-    options.on === task.options.on &&
-    resources.some(({ kind, id }) => kind === 'service' && id.split(' ')[0] === unit)
-  );
+  if (next.kind.name === 'handler') {
+    const titles = scope === 'system' ? ['daemon-reload', `restart ${unit}`, `reload ${unit}`] : [];
+    return notifies(task, title) && titles.includes(title) ? next : undefined;
+  }
+  // systemd never loads a template, so its task does not notice a changed file.
+  if (options.on !== task.options.on || /@(?:\.[a-z]+)?$/.test(unit)) return undefined;
+  const isOwn = (id: string) => (scope === 'system' ? id === unit : id.startsWith(`${unit} of `));
+  return resources.some(({ kind, id }) => kind === 'service' && isOwn(id)) ? next : undefined;
 }
 
 function changesOnlyFiles({ task: { resources = [], judge, continuation } }: Entry): boolean {

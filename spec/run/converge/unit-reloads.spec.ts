@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import {
   action,
+  block,
   daemonReload,
   defineRole,
   directory,
@@ -31,6 +32,7 @@ describe('a task that changes a unit file', () => {
 cd ${world.top}
 case $* in
   *daemon-reload) [ ! -e broken ] || { echo no bus >&2; exit 1; }; echo "reload $(cat units/job.service units/*.d/* 2>/dev/null)" >>log ;;
+  is-enabled*) echo disabled ;;
   'show -p ActiveState '*) echo ActiveState=active ;;
   *) printf 'LoadState=loaded\\nActiveState=active\\n'; [ -s log ] || echo NeedDaemonReload=yes ;;
 esac`;
@@ -94,6 +96,22 @@ esac`;
   it('reloads it although the next task fails', async () => {
     const invalid = file({ path: `${UNITS}/other`, content: '', validate: () => sh`false` });
     assert.match(await reloads([file(job), invalid]), /^reload newfailed: the change failed/);
+  });
+
+  it('reloads it if a failure prevents the service task or handler that would, and before a rescue', async () => {
+    const invalid = file({ path: `${world.top}/other`, content: '', validate: () => sh`false` });
+    const started = service({ name: 'job', state: 'started' });
+    assert.match(await reloads([file(job), invalid, started]), /^reload newfailed: the change failed/);
+    const rescue = [action({ title: 'restart', run: sh`echo restart >>${world.top}/log` })];
+    const tasks = [file({ ...job, content: 'a' }), invalid, started];
+    assert.equal(await reloads([block({ tasks, rescue })]), 'reload a\nrestart');
+    const notifying = file({ ...job, content: 'b' }, { notify: daemonReload });
+    assert.match(await reloads([notifying, invalid]), /^reload bfailed: the change failed/);
+  });
+
+  it('reloads it although a task for the template follows, which does not read the file', async () => {
+    const tasks = [file({ path: `${UNITS}/job@.service`, content: '' }), service({ name: 'job@', enabled: false })];
+    assert.match(await reloads(tasks), /^reload/);
   });
 
   it('leaves the reload to its handler, to a later service task, or to a self-contained role', async () => {
