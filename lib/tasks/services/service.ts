@@ -78,9 +78,9 @@ export const serviceType: BuiltInType<ServiceWant, UnitState> = {
   },
   fact: (want) => unitFact(want.name, want),
   diff,
-  apply(want, changes) {
+  apply(want, changes, state) {
     const isPostponable = want.scope !== 'user' && changes.some(({ what }) => what === 'enabled');
-    const script = inScope(want, apply(want, changes));
+    const script = inScope(want, apply(want, changes, state));
     return isPostponable ? { script, postponable: reloadAfterLinks(want.name) } : script;
   },
   // What a target starts depends on the links that earlier tasks have made.
@@ -266,7 +266,7 @@ function stateChanges({ active, sub, type, remains }: UnitState, { name, state }
   }
 }
 
-function apply({ name, scope, enabled, masked }: ServiceWant, changes: readonly Change[]): Script {
+function apply({ name, scope, enabled, masked }: ServiceWant, changes: readonly Change[], now: UnitState): Script {
   const change = (what: string) => changes.some((each) => each.what === what);
   const goal = changes.find(({ what }) => what === 'running')?.to;
   const verb = change('restarted')
@@ -279,9 +279,12 @@ function apply({ name, scope, enabled, masked }: ServiceWant, changes: readonly 
   const unmasks = change('masked') && !masked;
   // A mask hides whether the unit is enabled.
   const enables = change('enabled') || (unmasks && enabled === false);
+  // An earlier task may have given the unit another file.
+  const known = change('unit file') || unmasks ? undefined : now;
+  const isOwnName = known?.path.endsWith(`/${unitName(name)}`);
   return lines(
     sh`(
-${unitFunctions({ name, scope })}
+${unitFunctions({ name, scope }, verb === 'start' ? known : undefined)}
 is() { [ "$(systemctl show -p UnitFileState -- "$unit" </dev/null)" = "UnitFileState=$1" ]; }`,
     change('unit file') && sh`systemctl daemon-reload </dev/null`,
     unmasks &&
@@ -289,6 +292,7 @@ is() { [ "$(systemctl show -p UnitFileState -- "$unit" </dev/null)" = "UnitFileS
     // systemctl refuses to enable an alias, and disabling removes it.
     enables &&
       !isTemplate(name) &&
+      !(enabled && isOwnName) &&
       sh`id=$(systemctl show -p Id -- "$unit" </dev/null); id=\${id#Id=}; unit=\${id:-$unit}`,
     enables && changeLinks({ name, scope }, enabled === true),
     verb && (verb === 'start' ? sh`launch ${verb}` : checkingParts(sh`launch ${verb}`)),

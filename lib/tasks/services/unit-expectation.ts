@@ -47,6 +47,8 @@ export function expectedUnit(
     state === 'started' && sh`[ "$type" != oneshot ] || [ "$remains" = yes ]`,
     (state === 'started' || state === 'stopped') &&
       (isActive ? sh`[ "$active" = active ]` : sh`[ "$active" = inactive ] || [ "$active" = failed ]`),
+    // Otherwise the start does not reset the failure.
+    state === 'started' && needs('running') && now.active === 'inactive' && sh`[ "$active" = inactive ]`,
   ];
   return { test: lines(readAnswer, ...conditions.map((each) => each && sh`${each} || exit 1`)) };
 }

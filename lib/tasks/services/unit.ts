@@ -143,8 +143,18 @@ export function withoutHome(path: string): string {
  * Shell functions: `show_status` prints the unit's state and last log lines; `settle STATE` waits for a state;
  * `reload_if_changed` makes systemd read changed unit files; `launch VERB` starts, restarts or reloads the unit, and fails
  * unless it keeps running. A simple service is active at once, even if it is about to fail, and `Restart=` hides a failure.
+ * Markers on hosts have hashes of the text for handlers, so it must not change.
+ * @param known the state of the unit before `launch start`, which saves questions
  */
-export function unitFunctions(unit: ScopedUnit): Script {
+export function unitFunctions(unit: ScopedUnit, known?: { readonly active: string; readonly type: string }): Script {
+  const reset = sh`# After too many failures systemd does not start a unit again until they are reset.
+  if [ "$(state)" = ActiveState=failed ]; then systemctl --no-ask-password reset-failed -- "$unit" </dev/null || :; fi`;
+  // A start resets the number of restarts.
+  const watch = sh`
+  sleep 0.3 2>/dev/null || sleep 1
+  case $(systemctl show -p ActiveState,NRestarts -- "$unit" </dev/null) in
+    NRestarts=0?ActiveState=active | ActiveState=active?NRestarts=0) return 0 ;;
+  esac`;
   return sh`unit=${unitName(unit.name)}
 show_status() { systemctl status --no-pager --full --lines=15 -- "$unit" >&2 </dev/null || :; }
 ${defineDropIns()}
@@ -174,9 +184,8 @@ settle() {
 }
 restarts() { systemctl show -p NRestarts -- "$unit" </dev/null; }
 launch() {
-  # After too many failures systemd does not start a unit again until they are reset.
-  if [ "$(state)" = ActiveState=failed ]; then systemctl --no-ask-password reset-failed -- "$unit" </dev/null || :; fi
-  systemctl --no-ask-password "$1" -- "$unit" </dev/null || { show_status; exit 1; }
+  ${known?.active === 'inactive' ? [] : reset}
+  systemctl --no-ask-password "$1" -- "$unit" </dev/null || { show_status; exit 1; }${/^(?:simple|exec|idle|forking)$/.test(known?.type ?? '') ? watch : []}
   kind=$(systemctl show -p Type,ConditionResult,ActiveState -- "$unit" </dev/null)
   case $kind in *ConditionResult=no*) case $kind in *=inactive*)
     printf 'systemd does not start %s: one of its conditions is false\n' "$unit" >&2
