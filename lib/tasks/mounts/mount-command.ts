@@ -5,7 +5,7 @@ import { type FstabEntry, masked } from './fstab.ts';
 const ADVICE = 'mount ran confined, as at a boot. If SELinux denied it, ausearch -m avc -c mount says so';
 
 /** Succeeds on a host whose boot confines `mount`. */
-export const isConfined = sh`[ -d /run/systemd/system ] && [ "$(getenforce 2>/dev/null)" = Enforcing ]`;
+export const isConfined = sh`[ -d /run/systemd/system ] && command -v getenforce >/dev/null && [ "$(getenforce 2>/dev/null)" = Enforcing ]`;
 
 /** Whether a boot mounts it. For systemd, the last option counts. */
 export function isAutomatic({ options }: FstabEntry): boolean {

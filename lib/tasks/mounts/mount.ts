@@ -1,4 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
+import type { JointItem, JointProbe } from '../../model/fact.ts';
 import { predicted } from '../../model/resources/predicted.ts';
 import type { Change, JointApply, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -104,7 +105,8 @@ const mountType: TaskType<MountWant, MountState> = {
   },
   fact: (want) => ({
     name: `mount ${nameOf(want)}`,
-    script: lines(mountProbe(want), textProbe(want.fstab ?? FSTAB)),
+    script: lines(mountProbe(placeOf(want)), textProbe(want.fstab ?? FSTAB)),
+    joint: { probe: jointMounts, item: [want.fstab ?? FSTAB, ...placeOf(want)] },
     parse: (reply) => parse(reply, want),
   }),
   diff: (state, want) => [...mountChanges(state, want), ...lineChanges(state, want)],
@@ -177,15 +179,44 @@ function entryOf(want: MountWant): FstabEntry {
   };
 }
 
-/** Prints the uppermost mount, and whether it is the source: by name or tag, as a bound directory, or as an image. */
-function mountProbe(want: MountWant): Script {
-  if (isOnlyLine(want)) return sh`echo; echo`;
+/** The mount point and the source. Empty if the task manages only the line. */
+function placeOf(want: MountWant): readonly string[] {
   const { path, source } = entryOf(want);
+  return isOnlyLine(want) ? [] : [path, source];
+}
+
+/** Reads each table once. */
+const jointMounts: JointProbe = {
+  name: 'mounts',
+  script: (items) =>
+    lines(
+      ...items.map(([, ...place]) => mountProbe(place)),
+      ...tablesOf(items).map((fstab) => lines(sh`echo @`, textProbe(fstab))),
+    ),
+  split({ code, stdout }, items) {
+    const [mounts = '', ...texts] = stdout.split('\n@\n');
+    const [rows, tables] = [mounts.split('\n'), tablesOf(items)];
+    if (code !== 0 || rows.length !== 2 * items.length || texts.length !== tables.length) return undefined;
+    return items.map(([fstab = ''], i) => ({
+      code,
+      stdout: [rows[2 * i], rows[2 * i + 1], texts[tables.indexOf(fstab)]].join('\n'),
+      stderr: '',
+    }));
+  },
+};
+
+function tablesOf(items: readonly JointItem[]): readonly string[] {
+  return [...new Set(items.map(([fstab = '']) => fstab))];
+}
+
+/** Prints the uppermost mount, and whether it is the source: by name or tag, as a bound directory, or as an image. */
+function mountProbe([path, source = '']: readonly string[]): Script {
+  if (path === undefined) return sh`echo; echo`;
   return sh`${requireProgram('findmnt', 'util-linux')}
 p=${path} from=${source}
 now=$(findmnt -nrf -d backward -t noautofs -o FSTYPE,VFS-OPTIONS,SOURCE -M "$p")
 printf '%s\n' "$now"
-if [ -n "$now" ] && { [ "$from" -ef "$p" ] || findmnt -M "$p" -S "$from" ||
+if [ -n "$now" ] && { [ "\${now##* }" = "$from" ] || [ "$from" -ef "$p" ] || findmnt -M "$p" -S "$from" ||
   [ "$from" -ef "$(losetup -nO BACK-FILE "\${now##* }")" ]; } >/dev/null 2>&1; then
   if ${isConfined}; then echo same confined; else echo same; fi
 else echo other; fi`;
@@ -276,13 +307,18 @@ function jointOf(want: MountWant, changes: readonly Change[], state: MountState)
   const line = formatEntry(entryOf(want));
   const isNew = exists(state.entry) && edited(state.text, want) === `${state.text}${line}\n`;
   if (!isNew || state.mounted) return undefined;
-  const read = lines(sh`answer=$(set +e; eval ${mountProbe(want).quoted()})`, takeRows);
+  const read = lines(sh`answer=$(set +e; eval ${mountProbe(placeOf(want)).quoted()})`, takeRows);
   const mounts = changes.filter(({ what }) => what === 'mount');
   return appendedLine({
     path: want.fstab ?? FSTAB,
     line,
     expect: sha256Of(bytesOf(state.text)),
-    guard: lines(read, sh`[ "$rows" = ${mountRows(want, state)} ]`),
+    // Nothing is mounted at a path that does not exist.
+    guard: lines(
+      mounts.length > 0 && sh`[ -e ${want.path} ] || exit 0`,
+      read,
+      sh`[ "$rows" = ${mountRows(want, state)} ]`,
+    ),
     change: lines(apply(want, mounts, state), read, isAsWanted(want)),
     finish: isForBoot(want) ? reloadUnits : undefined,
   });

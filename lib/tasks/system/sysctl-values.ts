@@ -40,15 +40,21 @@ export function assignmentPattern(name: string): string {
   return `^[[:space:]]*-?${name.replace(/[./]/g, '[./]').replaceAll('*', '[*]')}[[:space:]]*=`;
 }
 
-/** Prints the lines that set `name` at boot, each after its path. */
-export function assignmentsProbe(name: string): Script {
+/** Prints the lines that set one of the names at boot, each after its path. */
+export function assignmentsProbe(names: readonly string[]): Script {
   return sh`seen=/; set --
 for d in ${FOLDERS}; do for f in "$d"/*.conf; do
   case $seen in */"\${f##*/}"/*) continue ;; esac
   seen=$seen\${f##*/}/
   [ "$f" -ef ${MAIN_FILE} ] || set -- "$@" "$f"
 done; done
-grep -asHE ${assignmentPattern(name)} "$@" ${MAIN_FILE} || :`;
+grep -asHE ${names.flatMap((name) => ['-e', assignmentPattern(name)])} "$@" ${MAIN_FILE} || :`;
+}
+
+/** The rows of {@link assignmentsProbe} that set `name`. */
+export function rowsFor(name: string, rows: readonly string[]): readonly string[] {
+  const pattern = new RegExp(assignmentPattern(name).replaceAll('[:space:]', ' \t\v\f\r'));
+  return rows.filter((row) => pattern.test(row.slice(row.indexOf('.conf:') + '.conf:'.length)));
 }
 
 /** The rows of {@link assignmentsProbe}, in the order in which a boot applies them. */

@@ -1,4 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
+import type { JointProbe } from '../../model/fact.ts';
 import { pendingStates, predicted } from '../../model/resources/predicted.ts';
 import type { Resource } from '../../model/resources/resource.ts';
 import type { JointRead } from '../../model/resources/undo.ts';
@@ -7,6 +8,8 @@ import { lines, type Script, sh } from '../../util/sh.ts';
 import type { Reply } from '../../util/shell/reply.ts';
 import { textContent } from '../files/support/content.ts';
 import { replaceFile } from '../files/support/replace.ts';
+import { jointWrite } from '../files/support/write-many.ts';
+import { silent } from '../support/in-order.ts';
 import { appendedLine } from '../support/appended-lines.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { validateName } from '../support/names.ts';
@@ -21,6 +24,7 @@ import {
   MAIN_FILE,
   parseAssignments,
   plain,
+  rowsFor,
   validateFile,
   withAssignment,
 } from './sysctl-values.ts';
@@ -92,10 +96,8 @@ export const sysctlType: TaskType<SysctlWant, SysctlState> = {
   },
   fact: ({ name, file }) => ({
     name: `kernel setting ${name}`,
-    script: sh`printf 'running: '
-cat ${running(name)} 2>/dev/null || if [ -f ${running(name)} ]; then echo unreadable; else echo absent; fi
-echo 'persisted:'
-${lines(file !== undefined && sh`[ ! ${file} -ef ${MAIN_FILE} ] || echo ${IS_MAIN}`, assignmentsProbe(name))}`,
+    script: lines(ownProbe(name, file), assignmentsProbe([name])),
+    joint: { probe: jointSettings, item: file === undefined ? [name] : [name, file] },
     parse: (reply) => parse(reply, name, file),
   }),
   diff,
@@ -139,6 +141,36 @@ function resources({ name, value: given, persist = true, file }: SysctlWant): re
   const content = file === undefined ? `sysctl ${value}` : 'lines';
   return [own, fileResource(path, {}, content)];
 }
+
+/** Prints what precedes the lines of the files. */
+function ownProbe(name: string, file: string | undefined): Script {
+  return lines(
+    sh`printf 'running: '
+cat ${running(name)} 2>/dev/null || if [ -f ${running(name)} ]; then echo unreadable; else echo absent; fi
+echo 'persisted:'`,
+    file !== undefined && sh`[ ! ${file} -ef ${MAIN_FILE} ] || echo ${IS_MAIN}`,
+  );
+}
+
+/** Searches the files once for all settings. */
+const jointSettings: JointProbe = {
+  name: 'kernel settings',
+  script: (items) =>
+    lines(
+      ...items.flatMap(([name = '', file]) => [ownProbe(name, file), sh`echo @`]),
+      assignmentsProbe(items.map(([name = '']) => name)),
+    ),
+  split({ stdout }, items) {
+    const parts = stdout.split(/\n@(?:\n|$)/);
+    const rows = parts.pop()?.split('\n') ?? [];
+    if (parts.length !== items.length) return undefined;
+    return items.map(([name = ''], i) => ({
+      code: 0,
+      stdout: [parts[i], ...rowsFor(name, rows)].join('\n'),
+      stderr: '',
+    }));
+  },
+};
 
 function parse({ stdout }: Reply, name: string, file = persisted(name)): SysctlState {
   const [, now, kept = ''] = /^running: ([\s\S]*?)\npersisted:([\s\S]*)$/.exec(stdout) ?? [];
@@ -234,10 +266,10 @@ done; [ -n "$saved" ]; }`,
   };
 }
 
-/** For a new line in a file with other settings. The probes after a joint script would blame a setting that a later one has reset. */
+/** For a setting that is not saved yet. The probes after a joint script would blame a setting that a later one has reset. */
 function jointOf(want: SysctlWant, changes: readonly Change[], state: SysctlState): JointApply | undefined {
-  const { name, value, file } = want;
-  const isNew = file !== undefined && state.persisted === undefined && state.later === undefined;
+  const { name, value, persist = true, file } = want;
+  const isNew = persist && state.persisted === undefined && state.later === undefined;
   if (!isNew || SETS_OTHERS.test(name)) return undefined;
   const now = runningAfter(want, state);
   const change = lines(
@@ -249,8 +281,28 @@ function jointOf(want: SysctlWant, changes: readonly Change[], state: SysctlStat
     defineIsValue,
     now === undefined ? sh`[ ! -e ${running(name)} ]` : sh`is_value "$(cat ${running(name)})" ${now}`,
   );
-  return appendedLine({ path: file, line: `${name} = ${value}`, change });
+  const line = `${name} = ${value}`;
+  if (file !== undefined) return appendedLine({ path: file, line, change });
+  const write = jointWrite(persisted(name), textContent(`${line}\n`), {}, { entry: { kind: 'absent' } });
+  return write && { item: { change, write } satisfies OwnFile, script: writeOwnFiles };
 }
+
+interface OwnFile {
+  /** Sets the running value, and verifies it. */
+  readonly change: Script;
+  readonly write: JointApply;
+}
+
+/** Prepares all files, and puts each in place once the kernel has its value. */
+const writeOwnFiles: JointApply['script'] = (all, around) => {
+  const items = all as readonly OwnFile[];
+  const files = items.map(({ write }) => write.item);
+  return lines(
+    items[0]?.write.script(files, (index, rename) =>
+      around(index, lines(...[index].flat().map((i) => items[i] && silent(items[i].change)), rename)),
+    ),
+  );
+};
 
 function running(name: string): string {
   return `/proc/sys/${slashed(name)}`;

@@ -16,6 +16,14 @@ describe('adjacent kernel settings', () => {
     assert.ok(played.roundTrips <= 3, `${played.roundTrips} round trips`);
   });
 
+  it('stop at a value that the kernel does not take, and do not save it', async () => {
+    world().sh('ln -s /dev/null proc/sys/vm/k6; for i in 5 7; do echo $i >proc/sys/vm/k$i; done');
+    const played = await world().play(times(8, (i) => sysctl({ name: `vm.k${i}`, value: 10 + i })));
+    assert.equal(statusesOf(played), `${'changed '.repeat(6)}failed skipped`);
+    const state = 'cat proc/sys/vm/k[457] etc/sysctl.d/*k[567]* 2>/dev/null | xargs';
+    assert.equal(world().sh(state), '14 15 7 vm.k5 = 15');
+  });
+
   it('share the write of their file after the first', async () => {
     await world().change(settings(FILE));
     assert.equal(world().sh(`cat log; grep -c '= 1 2' .${FILE}`), 'write\nwrite\n5');

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { sysctl } from '../../../lib/tasks/system/sysctl.ts';
 import { statesOf } from '../../resources.ts';
+import { askJointly } from '../../support/joint.ts';
 import { converge, inEveryShell, look, whats } from '../../support/sandbox.ts';
 
 const reply = (stdout: string) => ({ code: 0, stdout, stderr: '' });
@@ -101,6 +102,21 @@ describe('sysctl', () => {
 });
 
 inEveryShell('sysctl', (box) => {
+  it('reads many settings as it reads each', async () => {
+    box().rebase('/proc/sys', '/etc/sysctl', '/usr/lib/sysctl.d');
+    mkdirSync(box().path('proc/sys/a'), { recursive: true });
+    mkdirSync(box().path('etc/sysctl.d'), { recursive: true });
+    writeFileSync(box().path('proc/sys/a/b'), '1\t2\n');
+    writeFileSync(box().path('proc/sys/a/bc'), '\n');
+    writeFileSync(box().path('etc/sysctl.d/90-x.conf'), ' -a/b\t= 1\na.bc=a.b=2\n# a.b=3\n');
+    writeFileSync(box().path('etc/sysctl.conf'), 'a.b = 4\n');
+    const tasks = ['a.b', 'a.bc', 'a.none'].map((name) => sysctl({ name, value: 1 }));
+    tasks.push(sysctl({ name: 'a/b', value: 1, file: '/etc/sysctl.conf' }));
+    const alone = await Promise.all(tasks.map(({ probe }) => box().run(probe.script)));
+    assert.match(alone[0]?.stdout ?? '', /= 1\n.*= 4$/);
+    assert.deepEqual(await askJointly(box(), tasks), alone);
+  });
+
   it('sets and persists a value', async () => {
     box().rebase('/proc/sys', '/etc/sysctl', '/usr/lib/sysctl.d');
     mkdirSync(box().path('proc/sys/vm'), { recursive: true });
