@@ -18,7 +18,10 @@ export const unitReloads: Feature = {
     async function reloadNow(step: HostStep): Promise<void> {
       const all = postponed.get(step) ?? [];
       postponed.delete(step);
-      for (const reloads of Map.groupBy(all, ({ task }) => `${task.options.on} ${task.options.as}`).values()) {
+      for (const reloads of Map.groupBy(
+        all,
+        ({ task }) => `${task.options.on} ${task.options.as}`,
+      ).values()) {
         const { on, as } = reloads[0]?.task.options ?? {};
         const atExit = atExitFor(reloads, step);
         await step.shell(on).apply({ title: 'daemon-reload', apply: { script: sh`:` }, as, atExit }, []);
@@ -39,12 +42,17 @@ export const unitReloads: Feature = {
         const outcome = await run();
         const left = postponed.get(step);
         if (left && ['ok', 'changed'].includes(outcome.status))
-          postponed.set(step, left.filter(({ by }) => by !== entry));
+          postponed.set(
+            step,
+            left.filter(({ by }) => by !== entry),
+          );
         else if (left && outcome.status !== 'skipped') overdue.add(step);
         return outcome;
       },
       payload(options, { entries }, step) {
-        const { now = [], later } = Object.groupBy(reloadsFor(entries, step), ({ by }) => (by ? 'later' : 'now'));
+        const { now = [], later } = Object.groupBy(reloadsFor(entries, step), ({ by }) =>
+          by ? 'later' : 'now',
+        );
         if (later) postponed.set(step, [...(postponed.get(step) ?? []), ...later]);
         const atExit = atExitFor(now, step);
         return atExit ? { ...options, atExit } : options;

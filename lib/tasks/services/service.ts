@@ -266,7 +266,11 @@ function stateChanges({ active, sub, type, remains }: UnitState, { name, state }
   }
 }
 
-function apply({ name, scope, enabled, masked }: ServiceWant, changes: readonly Change[], now: UnitState): Script {
+function apply(
+  { name, scope, enabled, masked }: ServiceWant,
+  changes: readonly Change[],
+  now: UnitState,
+): Script {
   const change = (what: string) => changes.some((each) => each.what === what);
   const goal = changes.find(({ what }) => what === 'running')?.to;
   const verb = change('restarted')

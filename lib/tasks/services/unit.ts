@@ -146,7 +146,10 @@ export function withoutHome(path: string): string {
  * Markers on hosts have hashes of the text for handlers, so it must not change.
  * @param known the state of the unit before `launch start`, which saves questions
  */
-export function unitFunctions(unit: ScopedUnit, known?: { readonly active: string; readonly type: string }): Script {
+export function unitFunctions(
+  unit: ScopedUnit,
+  known?: { readonly active: string; readonly type: string },
+): Script {
   const reset = sh`# After too many failures systemd does not start a unit again until they are reset.
   if [ "$(state)" = ActiveState=failed ]; then systemctl --no-ask-password reset-failed -- "$unit" </dev/null || :; fi`;
   // A start resets the number of restarts.

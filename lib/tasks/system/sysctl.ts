@@ -9,9 +9,9 @@ import type { Reply } from '../../util/shell/reply.ts';
 import { textContent } from '../files/support/content.ts';
 import { replaceFile } from '../files/support/replace.ts';
 import { jointWrite } from '../files/support/write-many.ts';
-import { silent } from '../support/in-order.ts';
 import { appendedLine } from '../support/appended-lines.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
+import { silent } from '../support/in-order.ts';
 import { validateName } from '../support/names.ts';
 import { editedResource, fileResource } from '../support/path-resource.ts';
 import {

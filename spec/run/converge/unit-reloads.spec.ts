@@ -110,7 +110,10 @@ esac`;
   });
 
   it('reloads it although a task for the template follows, which does not read the file', async () => {
-    const tasks = [file({ path: `${UNITS}/job@.service`, content: '' }), service({ name: 'job@', enabled: false })];
+    const tasks = [
+      file({ path: `${UNITS}/job@.service`, content: '' }),
+      service({ name: 'job@', enabled: false }),
+    ];
     assert.match(await reloads(tasks), /^reload/);
   });
 
