@@ -104,7 +104,7 @@ esac`;
     assert.match(await reloads([file(job), invalid, started]), /^reload newfailed: the change failed/);
     const rescue = [action({ title: 'restart', run: sh`echo restart >>${world.top}/log` })];
     const tasks = [file({ ...job, content: 'a' }), invalid, started];
-    assert.equal(await reloads([block({ tasks, rescue })]), 'reload a\nrestart');
+    assert.equal(await reloads(block({ tasks, rescue })), 'reload a\nrestart');
     const notifying = file({ ...job, content: 'b' }, { notify: daemonReload });
     assert.match(await reloads([notifying, invalid]), /^reload bfailed: the change failed/);
   });
