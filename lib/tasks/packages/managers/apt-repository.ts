@@ -59,8 +59,8 @@ export APT_CONFIG="$stage/apt.conf"
 source=$stage/sources/${each.name}.sources
 printf '%sSigned-By: %s\n' ${source(each)} "$stage/"${each.name}.asc >"$source"
 # Fails if another file has the same repository with another key: apt would refuse all its work.
-# With release information, apt would build its cache of all packages.
-apt-get indextargets --no-release-info >/dev/null </dev/null
+# It only reads the sources. Other commands would build the cache of all packages.
+apt-get update --print-uris >/dev/null </dev/null
 patient apt-get -q update -o Dir::Etc::sourcelist="$source" -o Dir::Etc::sourceparts=/dev/null \
   -o APT::Get::List-Cleanup=0 -o APT::Update::Error-Mode=any >&2
 rules=$(${writePreferences(each)})
