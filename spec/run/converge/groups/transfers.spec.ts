@@ -29,6 +29,13 @@ describe('adjacent small transfers', () => {
         ['/var/lib/ts-play/transfers', local('transfers')],
       ]);
 
+  it('show no content of the first one either', async () => {
+    const tasks = ['a', 'b'].map((to) => download({ source: { path: local('binary') }, to: world().at(to) }));
+    const { events } = await world().change(tasks, { scripts: true, connect: connect() });
+    assert.equal(JSON.stringify(events).includes('base64 -d'), false);
+    assert.equal(world().sh('cmp a ../binary; cmp b ../binary'), '');
+  });
+
   it('share a round trip, show no content, and are undone', async () => {
     const empty = world().state();
     const played = await world().change(transfers(), { scripts: true, connect: connect() });
