@@ -122,6 +122,12 @@ export interface JointApply {
   /** With fewer changes after the first, the script saves nothing. Default 5. */
   readonly minimum?: number;
   /**
+   * For changes that may reverse each other, or must not be tried twice: the script reports each reply in its turn.
+   * Before an item it calls `may_begin || exit`. It prints the lines `found INDEX OUTPUT` once the probe has the planned answer,
+   * `stderr INDEX LINE` and `apply INDEX CODE` for the change, and `left INDEX OUTPUT` once the probe has verified it.
+   */
+  readonly reportsReplies?: true;
+  /**
    * @internal Set if the script makes all items at once; only items with the same text share it. The script can call
    * `begin_transaction` once the tasks can't fall back to their own scripts, `show_output <FILE` and `fail_item INDEX <FILE`.
    */
@@ -359,7 +365,7 @@ export interface BuiltInType<Want, State> extends TaskType<Want, State> {
 export interface Judge {
   /** Returns the error in one clause, or undefined for success. Default: the exit code must be 0. */
   readonly failure?: ((reply: Reply) => string | undefined) | undefined;
-  /** @internal The script counts as a change if its exit code is 0, and else fails. So it can be part of a change sequence. */
+  /** The script counts as a change if its exit code is 0, and else fails. So it can be part of a change sequence. */
   readonly followsExitCode?: boolean;
   /** Whether the script has changed something; `false` for one that never does. Default: it has. */
   readonly hasChanged?: false | ((reply: Reply) => boolean) | undefined;

@@ -2,7 +2,7 @@ import type { Fact } from '../../index.ts';
 import { locationOf, NO_CONNECTION, type PostgresServer, validateServer } from './server.ts';
 import { validateNames } from './sql.ts';
 import { type PostgresValue, requireUsed } from './statements.ts';
-import { queryOf, reading, reasonOf } from './user-sql.ts';
+import { queryOf, reading, reasonOf, userScript } from './user-sql.ts';
 
 /** A query for {@link postgresRows}. */
 export interface PostgresQuery {
@@ -38,7 +38,7 @@ export function postgresRows<Row = Readonly<Record<string, unknown>>>(
   const text = `SELECT coalesce(pg_catalog.json_agg(ts_play_rows.*), '[]') FROM (${query.text}) AS ts_play_rows`;
   return {
     name: `rows of ${database}${locationOf(server)}`,
-    script: reading(given, { ...query, text }),
+    script: userScript(given, reading(given, { ...query, text })),
     isPrivate: true,
     fresh: true,
     exitCodes: [1, NO_CONNECTION, 3],

@@ -45,17 +45,26 @@ export function sessions<Item extends Connection & { readonly moves?: boolean }>
   items: readonly Item[],
   scriptOf: (item: Item, index: number, connect: Sql) => Script,
 ): Script {
-  const runs: { readonly define: Script; readonly scripts: Script[] }[] = [];
-  let current: string | undefined;
+  const scripts = byServer(items).map(({ define, entries }) => {
+    let current: string | undefined = entries[0]?.[1].server?.database ?? 'postgres';
+    const each = entries.map(([index, item]) => {
+      const { database = item.server?.database ?? 'postgres' } = item;
+      const connect = database === current ? [] : connectTo(database);
+      current = item.moves ? undefined : database;
+      return scriptOf(item, index, connect);
+    });
+    return lines(sh`(`, define, OPEN, ...each, sh`)`);
+  });
+  return lines(...scripts);
+}
+
+/** Groups adjacent items, with their indexes, by the script that defines `pg` for their server. */
+export function byServer<Item extends Connection>(items: readonly Item[]) {
+  const runs: { readonly define: Script; readonly entries: [number, Item][] }[] = [];
   for (const [index, item] of items.entries()) {
-    const [define, first] = [definePg(item.server), item.server?.database ?? 'postgres'];
-    if (define.reveal() !== runs.at(-1)?.define.reveal()) {
-      runs.push({ define, scripts: [] });
-      current = first;
-    }
-    const { database = first } = item;
-    runs.at(-1)?.scripts.push(scriptOf(item, index, database === current ? [] : connectTo(database)));
-    current = item.moves ? undefined : database;
+    const define = definePg(item.server);
+    if (define.reveal() !== runs.at(-1)?.define.reveal()) runs.push({ define, entries: [] });
+    runs.at(-1)?.entries.push([index, item]);
   }
-  return lines(...runs.map(({ define, scripts }) => lines(sh`(`, define, OPEN, ...scripts, sh`)`)));
+  return runs;
 }

@@ -2,6 +2,8 @@ import {
   defineTask,
   type Fact,
   type FactTaskType,
+  type JointApply,
+  sh,
   type Task,
   type WithUndefined,
   type WrittenTaskOptions,
@@ -17,9 +19,18 @@ import {
   TEXT,
   validateServer,
 } from './server.ts';
-import { literal, validateNames } from './sql.ts';
+import { literal, type Sql, validateNames } from './sql.ts';
+import { jointGuard, jointSql } from './sql-joint.ts';
 import { type PostgresValue, requireUsed, type Statement, statementsOf } from './statements.ts';
-import { eachAlone, inTransaction, queryOf, reading, reasonOf, validateStatements } from './user-sql.ts';
+import {
+  eachAlone,
+  inTransaction,
+  queryOf,
+  reading,
+  reasonOf,
+  userScript,
+  validateStatements,
+} from './user-sql.ts';
 
 /**
  * SQL that runs if a query says so. The query is read-only, also runs in check mode, and must give the other answer after the SQL.
@@ -78,12 +89,23 @@ FROM (SELECT (SELECT pg_catalog.jsonb_agg(value) FROM pg_catalog.json_each(pg_ca
   FROM (${guard.text}) AS ts_play_guard LIMIT 2) AS ts_play_rows)`;
 }
 
-function guardFact(want: Want): Fact<State> {
+/** The task's session, with the SQL that prints whether the server is a standby, and the answer. */
+function withGuard(want: Want) {
   const guard = guardOf(want);
   const text = `SELECT pg_catalog.pg_is_in_recovery(), ${answerOf(guard)}`;
+  return { ...want, guard: reading(want, { ...guard, text }) };
+}
+
+/** What that SQL prints. */
+const lineOf = ({ isStandby, answer }: State) => `${isStandby ? 't' : 'f'}|${answer}`;
+const lineAfter = ({ onlyIf }: Want) => lineOf({ answer: String(onlyIf === undefined) });
+
+function guardFact(want: Want): Fact<State> {
+  const session = withGuard(want);
   return {
     name: `answer of PostgreSQL${locationOf(want.server)}`,
-    script: reading(want, { ...guard, text }),
+    script: userScript(want, session.guard),
+    joint: jointGuard(session),
     isPrivate: true,
     exitCodes: [1, NO_CONNECTION, 3],
     parse({ code, stdout, stderr }) {
@@ -106,6 +128,20 @@ function checkOf(want: Want): Pick<Statement, 'text' | 'hasSecret'> {
     RAISE '${guardName(want)} returns % after the SQL, which is therefore rolled back: correct one of them', answer;
   END IF; END`;
   return { text: `DO ${literal(body)};`, hasSecret: guard.hasSecret };
+}
+
+function changeOf(want: Want): Sql {
+  if (want.transaction === false) return eachAlone(sqlOf(want));
+  return inTransaction(want, sqlOf(want), want.always ? undefined : checkOf(want));
+}
+
+function jointOf(want: Want, state: State, sql?: Sql): JointApply | undefined {
+  if (want.always) return undefined;
+  return jointSql({
+    ...withGuard(want),
+    found: lineOf(state),
+    change: sql && { sql, left: lineAfter(want) },
+  });
 }
 
 function validate(want: Want): void {
@@ -163,11 +199,17 @@ const guardedType: FactTaskType<Want, State> = {
       { what: 'SQL', to: 'run', text: { before: '', after: `${want.sql.trim()}\n` } },
     ]);
   },
-  apply: (want) =>
-    want.transaction === false
-      ? eachAlone(want, sqlOf(want))
-      : inTransaction(want, sqlOf(want), want.always ? undefined : checkOf(want)),
+  expects: (want) => () => sh`${lineAfter(want)}`,
+  assumes: (want, state) => ({
+    test: sh`[ "$answer" = ${lineOf(state)} ]`,
+    joint: jointOf(want, state),
+  }),
+  apply(want, _, state) {
+    const sql = changeOf(want);
+    return { script: userScript(want, sql), joint: jointOf(want, state, sql) };
+  },
   judge: () => ({
+    followsExitCode: true,
     failure: ({ code, stderr }) =>
       code === 0
         ? undefined

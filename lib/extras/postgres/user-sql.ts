@@ -89,19 +89,20 @@ function lending({ role }: Session): { readonly grant: Sql; readonly revoke: Sql
   };
 }
 
-function script({ server, database }: Session, sql: Sql): Script {
+/** A script that runs the SQL of this file's functions. */
+export function userScript({ server, database }: Session, sql: Sql): Script {
   return lines(definePg(server), sh`${printSql(sql)} | pg_alone ${database}`);
 }
 
 /** Runs a query in a read-only transaction. The rollback also takes back its settings. */
-export function reading(session: Session, query: Pick<Statement, 'text' | 'hasSecret'>): Script {
+export function reading(session: Session, query: Pick<Statement, 'text' | 'hasSecret'>): Sql {
   const start = [
     BEGIN,
     ...lending(session).grant,
     'SET TRANSACTION READ ONLY;',
     ...actAs(session, query.hasSecret),
   ];
-  return script(session, [...start, ...send(query), 'ROLLBACK;']);
+  return [...start, ...send(query), 'ROLLBACK;'];
 }
 
 /**
@@ -112,7 +113,7 @@ export function inTransaction(
   session: Session,
   statements: readonly Statement[],
   check?: Pick<Statement, 'text' | 'hasSecret'>,
-): Script {
+): Sql {
   const all = statements.map(({ text }) => text).join(';');
   const names = ['session_authorization', 'role', ...(all.match(CUSTOM_SETTING) ?? [])].map(literal);
   const settings = `SELECT name, pg_catalog.current_setting(name, true) AS value FROM (
@@ -120,7 +121,7 @@ export function inTransaction(
     WHERE source OPERATOR(pg_catalog.=) 'session' AND name OPERATOR(pg_catalog.!~) '^transaction_(iso|read|def)') AS names (name)`;
   const { grant, revoke } = lending(session);
   const hasSecret = [...statements, check].some((each) => each?.hasSecret);
-  return script(session, [
+  return [
     // Unlike the other tasks, users' SQL respects a read-only default.
     `${START};`,
     `SELECT pg_catalog.jsonb_object_agg(name, value) AS before FROM (${settings}) settings \\gset`,
@@ -141,17 +142,17 @@ export function inTransaction(
     `SELECT set_config(name, :'before'::jsonb ->> name, false) FROM (${settings}) settings
   WHERE name <> 'session_authorization' AND value IS NOT NULL ORDER BY name = 'role';`,
     'COMMIT;',
-  ]);
+  ];
 }
 
 /** Runs each statement in its own transaction, with the session as it is. */
-export function eachAlone(session: Session, statements: readonly Statement[]): Script {
-  return script(session, [
+export function eachAlone(statements: readonly Statement[]): Sql {
+  return [
     `DO $$ BEGIN IF NOT pg_catalog.current_setting('standard_conforming_strings')::bool THEN
   RAISE 'transaction: false needs standard_conforming_strings: switch it on for the administrator'; END IF; END $$;`,
     '\\o /dev/null',
     ...statements.flatMap(send),
-  ]);
+  ];
 }
 
 /** The server's message, or what replaces it. */

@@ -135,6 +135,20 @@ export class Cluster {
   }
 }
 
+/** An environment whose psql notes its arguments at each start. */
+export function countingPsql({ directory }: Cluster, programs: string) {
+  const file = join(directory, 'starts');
+  writeFileSync(join(directory, 'psql'), `#!/bin/sh\necho "$*" >>${file}\nexec ${programs}/psql "$@"\n`, {
+    mode: 0o755,
+  });
+  writeFileSync(file, '');
+  chmodSync(file, 0o666);
+  return {
+    env: { PATH: `${directory}:/usr/sbin:/usr/bin:/sbin:/bin` },
+    starts: () => readFileSync(file, 'utf8').split('\n').slice(0, -1),
+  };
+}
+
 /** Debian's /usr/bin/psql is a Perl script that selects a release, and takes longer than most queries. The host specs use it. */
 function withoutPsqlWrapper(): void {
   let directory = '';

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync } from 'node:fs';
 import {
   type PostgresPrivilegesWant,
   type PostgresRoleWant,
@@ -14,14 +13,10 @@ import {
 } from '../../../lib/extras/postgres/api.ts';
 import { action, pruned, secret, sh, type Task, type TaskOptions } from '../../../lib/index.ts';
 import { eachWorld, type Played } from '../../features/undo/world.ts';
-import { type Cluster, withEachRelease } from './cluster.ts';
-import { changesIn } from './runs.ts';
+import { type Cluster, countingPsql, withEachRelease } from './cluster.ts';
+import { changesIn, statusesIn } from './runs.ts';
 
 const times = <T>(count: number, make: (i: number) => T) => Array.from({ length: count }, (_, i) => make(i));
-
-function statusesIn({ events }: Played): string {
-  return events.flatMap((event) => (event.type === 'task' && !event.auxiliary ? event.status : [])).join(' ');
-}
 
 function tests(cluster: () => Cluster, programs: () => string): void {
   const world = eachWorld();
@@ -46,13 +41,7 @@ function tests(cluster: () => Cluster, programs: () => string): void {
   }
 
   it('creates and changes roles with one psql, which their environment selects, and hides the passwords', async () => {
-    const [wrapper, starts] = [join(cluster().directory, 'psql'), join(cluster().directory, 'starts')];
-    writeFileSync(wrapper, `#!/bin/sh\necho "$*" >>${starts}\nexec ${programs()}/psql "$@"\n`, {
-      mode: 0o755,
-    });
-    writeFileSync(starts, '');
-    chmodSync(starts, 0o666);
-    const env = { PATH: `${cluster().directory}:/usr/sbin:/usr/bin:/sbin:/bin` };
+    const { env, starts } = countingPsql(cluster(), programs());
     const roles = (word: string, more: Partial<PostgresRoleWant>) => [
       role({ name: 'team' }, { env }),
       ...times(4, (i) => role({ name: `u${i}`, password: secret(`${word} of ${i}`), ...more }, { env })),
@@ -60,12 +49,12 @@ function tests(cluster: () => Cluster, programs: () => string): void {
     const created = await world().change(roles('first', { memberOf: ['team'] }));
     assert.equal(created.roundTrips, 2);
     // The probe, the first change, its probe and test, the other changes, and the last probe.
-    assert.equal(readFileSync(starts, 'utf8').match(/\n/g)?.length, 6);
+    assert.equal(starts().length, 6);
     const query = "SELECT pg_has_role('team', 'USAGE'), rolconnlimit FROM pg_roles WHERE rolname = user";
     assert.equal(cluster().client('u3', 'first of 3', query), 't|-1');
     const changed = await share(roles('second', { connectionLimit: 3 }));
     assert.equal(cluster().client('u3', 'second of 3', query), 'f|3');
-    const seen = cluster().log + readFileSync(starts, 'utf8') + JSON.stringify([created, changed]);
+    const seen = cluster().log + starts() + JSON.stringify([created, changed]);
     assert.doesNotMatch(seen, /(?:first|second) of \d+(?! changes|\d)|SCRAM-SHA-256\$/);
     assert.equal((await world().undo()).exitCode, 0);
     assert.equal(cluster().client('u3', 'first of 3', query), 't|-1');

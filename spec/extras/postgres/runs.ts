@@ -26,3 +26,7 @@ export async function refuses(world: World, task: Task, error: RegExp): Promise<
   assert.equal(exitCode, 2);
   assert.ok(!events.some(({ type }) => type === 'applying'));
 }
+
+export function statusesIn({ events }: Played): string {
+  return events.flatMap((event) => (event.type === 'task' && !event.auxiliary ? event.status : [])).join(' ');
+}

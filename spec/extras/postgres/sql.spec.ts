@@ -5,11 +5,11 @@ import {
   postgresRows,
   postgresSql,
 } from '../../../lib/extras/postgres/api.ts';
-import { definePlaybook, secret } from '../../../lib/index.ts';
+import { block, definePlaybook, secret } from '../../../lib/index.ts';
 import { eachWorld } from '../../features/undo/world.ts';
-import { withEachRelease } from './cluster.ts';
+import { countingPsql, withEachRelease } from './cluster.ts';
 import { Pooler } from './pooler.ts';
-import { converge, refuses } from './runs.ts';
+import { converge, refuses, statusesIn } from './runs.ts';
 
 type Given = Omit<PostgresSqlWant, 'database'> & { readonly database?: string };
 
@@ -37,7 +37,7 @@ describe('postgresSql @ci', () => {
       assert.throws(() => postgresSql({ database: 'shop', sql: 'SELECT 1', always: true, ...given }), error);
   });
 
-  withEachRelease((cluster) => {
+  withEachRelease((cluster, programs) => {
     const world = eachWorld();
     const task = (given: Given) => postgresSql({ database: 'shop', server: cluster().server, ...given });
     const sql = (text: string) => cluster().sql(text, 'shop');
@@ -87,6 +87,86 @@ describe('postgresSql @ci', () => {
         ['VALUES (true), (false)', /several booleans/],
       ] as const)
         await refuses(world(), task({ sql: 'DROP TABLE t', unless }), error);
+    });
+
+    describe('adjacent tasks', () => {
+      const insert = (n: number, more = '') =>
+        task({ sql: `INSERT INTO t (n) VALUES (${n}); ${more}`, unless: `SELECT FROM t WHERE n = ${n}` });
+      const numbers = () => sql("SELECT string_agg(n::text, ' ' ORDER BY ctid) FROM t");
+
+      it('share a round trip and a psql, but no session', async () => {
+        const isNew =
+          "current_setting('app.seen', true) IS NULL AND current_setting('search_path') <> 'store'";
+        const mark = "set_config('app.seen', 'yes', false)";
+        const tasks = [1, 2, 3, 4].flatMap((n) => [
+          task({ sql: 'SELECT 1', unless: `SELECT ${mark} <> ''`, role: 'app' }),
+          task({
+            sql: `INSERT INTO t (n, b, a) SELECT ${n}, ${isNew}, $1; SELECT ${mark}`,
+            unless: `SELECT CASE WHEN ${isNew} OR pg_current_xact_id_if_assigned() IS NOT NULL
+              THEN ${mark} <> '' AND EXISTS (SELECT FROM t WHERE n = ${n} AND a = $1) END`,
+            values: [secret('Zq7 hidden')],
+          }),
+        ]);
+        const psql = countingPsql(cluster(), programs());
+        const all = block({ tasks, env: psql.env });
+        const played = await world().change(all);
+        assert.equal(sql('SELECT count(*) FROM t WHERE b'), '4');
+        // The guards, the first change, its guard, the other changes, and the last guard.
+        assert.deepEqual([played.roundTrips, psql.starts().length], [2, 5]);
+        assert.equal(statusesIn(await world().change(all)), 'ok ok ok ok ok ok ok ok');
+        assert.equal(psql.starts().length, 6);
+        assert.doesNotMatch(JSON.stringify(played) + cluster().log + psql.starts(), /Zq7/);
+      });
+
+      it('get the answer that each guard has in its turn', async () => {
+        const played = await world().change([
+          insert(1),
+          insert(2),
+          task({ sql: 'INSERT INTO t (n) VALUES (0)', onlyIf: 'SELECT FROM t WHERE n = 3' }),
+          insert(3, 'DELETE FROM t WHERE n < 3'),
+          insert(4, 'INSERT INTO t (n) VALUES (5)'),
+          insert(5),
+          insert(6),
+        ]);
+        assert.equal(statusesIn(played), 'changed changed ok changed changed ok changed');
+        assert.equal(numbers(), '3 4 5 6');
+      });
+
+      it('stop at SQL that fails, which runs only once', async () => {
+        sql('CREATE SEQUENCE tries');
+        const failing = insert(3, "SELECT nextval('tries'); SELECT 1 / 0");
+        const played = await world().play([insert(1), insert(2), failing, insert(4)]);
+        assert.match(statusesIn(played), /^changed changed failed/);
+        assert.match(played.said, /the SQL has failed: .*division by zero/);
+        assert.deepEqual([numbers(), sql('SELECT last_value FROM tries')], ['1 2', '1']);
+      });
+
+      it('stop at SQL that does not satisfy its guard after the commit', async () => {
+        const unless = 'SELECT FROM t WHERE n = 0';
+        const wrong = task({ sql: 'INSERT INTO t (n) VALUES (2)', unless, transaction: false });
+        assert.match((await world().play([insert(1), wrong, insert(3)])).said, /still differs/);
+        assert.equal(numbers(), '1 2');
+      });
+
+      it('keep their answers if another guard writes, is ambiguous or has no database', async () => {
+        const refused = [
+          { unless: 'SELECT FROM t FOR UPDATE' },
+          { unless: 'SELECT 0' },
+          { unless: 'SELECT true', database: 'missing' },
+        ].map((given) =>
+          postgresSql(
+            { database: 'shop', server: cluster().server, sql: 'DROP TABLE t', ...given },
+            { ignoreFailure: true },
+          ),
+        );
+        const played = await world().change(
+          refused.flatMap((each, n) => [each, task({ sql: 'DROP TABLE t', unless: `SELECT ${n} < 3` })]),
+        );
+        assert.equal(statusesIn(played), 'ignored ok ignored ok ignored ok');
+        assert.match(played.said, /read-only.*ambiguous.*can't use the database missing/s);
+        // Each failure is read once more.
+        assert.equal(played.roundTrips, 4);
+      });
     });
 
     describe('rarer cases @full', () => {

@@ -9,6 +9,7 @@ import { watchChange } from '../temporary-states.ts';
 import { sendEdits } from './edits.ts';
 import { jointScript } from './joint.ts';
 import { planSequence, type SegmentChanges, segmentsOf } from './plan.ts';
+import { hasOwnReplies, withOwnReplies } from './replies.ts';
 import { TaskGroup } from './task-group.ts';
 import { asTransaction } from './transaction.ts';
 
@@ -105,13 +106,14 @@ function startGroup(entry: Entry, sent: TaskChange, step: HostStep): TaskGroup {
       step.answers.noteGroup(offered, 1);
       return step.answers.send(entry, options, task.always ? index + 1 : index);
     }
+    const isReported = isJoint && hasOwnReplies(members);
     const sequence = isJoint
-      ? asTransaction(jointScript(members, group), members, group)
+      ? (isReported ? withOwnReplies : asTransaction)(jointScript(members, group), members, group)
       : new ChangeSequence(
           members.map((each) => ({ ...each, segment: segments.get(each.entry) })),
           group,
         );
-    const unverified = isJoint ? entries.slice(0, -1) : [];
+    const unverified = isJoint && !isReported ? entries.slice(0, -1) : [];
     const next = last.task.always ? last.index + 1 : last.index;
     const applied = await step.answers.send(entry, { ...options, sequence }, next, unverified);
     if (sequence instanceof ChangeSequence) sequence.end();

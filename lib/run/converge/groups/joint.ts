@@ -40,6 +40,9 @@ export function jointEnd(members: readonly Planned[], first: number, factor = 1)
   for (const [at, member] of sent ? members.slice(first + 1).entries() : []) {
     if (lead?.transaction !== undefined && !fitsTransaction(member, lead)) break;
     const { options, type } = member.entry.task;
+    // No probe follows such a script, and another user's shell can't tell when to stop.
+    const isReported = [sent?.apply.joint, jointOf(member)].every((each) => isSameScript(each, lead));
+    if (lead?.reportsReplies && (!isReported || options.as !== undefined)) break;
     // The first change and the script have one record, and the script can't mark handlers as another user.
     const isAlike =
       type === entry?.task.type || !member.endsSegment || isSameScript(member.jointTest, sent?.apply.joint);
@@ -56,7 +59,7 @@ export function jointEnd(members: readonly Planned[], first: number, factor = 1)
   return count >= factor * (joint?.minimum ?? MIN_JOINT_CHANGES) ? end : 0;
 }
 
-function jointOf({ sent, jointTest }: Planned): JointApply | undefined {
+export function jointOf({ sent, jointTest }: Planned): JointApply | undefined {
   return sent ? sent.apply.joint : jointTest;
 }
 
