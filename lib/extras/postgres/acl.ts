@@ -54,30 +54,41 @@ export const DATABASE_ACLS = `SELECT 'database', datname, datdba, coalesce(datac
     format('ON DATABASE %I', datname), datname::text, '{}'::name[], false
   FROM pg_database`;
 
-export const SCHEMA_ACLS = `WITH relations AS (${RELATIONS})
-SELECT 'schema', nspname, nspowner, coalesce(nspacl, acldefault('n', nspowner)), '', format('ON SCHEMA %I', nspname),
+const OF_SCHEMAS = `SELECT 'schema', nspname, nspowner, coalesce(nspacl, acldefault('n', nspowner)), '', format('ON SCHEMA %I', nspname),
     nspname::text, '{}'::name[], false
-  FROM pg_namespace
-UNION ALL SELECT CASE WHEN is_sequence THEN 'sequences' ELSE 'tables' END, nspname, relowner,
+  FROM pg_namespace`;
+
+const OF_RELATIONS = `(WITH relations AS (${RELATIONS})
+SELECT CASE WHEN is_sequence THEN 'sequences' ELSE 'tables' END, nspname, relowner,
     coalesce(relacl, acldefault(CASE WHEN is_sequence THEN 's' ELSE 'r' END::"char", relowner)), '',
-    format('ON %s %I.%I', CASE WHEN is_sequence THEN 'SEQUENCE' ELSE 'TABLE' END, nspname, relname), relname, ancestors, in_extension
+    format('ON %s %I.%I', CASE WHEN is_sequence THEN 'SEQUENCE' ELSE 'TABLE' END, nspname, relname), relname::text, ancestors, in_extension
   FROM relations
 UNION ALL SELECT CASE WHEN is_sequence THEN 'columns of sequences' ELSE 'columns of tables' END, nspname, relowner, attacl, '',
-    format('(%I) ON TABLE %I.%I', attname, nspname, relname), relname, ancestors, in_extension
-  FROM pg_attribute JOIN relations r ON r.oid = attrelid WHERE attacl IS NOT NULL AND NOT attisdropped
-UNION ALL SELECT 'functions', nspname, proowner, coalesce(proacl, acldefault('f', proowner)), '',
+    format('(%I) ON TABLE %I.%I', attname, nspname, relname), relname::text, ancestors, in_extension
+  FROM pg_attribute JOIN relations r ON r.oid = attrelid WHERE attacl IS NOT NULL AND NOT attisdropped)`;
+
+const OF_FUNCTIONS = `SELECT 'functions', nspname, proowner, coalesce(proacl, acldefault('f', proowner)), '',
     format('ON ROUTINE %I.%I(%s)', nspname, proname, oidvectortypes(proargtypes)),
-    format('%s(%s)', proname, oidvectortypes(proargtypes)), '{}', ${isInExtension('p.tableoid', 'p.oid')}
-  FROM pg_proc p JOIN pg_namespace n ON n.oid = pronamespace
-UNION ALL SELECT 'future ' || plural, coalesce(nspname, ''), defaclrole, defaclacl,
+    format('%s(%s)', proname, oidvectortypes(proargtypes)), '{}'::name[], ${isInExtension('p.tableoid', 'p.oid')}
+  FROM pg_proc p JOIN pg_namespace n ON n.oid = pronamespace`;
+
+const OF_FUTURE_OBJECTS = `SELECT 'future ' || plural, coalesce(nspname, ''), defaclrole, defaclacl,
     format('ALTER DEFAULT PRIVILEGES FOR ROLE %I%s ', pg_get_userbyid(defaclrole), ' IN SCHEMA ' || quote_ident(nspname)),
-    'ON ' || plural, '', '{}', false
+    'ON ' || plural, '', '{}'::name[], false
   FROM pg_default_acl LEFT JOIN pg_namespace n ON n.oid = defaclnamespace
   JOIN (VALUES ('r', 'tables'), ('S', 'sequences'), ('f', 'functions')) kinds (letter, plural) ON letter = defaclobjtype::text`;
 
+export const SCHEMA_ACLS = [OF_SCHEMAS, OF_RELATIONS, OF_FUNCTIONS, OF_FUTURE_OBJECTS].join('\nUNION ALL ');
+
+/** A query that includes the objects of this kind. Planning one for all kinds takes longer than most changes. */
+export function aclsOf(kind: string, createdBy: string | undefined): string {
+  if (createdBy !== undefined) return futureAclsOf(createdBy);
+  return { database: DATABASE_ACLS, schema: OF_SCHEMAS, functions: OF_FUNCTIONS }[kind] ?? OF_RELATIONS;
+}
+
 /** Adds the built-in default for a role's future functions, which has no row in the catalog. */
-export function schemaAclsWithDefaultOf(creator: string): string {
-  return `${SCHEMA_ACLS}
+function futureAclsOf(creator: string): string {
+  return `${OF_FUTURE_OBJECTS}
 UNION ALL SELECT 'future functions', '', r.oid, acldefault('f', r.oid), format('ALTER DEFAULT PRIVILEGES FOR ROLE %I ', rolname),
     'ON functions', '', '{}', false
   FROM pg_roles r WHERE rolname = ${literal(creator)}

@@ -13,6 +13,10 @@ export interface SqlChange extends Connection {
   readonly left: string;
   /** Whether the SQL ends its transaction, so that a wrong result can't be rolled back. */
   readonly commits?: boolean;
+  /** A pattern for the output of the task's fact that says as much as `left`. It saves a psql. */
+  readonly answer?: Script;
+  /** Whether it shares a script only with its like, because it and other changes may alter each other's results. */
+  readonly isApart?: boolean;
 }
 
 type Item = Omit<SqlChange, 'sql'> & Partial<Pick<SqlChange, 'sql'>>;
@@ -42,7 +46,14 @@ const script: JointApply['script'] = (items, around) =>
     return lines(ask(start), around(index, ask(sql)), ask([...quitUnless(left), 'COMMIT;']));
   });
 
-const jointOf = (item: Item): JointApply => ({ item, script, minimum: 1 });
+/** Only items with the same function are joined. */
+const scriptApart: JointApply['script'] = (items, around) => script(items, around);
+
+const jointOf = (item: Item): JointApply => ({
+  item,
+  script: item.isApart ? scriptApart : script,
+  minimum: 1,
+});
 
 /** @param changeOf returns undefined for a change that is sent alone. It also gets states that need no change. */
 export function withJointChanges<Want, State>(
@@ -53,7 +64,7 @@ export function withJointChanges<Want, State>(
     ...type,
     expects: (want) => (state) => {
       const change = changeOf(want, state);
-      return change && { test: test(change, change.left) };
+      return change && (change.answer ?? { test: test(change, change.left) });
     },
     assumes(want, state) {
       const change = changeOf(want, state);

@@ -46,15 +46,24 @@ const ORDINARY = `SELECT tableoid, oid, oid, nspowner, 'SCHEMA', nspacl, 'SCHEMA
     WHERE oid NOT IN (SELECT objoid FROM pg_description WHERE classoid = 'pg_largeobject'::regclass AND description ^@ 'ts-play ')
   ${PLAIN.map(([table, prefix, keyword]) => `UNION ALL SELECT tableoid, oid, ${prefix}namespace, ${prefix}owner, '${keyword}', NULL, '' FROM ${table}`).join('\n  ')}`;
 
-/** A query for the objects that the task must transfer. */
-export function foreignObjects({ owner, schema, from }: Ownership): string {
-  return `SELECT o.*, nspname, (pg_identify_object(class, id, 0)).type, (pg_identify_object(class, id, 0)).identity
-  FROM (${ORDINARY}${from === undefined ? '' : ` UNION ALL ${SPECIAL}`}) o (class, id, namespace, owner, keyword, acl, grant_keyword)
-  LEFT JOIN pg_namespace n ON n.oid = namespace
+/** A query for the objects that each of these tasks must transfer. The column `task` has its index. */
+export function foreignObjects(...tasks: readonly Ownership[]): string {
+  const rows = tasks.map(({ owner, schema, from }, index) => {
+    const names = [owner, schema, from].map((name) => `${name === undefined ? 'NULL' : literal(name)}::name`);
+    return `(${index}, ${names})`;
+  });
+  const special = tasks.some(({ from }) => from !== undefined)
+    ? `UNION ALL SELECT *, true FROM (${SPECIAL}) special`
+    : '';
+  return `SELECT task, wanted.oid AS new_owner, o.*, nspname, (pg_identify_object(class, id, 0)).type, (pg_identify_object(class, id, 0)).identity
+  FROM (SELECT *, false FROM (${ORDINARY}) ordinary ${special}) o (class, id, namespace, owner, keyword, acl, grant_keyword, is_special)
+  LEFT JOIN pg_namespace n ON n.oid = namespace,
+  (SELECT task, schema, former, (SELECT oid FROM pg_roles WHERE rolname = name), (SELECT oid FROM pg_roles WHERE rolname = former) AS former_oid
+    FROM (VALUES ${rows}) tasks (task, name, schema, former)) wanted
   WHERE (id >= ${FIRST_OID} OR keyword = 'LARGE OBJECT' OR keyword = 'SCHEMA' AND owner >= ${FIRST_OID})
     AND coalesce(nspname, '') !~ '^pg_|^information_schema$' AND NOT ${isInExtension('class', 'id')}
-    AND owner IS DISTINCT FROM ${roleOid(owner)}
-    ${schema === undefined ? '' : `AND nspname = ${literal(schema)}`} ${from === undefined ? '' : `AND owner = ${roleOid(from)}`}`;
+    AND owner IS DISTINCT FROM wanted.oid AND (schema IS NULL OR nspname = schema)
+    AND (former IS NULL AND NOT is_special OR owner = former_oid)`;
 }
 
 /** The objects of one owner and schema. */
@@ -69,14 +78,16 @@ export interface OwnedGroup {
   readonly canReceive: boolean;
 }
 
-/** A query for {@link OwnedGroup}, which has no rows if nothing is left to do. */
-export function ownedGroups(ownership: Ownership): string {
-  return `SELECT pg_get_userbyid(owner) AS owner, nspname AS schema,
+/** A query with a row for each task. Its column `owned` is a list of {@link OwnedGroup}, which is empty if nothing is left to do. */
+export function ownedGroups(...tasks: readonly Ownership[]): string {
+  const groups = `SELECT task, pg_get_userbyid(owner) AS owner, nspname AS schema,
     coalesce(array_agg(type || ' ' || identity ORDER BY identity) FILTER (WHERE grant_keyword <> 'LARGE OBJECT'), '{}') AS names,
     count(*) FILTER (WHERE keyword = 'LARGE OBJECT') AS "largeObjects", coalesce(bool_or(keyword = 'SCHEMA'), false) AS "hasSchemaItself",
     namespace = 0 OR current_setting('is_superuser')::bool
-      OR coalesce(has_schema_privilege(${roleOid(ownership.owner)}, namespace, 'CREATE'), false) AS "canReceive"
-  FROM (${foreignObjects(ownership)}) objects GROUP BY objects.owner, namespace, nspname ORDER BY 1, 2`;
+      OR coalesce(has_schema_privilege(new_owner, namespace, 'CREATE'), false) AS "canReceive"
+  FROM (${foreignObjects(...tasks)}) objects GROUP BY task, new_owner, objects.owner, namespace, nspname`;
+  return `SELECT coalesce(jsonb_agg(to_jsonb(each) - 'task' ORDER BY owner, schema) FILTER (WHERE owner IS NOT NULL), '[]') AS owned
+  FROM generate_series(0, ${tasks.length - 1}) task LEFT JOIN (${groups}) each USING (task) GROUP BY task ORDER BY task`;
 }
 
 /** Runs each statement if its object still exists. All waits for locks share one time limit, because the earlier locks stay. */

@@ -9,21 +9,15 @@ import {
   type WithUndefined,
   type WrittenTaskOptions,
 } from '../../index.ts';
-import {
-  type DatabaseCatalog,
-  databaseFact,
-  requireExisting,
-  requireKnownContents,
-  requirePrimary,
-  resourceOf,
-  rowsOf,
-} from './catalog.ts';
+import { requireExisting, requireKnownContents, requirePrimary, resourceOf } from './catalog.ts';
+import { type SqlChange, withJointChanges } from './joint-changes.ts';
 import { membershipSteps, type Roles, withMembership } from './membership.ts';
 import { fewOf, listText } from './name-lists.ts';
 import { neverPruned } from './never-pruned.ts';
+import { NOTHING_OWNED, ownedFact } from './owner-fact.ts';
 import { type OwnedGroup, ownedGroups, printOwners, transfer } from './owner-sql.ts';
 import { type Ownership, ownershipIn, ownershipResource, takes } from './ownership.ts';
-import { DATABASE_CREATOR, type Rights, requireRole, rightsOf, schemaUsers } from './rights.ts';
+import { canActAsAll, DATABASE_CREATOR, type Rights, requireRole, rightsOf, schemaUsers } from './rights.ts';
 import { requireSchema, SCHEMA_KIND, schemaId, schemaIn } from './schema-catalog.ts';
 import {
   definePg,
@@ -37,7 +31,8 @@ import {
   TEXT,
   validateServer,
 } from './server.ts';
-import { literal, validateNames } from './sql.ts';
+import { literal, roleOid, validateNames } from './sql.ts';
+import { readOf } from './undo-reads.ts';
 
 /** The owner of the objects in a PostgreSQL database, such as schemas, tables, functions and types. The database itself, and the objects of extensions and of the system, keep their owners. */
 export interface PostgresOwnerWant {
@@ -67,6 +62,8 @@ interface State {
   readonly creator: string | undefined;
   readonly rights: Rights;
   readonly isStandby: boolean;
+  /** Whether another task of its list gives objects to a role from which this one takes them. */
+  readonly isReversed?: boolean;
 }
 
 const ownershipOf = ({ owner, schema, from }: Want): Ownership => ({ owner, schema, from });
@@ -158,6 +155,21 @@ function rolesFor({ owner, schema }: Want, { groups }: State): Roles {
   return { oids: queries.join(' UNION ') };
 }
 
+function jointChange(want: Want, { groups, rights, isReversed }: State): SqlChange | undefined {
+  const { server, database, owner, schema } = want;
+  if (!canActAsAll(rights) || (isReversed && groups.length > 0)) return undefined;
+  const owned = `(${ownedGroups(ownershipOf(want))})`;
+  const found = [
+    // The probes after a joint script would see the later changes too.
+    !isReversed,
+    `${roleOid(owner)} IS NOT NULL`,
+    schema === undefined || `EXISTS (SELECT FROM pg_namespace WHERE nspname = ${literal(schema)})`,
+    `${owned} = ${literal(JSON.stringify(groups))}::jsonb`,
+  ].join(' AND ');
+  const sql = transfer(ownershipOf(want));
+  return { server, database, found, sql, left: `${owned} = '[]'`, answer: NOTHING_OWNED, isApart: true };
+}
+
 const ownerType: FactTaskType<Want, State> = {
   name: 'postgresOwner',
   argumentSchema: {
@@ -177,7 +189,7 @@ const ownerType: FactTaskType<Want, State> = {
   resources: (want) => [ownershipResource(want, ownershipOf(want))],
   fact(want) {
     const { server, database, owner, schema, from } = want;
-    const select = (catalog: DatabaseCatalog & { readonly owned?: readonly OwnedGroup[] }): State => ({
+    return ownedFact(server, database, ownershipOf(want), (catalog) => ({
       groups: (catalog.isConnected && catalog.owned) || [],
       hasDatabase: catalog.isConnected,
       hasSchema: schema === undefined || schemaIn(catalog, schema) !== undefined,
@@ -186,16 +198,17 @@ const ownerType: FactTaskType<Want, State> = {
       creator: catalog.creator ?? undefined,
       rights: rightsOf(catalog),
       isStandby: catalog.isStandby,
-    });
-    const owned = `SELECT jsonb_build_object('owned', ${rowsOf(ownedGroups(ownershipOf(want)))});`;
-    return databaseFact(server, database, select, [owned]);
+    }));
   },
   predict: (state, want, pending) => ({ ...state, groups: predictGroups(state, want, pending) }),
-  beside(state, { from = '', server }, step) {
-    const role = resourceOf('role', from, server);
-    return state.isFromKnown
-      ? state
-      : { ...state, isFromKnown: step('all').some(({ kind, id }) => kind === role.kind && id === role.id) };
+  beside(state, want, step) {
+    const [role, all] = [resourceOf('role', want.from ?? '', want.server), step('all')];
+    const others = all.flatMap((each) => ownershipIn(each, want) ?? []);
+    return {
+      ...state,
+      isFromKnown: state.isFromKnown || all.some(({ kind, id }) => kind === role.kind && id === role.id),
+      isReversed: others.some(({ schema, owner }) => takes(ownershipOf(want), schema, owner)),
+    };
   },
   diff: (state, want, pending) => requirePrimary(state.isStandby, changesOf(state, want, pending)),
   warnings: ({ isFromKnown }, { from }) =>
@@ -209,7 +222,7 @@ const ownerType: FactTaskType<Want, State> = {
     const { grant, revoke } = membershipSteps(rolesFor(want, state));
     const value = {
       name: `the PostgreSQL owners of ${idOf(want)}`,
-      read: psql(server, printOwners(ownershipOf(want)), database),
+      ...readOf({ server, database }, printOwners(ownershipOf(want))),
       restore: lines(
         definePg(server),
         sh`{ ${printSql(grant)}; cat; ${printSql(revoke)}; } | pg ${database}`,
@@ -219,7 +232,7 @@ const ownerType: FactTaskType<Want, State> = {
   },
 };
 
-const ownerTask = defineTask(ownerType);
+const ownerTask = defineTask(withJointChanges(ownerType, jointChange));
 
 /**
  * Gives the objects of a PostgreSQL database to one role, in one transaction. It fails if it must wait for locks for more than three seconds.

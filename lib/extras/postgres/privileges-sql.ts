@@ -1,5 +1,5 @@
 // The statements that change the privileges of a role.
-import { COLUMNS, DATABASE_ACLS, SCHEMA_ACLS, schemaAclsWithDefaultOf } from './acl.ts';
+import { aclsOf, COLUMNS } from './acl.ts';
 import type { AclTarget } from './privileges-want.ts';
 import { identifier, literal, roleOid, type Sql } from './sql.ts';
 
@@ -7,8 +7,7 @@ export const granteeOf = ({ role }: AclTarget) => (role === 'public' ? '0' : rol
 
 /** A table expression for the target's objects and their columns. @param condition has the columns of {@link COLUMNS} */
 export function objectsOf({ kind, place, createdBy }: AclTarget, condition: string): string {
-  const inSchemas = createdBy === undefined ? SCHEMA_ACLS : schemaAclsWithDefaultOf(createdBy);
-  return `(SELECT * FROM (${kind === 'database' ? DATABASE_ACLS : inSchemas}) ${COLUMNS}
+  return `(SELECT * FROM (${aclsOf(kind, createdBy)}) ${COLUMNS}
     WHERE kind IN (${literal(kind)}, ${literal(`columns of ${kind}`)}) AND place = ${literal(place)} AND ${condition}
     ${createdBy === undefined ? '' : `AND owner = ${roleOid(createdBy)}`}) objects`;
 }

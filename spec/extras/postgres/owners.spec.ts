@@ -11,9 +11,9 @@ import {
   postgresRole,
   postgresSchema,
 } from '../../../lib/extras/postgres/api.ts';
-import { formatError, type PlayError, pruned } from '../../../lib/index.ts';
+import { block, formatError, type PlayError, pruned } from '../../../lib/index.ts';
 import { eachWorld } from '../../features/undo/world.ts';
-import { type Cluster, withEachRelease } from './cluster.ts';
+import { type Cluster, countingPsql, withEachRelease } from './cluster.ts';
 import { changesIn, converge, refuses } from './runs.ts';
 
 const OBJECTS = `CREATE SCHEMA "a'%s"; SET search_path = "a'%s";
@@ -34,7 +34,7 @@ const ownedBy = (
 ) => `SELECT count(*) FROM pg_shdepend WHERE refobjid = '${role}'::regrole AND deptype = 'o'
   AND dbid = (SELECT oid FROM pg_database WHERE datname = current_database())`;
 
-function tests(cluster: () => Cluster): void {
+function tests(cluster: () => Cluster, programs: () => string): void {
   const world = eachWorld();
   let [database, count] = ['', 0];
   const sql = (text: string) => cluster().sql(text, database);
@@ -178,6 +178,41 @@ function tests(cluster: () => Cluster): void {
       postgresPrivileges({ ...all, role: 'shop', privileges: ['ALL'] }),
     ];
     assert.deepEqual(await converge(world(), tasks), ['owner of schema app, table app.t: postgres → shop']);
+  });
+
+  it('transfer adjacent schemas in one round trip, read them with one psql, and undo restores each', async () => {
+    const names = ['a', 'b', 'c', 'd'];
+    for (const name of names) sql(`CREATE SCHEMA ${name} CREATE TABLE t ()`);
+    sql('ALTER TABLE d.t OWNER TO ann; ALTER SCHEMA b OWNER TO shop; ALTER TABLE b.t OWNER TO shop');
+    const owners = () =>
+      sql("SELECT string_agg(tableowner, ' ' ORDER BY schemaname) FROM pg_tables WHERE tablename = 't'");
+    const { env, starts } = countingPsql(cluster(), programs());
+    const tasks = [
+      owner({ schema: 'a' }),
+      owner({ schema: 'b' }),
+      owner({ schema: 'c', owner: 'team' }),
+      owner({ schema: 'd', from: 'ann' }),
+    ];
+    const played = await world().change(tasks);
+    assert.deepEqual(changesIn(played), [
+      'owner of schema a, table a.t: postgres → shop',
+      'owner of schema c, table c.t: postgres → team',
+      'owner of table d.t: ann → shop',
+    ]);
+    assert.deepEqual([played.roundTrips, owners()], [2, 'shop shop team shop']);
+    assert.deepEqual(changesIn(await world().change(block({ tasks, env }))), []);
+    assert.equal(starts().length, 1);
+    await world().undo();
+    assert.equal(owners(), 'postgres shop postgres ann');
+  });
+
+  it('keep the order of transfers whose later one gives objects to the former owner of an earlier one', async () => {
+    sql('CREATE TABLE a (); CREATE TABLE b (); ALTER TABLE a OWNER TO ann; ALTER TABLE b OWNER TO team');
+    await world().change([owner({ from: 'ann' }), owner({ from: 'team', owner: 'ann' })]);
+    assert.equal(
+      sql("SELECT tableowner FROM pg_tables WHERE tablename IN ('a', 'b') ORDER BY tablename"),
+      'shop\nann',
+    );
   });
 
   it('change nothing if a table stays locked @full', async () => {

@@ -112,7 +112,7 @@ describe('postgresSql @ci', () => {
         const played = await world().change(all);
         assert.equal(sql('SELECT count(*) FROM t WHERE b'), '4');
         // The guards, the first change, its guard, the other changes, and the last guard.
-        assert.deepEqual([played.roundTrips, psql.starts().length], [2, 5]);
+        assert.deepEqual([played.roundTrips, psql.starts().length], [3, 5]);
         assert.equal(statusesIn(await world().change(all)), 'ok ok ok ok ok ok ok ok');
         assert.equal(psql.starts().length, 6);
         assert.doesNotMatch(JSON.stringify(played) + cluster().log + psql.starts(), /Zq7/);
