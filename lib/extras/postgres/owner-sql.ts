@@ -55,15 +55,18 @@ export function foreignObjects(...tasks: readonly Ownership[]): string {
   const special = tasks.some(({ from }) => from !== undefined)
     ? `UNION ALL SELECT *, true FROM (${SPECIAL}) special`
     : '';
-  return `SELECT task, wanted.oid AS new_owner, o.*, nspname, (pg_identify_object(class, id, 0)).type, (pg_identify_object(class, id, 0)).identity
+  // OFFSET makes the server look the names up once, and not for each object.
+  const wanted = `SELECT task, schema IS NULL AS in_all, former IS NULL AS from_all,
+    (SELECT oid FROM pg_roles WHERE rolname = name) AS new_owner, (SELECT oid FROM pg_roles WHERE rolname = former) AS former_owner,
+    (SELECT oid FROM pg_namespace WHERE nspname = schema) AS place FROM (VALUES ${rows}) tasks (task, name, schema, former) OFFSET 0`;
+  return `SELECT task, new_owner, o.*, (SELECT nspname FROM pg_namespace WHERE oid = namespace),
+    (pg_identify_object(class, id, 0)).type, (pg_identify_object(class, id, 0)).identity
   FROM (SELECT *, false FROM (${ORDINARY}) ordinary ${special}) o (class, id, namespace, owner, keyword, acl, grant_keyword, is_special)
-  LEFT JOIN pg_namespace n ON n.oid = namespace,
-  (SELECT task, schema, former, (SELECT oid FROM pg_roles WHERE rolname = name), (SELECT oid FROM pg_roles WHERE rolname = former) AS former_oid
-    FROM (VALUES ${rows}) tasks (task, name, schema, former)) wanted
-  WHERE (id >= ${FIRST_OID} OR keyword = 'LARGE OBJECT' OR keyword = 'SCHEMA' AND owner >= ${FIRST_OID})
-    AND coalesce(nspname, '') !~ '^pg_|^information_schema$' AND NOT ${isInExtension('class', 'id')}
-    AND owner IS DISTINCT FROM wanted.oid AND (schema IS NULL OR nspname = schema)
-    AND (former IS NULL AND NOT is_special OR owner = former_oid)`;
+  JOIN (${wanted}) wanted ON owner IS DISTINCT FROM new_owner AND (in_all OR namespace = place)
+    AND (from_all AND NOT is_special OR owner = former_owner)
+  WHERE (id >= ${FIRST_OID} OR grant_keyword = 'LARGE OBJECT' OR grant_keyword = 'SCHEMA' AND owner >= ${FIRST_OID})
+    AND namespace NOT IN (SELECT oid FROM pg_namespace WHERE nspname ~ '^pg_|^information_schema$')
+    AND NOT ${isInExtension('class', 'id')}`;
 }
 
 /** The objects of one owner and schema. */

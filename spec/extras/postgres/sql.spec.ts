@@ -111,7 +111,7 @@ describe('postgresSql @ci', () => {
         const all = block({ tasks, env: psql.env });
         const played = await world().change(all);
         assert.equal(sql('SELECT count(*) FROM t WHERE b'), '4');
-        // The guards, the first change, its guard, the other changes, and the last guard.
+        // The third round trip tests the login. psql starts for the guards, the first change, its guard, the rest and the last guard.
         assert.deepEqual([played.roundTrips, psql.starts().length], [3, 5]);
         assert.equal(statusesIn(await world().change(all)), 'ok ok ok ok ok ok ok ok');
         assert.equal(psql.starts().length, 6);
