@@ -55,10 +55,11 @@ export function foreignObjects(...tasks: readonly Ownership[]): string {
   const special = tasks.some(({ from }) => from !== undefined)
     ? `UNION ALL SELECT *, true FROM (${SPECIAL}) special`
     : '';
-  // OFFSET makes the server look the names up once, and not for each object.
+  // OFFSET makes the server look the names up once for each task. For a single task it does so anyway, and filters earlier.
   const wanted = `SELECT task, schema IS NULL AS in_all, former IS NULL AS from_all,
     (SELECT oid FROM pg_roles WHERE rolname = name) AS new_owner, (SELECT oid FROM pg_roles WHERE rolname = former) AS former_owner,
-    (SELECT oid FROM pg_namespace WHERE nspname = schema) AS place FROM (VALUES ${rows}) tasks (task, name, schema, former) OFFSET 0`;
+    (SELECT oid FROM pg_namespace WHERE nspname = schema) AS place FROM (VALUES ${rows}) tasks (task, name, schema, former)
+    ${tasks.length > 1 ? 'OFFSET 0' : ''}`;
   return `SELECT task, new_owner, o.*, (SELECT nspname FROM pg_namespace WHERE oid = namespace),
     (pg_identify_object(class, id, 0)).type, (pg_identify_object(class, id, 0)).identity
   FROM (SELECT *, false FROM (${ORDINARY}) ordinary ${special}) o (class, id, namespace, owner, keyword, acl, grant_keyword, is_special)

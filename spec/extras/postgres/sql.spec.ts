@@ -5,7 +5,7 @@ import {
   postgresRows,
   postgresSql,
 } from '../../../lib/extras/postgres/api.ts';
-import { block, definePlaybook, secret } from '../../../lib/index.ts';
+import { block, definePlaybook, secret, sh } from '../../../lib/index.ts';
 import { eachWorld } from '../../features/undo/world.ts';
 import { countingPsql, withEachRelease } from './cluster.ts';
 import { Pooler } from './pooler.ts';
@@ -148,6 +148,28 @@ describe('postgresSql @ci', () => {
         assert.equal(numbers(), '1 2');
       });
 
+      it('continue after an ignored failure, and notify the handlers of those that have begun', async () => {
+        const notifying = (n: number, more = '') =>
+          postgresSql(
+            {
+              database: 'shop',
+              server: cluster().server,
+              sql: `INSERT INTO t (n) VALUES (${n}); ${more}`,
+              unless: `SELECT FROM t WHERE n = ${n}`,
+            },
+            { ignoreFailure: true, notify: { name: `note ${n}`, script: sh`touch ${world().at(`n${n}`)}` } },
+          );
+        sql('INSERT INTO t (n) VALUES (2)');
+        await world().change([
+          notifying(1),
+          notifying(2),
+          notifying(3, 'SELECT 1 / 0'),
+          notifying(4),
+          notifying(5),
+        ]);
+        assert.deepEqual([numbers(), world().sh('echo n*')], ['2 1 4 5', 'n1 n3 n4 n5']);
+      });
+
       it('keep their answers if another guard writes, is ambiguous or has no database', async () => {
         const refused = [
           { unless: 'SELECT FROM t FOR UPDATE' },
@@ -221,6 +243,7 @@ describe('postgresSql @ci', () => {
         const values = [secret('some-secret')];
         await converge(world(), [
           task({ sql: 'INSERT INTO t VALUES ($1)', unless: 'TABLE t', values, server }),
+          task({ sql: 'INSERT INTO t (n) VALUES (1)', unless: 'SELECT FROM t WHERE n = 1', server }),
         ]);
       });
 
