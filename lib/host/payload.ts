@@ -118,8 +118,29 @@ export function payloadScript(
         needs === 'all',
       ),
     parts.some(({ required }) => required) && lines(defineAnswers, defineIsAccepted(log)),
-    ...parts.map((part) => partScript(part, password)),
+    ...partScripts(parts, password),
   );
+}
+
+/** Adjacent probes of one user share a switch to that user. */
+function partScripts(parts: readonly Part[], password: Secret | undefined): readonly Script[] {
+  const groups: [Part, ...Part[]][] = [];
+  for (const part of parts) {
+    const last = groups.at(-1);
+    const user = userOfProbe(part);
+    if (last && user !== undefined && user === userOfProbe(last[0])) last.push(part);
+    else groups.push([part]);
+  }
+  return groups.map((group) => {
+    const [first] = group;
+    if (group.length === 1 || first.as === undefined) return partScript(first, password);
+    const code = lines(defineFrame, ...group.map((part) => partScript({ ...part, as: undefined }, password)));
+    return sh`mark begin ${first.id}; ( ${callAs(first.as, code.quoted(), password)} ) </dev/null; mark leave "$?" ${group.map(({ id }) => id)}`;
+  });
+}
+
+function userOfProbe({ as, apply, required, aside, hasHostSettings, repetition }: Part): string | undefined {
+  return apply || required || aside || hasHostSettings || repetition ? undefined : as;
 }
 
 export interface PayloadScriptOptions {
@@ -220,13 +241,16 @@ function requiring(
   return sh`${framed}; is_accepted ${code} || exit 0`;
 }
 
+/** Defines `here CODE`, and `frame ID COMMAND…`, which needs `mark`. */
+const defineFrame = sh`here() { code=$1; set --; eval "$code"; }
+frame() { id=$1; shift; mark begin "$id"; ( "$@" ) </dev/null; code=$?; mark end "$id" "$code"; }`;
+
 /** Sets the environment of a payload, and defines its functions. */
 function prelude(mark: string): Script {
   return sh`unset CDPATH ENV; export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 umask 022; cd /
 mark() { printf '\n%s %s\n' ${mark} "$*"; printf '\n%s %s\n' ${mark} "$*" >&2; }
-here() { code=$1; set --; eval "$code"; }
-frame() { id=$1; shift; mark begin "$id"; ( "$@" ) </dev/null; code=$?; mark end "$id" "$code"; }
+${defineFrame}
 group() { { read -r stat </proc/$$/stat && stat=\${stat##*) } && set -- $stat; } 2>/dev/null && mark group "$3" "$boot" || mark group "$PPID" "$boot"; }`;
 }
 

@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { FrameReader } from '../../lib/connection/shell/frame.ts';
+import { FrameReader, isRefusal } from '../../lib/connection/shell/frame.ts';
 import { type Part, payloadLine, payloadScript } from '../../lib/host/payload.ts';
 import { secret } from '../../lib/util/secrets/secret.ts';
 import { type Script, sh } from '../../lib/util/sh.ts';
@@ -208,6 +208,29 @@ printf x >f
       assert.notEqual(frames.reply('2')?.code, 0);
       assert.match(frames.reply('2')?.stderr ?? '', /no-such-user/);
       assert.equal(frames.reply('3')?.stdout, 'root');
+    });
+
+    it('switches once for adjacent probes of a user, and gives each its own reply', async function () {
+      if (process.getuid?.() !== 0) return this.skip();
+      const scripts = [
+        sh`echo $$; x=1; cd /tmp; exit 3`,
+        sh`fi`,
+        sh`echo $$; id -un >&2; cat; echo "$x$PWD" >&2`,
+      ];
+      const frames = await under([
+        ...scripts.map((script, i) => ({ id: `${i}`, script, as: 'nobody' })),
+        ...scripts.map((script, i) => ({ id: `missing${i}`, script, as: 'no-such-user' })),
+        probe('last', sh`id -un`),
+      ]);
+      const { code, stdout = '' } = frames.reply('0') ?? {};
+      assert.equal(code, 3);
+      assert.deepEqual(frames.reply('2'), { code: 0, stdout, stderr: 'nobody\n/' });
+      for (const i of scripts.keys()) {
+        const reply = frames.reply(`missing${i}`);
+        assert.ok(reply && isRefusal(reply));
+        assert.match(reply.stderr, /no-such-user/);
+      }
+      assert.equal(frames.reply('last')?.stdout, 'root');
     });
 
     it('stops an apply of another user at the first line that fails', async function () {

@@ -18,16 +18,18 @@ export function defineAs(mark: string, prefersSudo = false): Script {
   const sudoCheck = prefersSudo
     ? sh`[ "$uid" != 0 ] || ! sudo -n -u "$1" -- /bin/sh -c : >/dev/null 2>&1 || uid=`
     : sh``;
-  return sh`as() {
-  if [ "$(id -un)" = "$1" ]; then here "$2"; return; fi
+  return sh`ts_play_user=$(id -un 2>/dev/null) ts_play_uid=$(id -u)
+as() {
+  if [ "$ts_play_user" = "$1" ]; then here "$2"; return; fi
   mark switch
   inner='unset TMOUT; while read -r line && [ "$line" != ${mark} ]; do :; done; unset line
-mark() { printf "\n%s %s\n" ${mark} "$1"; printf "\n%s %s\n" ${mark} "$1" >&2; }
+mark() { printf "\n%s %s\n" ${mark} "$*"; printf "\n%s %s\n" ${mark} "$*" >&2; }
 mark inside; (eval "$(cat)"); set -- $?; mark outside; exit $1'
-  uid=$(id -u)
+  uid=$ts_play_uid
   ${sudoCheck}
   if [ "$uid" = 0 ] && command -v runuser >/dev/null; then
-    printf '%s\n%s' ${mark} "$2" | HOME=$(getent passwd "$1" | cut -d: -f6) runuser -u "$1" -- /bin/sh -c "$inner"
+    row=$(getent passwd "$1"); row=\${row%:*}
+    printf '%s\n%s' ${mark} "$2" | HOME=\${row##*:} runuser -u "$1" -- /bin/sh -c "$inner"
   elif [ "$uid" = 0 ] && ! command -v sudo >/dev/null; then
     printf '%s\n%s' ${mark} "$2" | su -s /bin/sh -c "$inner" -- "$1"
   elif [ $# = 3 ] && ! sudo -n -k -u "$1" -- /bin/sh -c : >/dev/null 2>&1; then

@@ -136,7 +136,10 @@ export class FrameReader {
     if (verb === 'begin') {
       reader.id = id;
       reader.texts.set(id, []);
-      if (stream === 'stdout') this.running = id;
+      if (stream === 'stdout') {
+        this.running = id;
+        this.#unfinished.delete(id);
+      }
       if (this.#streams.stdout.texts.has(id) && this.#streams.stderr.texts.has(id)) this.#onBegin(id);
     } else if (verb === 'switch') reader.isSwitching = true;
     else if (verb === 'inside') {
@@ -146,7 +149,8 @@ export class FrameReader {
     } else if (verb === 'outside') {
       if (stream === 'stdout') this.#unfinished.delete(reader.id);
       reader.id = '';
-    } else if (verb === 'lacks') this.lacks = id.split(',');
+    } else if (verb === 'leave') this.#leave(stream, reader, Number(id), words.slice(1));
+    else if (verb === 'lacks') this.lacks = id.split(',');
     else if (verb === 'stamps') this.stamps = words;
     else if (verb === 'notice') this.notices.add(words.join(' '));
     else if (verb === 'end') {
@@ -164,6 +168,19 @@ export class FrameReader {
       reader.over = true;
       if (stream === 'stdout') this.exit = Number(id);
     }
+  }
+
+  /** Ends a switch of user that these scripts share. A refusal is the reply of each. */
+  #leave(stream: 'stdout' | 'stderr', reader: StreamReader, code: number, ids: readonly FrameId[]): void {
+    const refused = reader.isSwitching && code !== 0 ? ids : [];
+    for (const id of refused) reader.texts.set(id, reader.texts.get(reader.id) ?? []);
+    reader.isSwitching = false;
+    reader.id = '';
+    if (stream === 'stderr' || this.running === undefined) return;
+    for (const id of refused) this.#refused.add(id);
+    for (const id of [this.running, ...refused]) this.#codes.set(id, code);
+    this.#unfinished.add(this.running);
+    this.running = undefined;
   }
 }
 
