@@ -62,6 +62,7 @@ export function defineTask<Want, State>(
       as: options.as ?? fact.as,
       joint: fact.joint,
       ...(fact.isPrivate && { isPrivate: true }),
+      ...(fact.guess !== undefined && { guess: fact.guess }),
     };
     const reader = type.argumentShape ? 'built-in' : 'task';
     const stateId = () => wholeStateId(type.name, probe);

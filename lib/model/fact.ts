@@ -12,6 +12,8 @@ export interface Probe {
   readonly joint?: Joint | undefined;
   /** Omits the script and its output from `-vvv` and the journal, because they may contain secrets that the run does not know. */
   readonly isPrivate?: boolean | undefined;
+  /** @internal Its likely output for a user that does not exist yet. A change sequence tests that before it relies on it. */
+  readonly guess?: string | undefined;
 }
 
 /**

@@ -1,9 +1,8 @@
 import type { Answer } from '../../host/probe-set.ts';
 import type { Applied, ApplyOptions } from '../../host/session-options.ts';
-import type { Probe } from '../../model/fact.ts';
 import { hasTrait } from '../../model/type-traits.ts';
 import { orUndefined } from '../../util/or-undefined.ts';
-import { sequenceCandidates } from './groups/members.ts';
+import { type Candidate, sequenceCandidates } from './groups/members.ts';
 import type { StepHosts } from './options.ts';
 import type { Entry, TaskList } from './task-list.ts';
 
@@ -13,6 +12,8 @@ const PROBES_AFTER_CHANGE = 2;
 const MAX_CONVERGED = 8;
 /** The range of {@link Answers.#window}, and the factor by which it shrinks and grows. */
 const WINDOW = { min: 2, max: 100, factor: 4 };
+
+type Probed = Pick<Candidate, 'entry' | 'overlaps'>;
 
 /**
  * The states of a list of tasks, as read from the hosts. The first round trip reads all of them. After a change all answers
@@ -94,11 +95,13 @@ export class Answers {
     this.#unprobed = this.#list.entries.length - PROBES_AFTER_CHANGE;
   }
 
-  /** Call it with the number of tasks that were probed for a change sequence, and how many of them it has had. */
-  noteGroup(offered: number, used: number): void {
+  /** Call it with the number of tasks that were probed for a change sequence, and those of them that it has had. */
+  noteGroup(offered: number, used: readonly Probed[]): void {
     const { min, max, factor } = WINDOW;
-    if (2 * used < offered) this.#window = Math.max(min, 2 * used, Math.floor(this.#window / factor));
-    else if (used > 1) this.#window = Math.min(max, this.#window * factor);
+    if (2 * used.length < offered)
+      this.#window = Math.max(min, 2 * withOwnScript(used).length, Math.floor(this.#window / factor));
+    else if (used.length > 1 && 4 * used.length > 3 * offered)
+      this.#window = Math.min(max, this.#window * factor);
   }
 
   /** Sends a task's change. The same round trip then probes `also`, and the next tasks on that host from the index `from`. */
@@ -158,15 +161,22 @@ export class Answers {
     );
     const sequenceAt = (index: number) => {
       const all = sequenceCandidates(this.#list, index);
-      const beyond = all.filter((each) => each.overlaps || !isCheap(each.entry.task.probe))[this.#window];
+      const beyond = withOwnScript(all)[this.#window];
       return beyond ? all.indexOf(beyond) : all.length;
     };
     return Math.max(sequenceAt(from), converged && converged + Math.max(1, sequenceAt(from + converged)));
   }
 }
 
-function isCheap({ joint }: Probe): boolean {
-  return joint !== undefined && !joint.probe.isSlow;
+/** The tasks whose probes start programs of their own. A joint script needs a switch for each other user. */
+function withOwnScript<Each extends Probed>(all: readonly Each[]): readonly Each[] {
+  const users = new Set<string | undefined>([undefined]);
+  return all.filter(({ entry, overlaps }) => {
+    const { joint, as } = entry.task.probe;
+    const isShared = users.has(as) && joint !== undefined && !joint.probe.isSlow;
+    users.add(as);
+    return overlaps || !isShared;
+  });
 }
 
 /** Whether a task is a check, or a verifiable task whose first probe found no difference. */

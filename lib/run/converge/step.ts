@@ -55,6 +55,8 @@ export interface HostStep extends ConvergeOptions, StepHosts, ListSettings, Nest
   rescued?: Outcome['error'];
   /** True after a joint script has stopped: the next one would stop, too. */
   hasJointFailed?: boolean;
+  /** True after the host has rejected the `guess` of a probe, which costs a round trip. */
+  hasGuessFailed?: boolean;
   /** Runs a list of tasks within the current task. @returns false if one failed */
   nest(tasks: readonly Task[], nesting: Nesting): Promise<boolean>;
   /** Runs a task, and does not report its result. */

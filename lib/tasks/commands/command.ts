@@ -103,6 +103,7 @@ export const commandType: TaskType<CommandWant, CommandState> = {
         unless && endOfGuard(want.unlessExitCodes),
       ),
       isPrivate: want.secret,
+      guess: (unless ?? removes) === undefined ? 'creates\nasked' : undefined,
       parse({ stdout, stderr }) {
         const open = withoutDeclaredCodes(stdout).split('\n');
         if (open.pop() !== 'asked')

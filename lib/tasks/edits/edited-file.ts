@@ -175,6 +175,7 @@ export function editType<Want>(
         name: `lines of ${path}`,
         script: textProbe(hostPath(path)),
         joint: jointText(hostPath(path)),
+        guess: 'absent',
         parse: ({ stdout }) => parseText(stdout.split('\n'), path),
       });
     },

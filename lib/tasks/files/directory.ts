@@ -77,6 +77,7 @@ export const directoryType: BuiltInType<DirectoryWant, DirectoryState> = {
       name: `directory ${path}`,
       script: absent ? absenceProbe(path) : lines(entryProbe(path), want.recurse && treeProbe()),
       joint: absent || want.recurse ? undefined : jointEntry(path),
+      guess: want.recurse ? undefined : 'absent',
       parse: (reply) => parse(reply, want),
     });
   },

@@ -41,6 +41,7 @@ export function fileFact(want: Wanted, content: Content | undefined, readsSecret
     // A link that is not followed has no content, like a dangling link.
     script: replacesLink ? lines(sh`if [ -L ${path} ]; then echo dangling; else`, probe, sh`fi`) : probe,
     joint: content && !replacesLink && !isLarge(content) ? jointFile(path, shownSum) : undefined,
+    guess: 'absent',
     parse: (reply) => parse(reply, want),
   });
 }

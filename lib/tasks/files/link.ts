@@ -51,6 +51,7 @@ elif [ -d "$p" ]; then if [ -n "$(ls -A -- "$p")" ]; then echo full; else echo d
 elif [ -e "$p" ]; then echo other
 elif [ -d "\${p%/*}/" ]; then echo absent
 else echo orphan; fi`,
+    guess: 'absent',
     parse: (reply) => parse(reply, path),
   }),
   diff,

@@ -40,6 +40,7 @@ export const permissionsType: TaskType<PermissionsWant, Entry> = {
       name: `permissions of ${want.path}`,
       script: entryProbe(hostPath(want.path)),
       joint: jointEntry(hostPath(want.path)),
+      guess: 'absent',
       parse: ({ stdout }) => parseEntry(stdout, want.path),
     }),
   accounts: accountsOf,

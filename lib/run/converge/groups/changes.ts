@@ -68,9 +68,12 @@ async function sendStaged(
 function startGroup(entry: Entry, sent: TaskChange, step: HostStep): TaskGroup {
   const { task, progress, index } = entry;
   const { members, isJoint, offered } = planSequence(entry, sent, step);
+  const change = members[0]?.change;
   const plain: ApplyOptions = {
     title: task.title,
-    apply: { ...sent.apply, script: members[0]?.change?.script ?? sent.apply.script },
+    // The script of a member contains its upload.
+    apply: change ? { ...sent.apply, script: change.script, uploads: [] } : sent.apply,
+    ...(change?.isPrivate && { isPrivate: true }),
     hasSecretOutput: task.hasSecretOutput,
     as: task.options.as,
     timeLimit: task.options.timeLimit,
@@ -103,7 +106,7 @@ function startGroup(entry: Entry, sent: TaskChange, step: HostStep): TaskGroup {
   const last = members.at(-1)?.entry;
   return new TaskGroup(entries, async (group) => {
     if (last === undefined) {
-      step.answers.noteGroup(offered, 1);
+      step.answers.noteGroup(offered, [{ entry, overlaps: false }]);
       return step.answers.send(entry, options, task.always ? index + 1 : index);
     }
     const isReported = isJoint && hasOwnReplies(members);
@@ -118,7 +121,14 @@ function startGroup(entry: Entry, sent: TaskChange, step: HostStep): TaskGroup {
     const applied = await step.answers.send(entry, { ...options, sequence }, next, unverified);
     if (sequence instanceof ChangeSequence) sequence.end();
     else step.hasJointFailed = !group.hasReached(last);
-    step.answers.noteGroup(offered, 1 + entries.findLastIndex((each) => group.hasReached(each)));
+    const used =
+      1 +
+      Math.max(
+        0,
+        entries.findLastIndex((each) => group.hasReached(each)),
+      );
+    step.answers.noteGroup(offered, members.slice(0, used));
+    step.hasGuessFailed ||= members[used]?.isGuessed === true;
     for (const [own, { recording }] of segments) if (!group.hasReached(own)) recording?.onUnreached?.();
     return applied;
   });

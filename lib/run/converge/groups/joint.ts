@@ -22,6 +22,8 @@ export interface Planned extends Member, Pick<Candidate, 'overlaps'> {
   readonly reply: Reply;
   /** Whether it was planned for the state that the earlier members leave. */
   readonly isAssumed: boolean;
+  /** Whether `reply` is the `guess` of its probe. */
+  readonly isGuessed: boolean;
   /** Tests that state in a joint script. */
   readonly jointTest?: JointApply | undefined;
   readonly sent?: TaskChange;

@@ -4,7 +4,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { isRefusal } from '../../../connection/shell/frame.ts';
 import { withInlineUpload } from '../../../host/inline-upload.ts';
 import { type RequiredReply, testOf } from '../../../host/payload.ts';
+import type { Answer } from '../../../host/probe-set.ts';
 import { isHandlerTask } from '../../../model/handler.ts';
+import { willHaveAccount } from '../../../model/resources/accounts.ts';
 import { desiredStatesOf } from '../../../model/resources/desired-state.ts';
 import { isReversible } from '../../../model/resources/reversible.ts';
 import type { Assessment, Pending, Task, TaskChange } from '../../../model/task.ts';
@@ -150,14 +152,14 @@ function canShareRecords(first: Task, task: Task): boolean {
  * @param followsJoint whether a joint script could make the previous change
  */
 function planMember(
-  { entry, relation, overlaps }: Candidate,
+  { entry, relation: given, overlaps }: Candidate,
   own: TaskChange | undefined,
   pending: readonly Pending[],
   step: HostStep,
   followsJoint: boolean,
 ): Omit<Planned, 'endsSegment'> | undefined {
   const { index, task } = entry;
-  const reply = step.answers.known(entry);
+  const reply = expectedAnswer(entry, pending, step);
   const hasGuard = hasTrait(task, 'hasGuard');
   if (typeof reply !== 'object' || isRefusal(reply) || (hasGuard ? reply.stderr !== '' : reply.code !== 0))
     return undefined;
@@ -168,6 +170,8 @@ function planMember(
   if (isScript && (step.isSelfContained || step.hasCheckpoints)) return undefined;
   // After the failure of another host, nothing but files may still change.
   if (step.whyStop && (task.hasUndo || !isReversible(task))) return undefined;
+  // An earlier change may create the missing parent for a path of its own.
+  const relation = given ?? (!own && /^orphan$/m.test(reply.stdout) ? 'needed' : undefined);
   const predicted =
     (relation || followsJoint) && task.canAssume ? predictedFor(entry, reply, pending, step) : undefined;
   const condition = predicted?.assumed?.();
@@ -184,6 +188,7 @@ function planMember(
     overlaps,
     assessment,
     isAssumed: assumed !== undefined,
+    isGuessed: reply !== step.answers.known(entry),
     jointTest,
     probe: { script: read, as: reader, isPrivate },
     found: assumed
@@ -221,6 +226,15 @@ function planMember(
     sent: { task, assessment, apply },
     change: { before, script: whole, isPrivate: upload !== undefined, as: task.options.as, left },
   };
+}
+
+/** The known answer, or else a guess if an earlier change creates the probe's user. */
+function expectedAnswer(entry: Entry, pending: readonly Pending[], step: HostStep): Answer {
+  const known = step.answers.known(entry);
+  const { as = '', guess } = entry.task.probe;
+  if (typeof known !== 'object' || !isRefusal(known) || guess === undefined || step.hasGuessFailed)
+    return known;
+  return willHaveAccount(pending, 'user', as) ? { code: 0, stdout: guess, stderr: '' } : known;
 }
 
 /** Also requires that the change has no consequences. Undefined if the probe's user can't test that. */

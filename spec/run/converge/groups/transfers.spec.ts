@@ -49,6 +49,16 @@ describe('adjacent small transfers', () => {
     assert.equal(world().state(), empty);
   });
 
+  it('need no separate upload for the first, and may share a missing parent', async () => {
+    const tasks = ['a', 'b', 'c'].map((name) =>
+      archive({ source: { path: local('site.tgz') }, to: world().at(`new/${name}`) }),
+    );
+    const played = await world().change(tasks, { scripts: true, connect: connect() });
+    assert.equal(world().sh('cat new/*/sub/page'), '2\n2\n2');
+    assert.equal(played.roundTrips, 2);
+    assert.doesNotMatch(JSON.stringify(played.events), /base64 -d/);
+  });
+
   for (const [what, fault, made] of [
     ['a tree lacks a mode', 'chmod() { case $* in *run) ;; *) command chmod "$@" ;; esac; }', 'tree'],
     [
