@@ -215,8 +215,7 @@ function planMember(
   const [upload, ...others] = uploads;
   // A custom type may move its upload.
   if (others.length > 0 || (upload && CUSTOM_TYPE in task)) return undefined;
-  // The first change is sent like a single one: with its upload, and with a script that listeners get.
-  const whole = upload && !own ? withInlineUpload(script, upload) : script;
+  const whole = upload ? withInlineUpload(script, upload) : script;
   if (whole === undefined) return undefined;
   const left = task.always ? undefined : { script: probe, required: { output, isSilent: hasGuard } };
   const before = own ? undefined : step.markers.before(task, assessment);
