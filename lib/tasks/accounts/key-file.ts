@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import type { Fact } from '../../model/fact.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { bytesOf, printfWord } from '../../util/text/bytes.ts';
-import { type HostText, parseText, textProbe, writeText } from '../edits/host-text.ts';
+import { type HostText, parseText, printText, textProbe, writeText } from '../edits/host-text.ts';
 import { octal } from '../files/support/attributes.ts';
 import {
   type Entry,
@@ -13,6 +13,7 @@ import {
   exists,
   newEntry,
   parseEntry,
+  STAT_FORMAT,
 } from '../files/support/entry.ts';
 import { expectedEntry, expectedText } from '../support/expected.ts';
 import { relabel } from '../support/new-path.ts';
@@ -51,6 +52,16 @@ const FUNCTIONS = sh`as_user() {
 }
 enter() { cd -P "$home" && above=\${PWD%/} && cd -P .ssh && [ "$PWD" = "$above/.ssh" ]; }`;
 
+/** `entryProbe` for `.ssh` and for the file. Sets `$found` to such a line for the home, if it exists. */
+const ENTRIES = sh`p=$home/.ssh/authorized_keys nl=${'\n'}
+if [ -e "$p" ] && s=$(stat -L -c ${STAT_FORMAT} -- "$home/" "$home/.ssh" "$p"); then
+  found=\${s%%"$nl"*} s=\${s#*"$nl"}; printf '%s\n' "$s"; s=\${s#*"$nl"}
+else
+found=$(stat -L -c ${STAT_FORMAT} -- "$home/" 2>/dev/null)
+${entryProbe(sh`"$home/.ssh"`)}
+${entryProbe(sh`"$home/.ssh/authorized_keys"`)}
+fi`;
+
 const READ = sh`if text=$({ enter && exec dd if=authorized_keys iflag=nofollow; } 2>/dev/null | base64) && [ -n "$text" ]
 then printf '%s\n' "$text"
 else (export p; echo 'base64 <"$p"' | as_user); fi`;
@@ -58,10 +69,10 @@ else (export p; echo 'base64 <"$p"' | as_user); fi`;
 const [LOGIN, OPEN_HOME, FOREIGN_HOME] = ['login:', 'open-home:', 'foreign-home:'];
 
 /** Only Debian's sshd accepts a group-writable home, and only if the user is the only member of the group. */
-const CHECK_HOME = sh`if found=$(stat -c '%u %g %A' "$home/" 2>/dev/null); then
-  owner=\${found%% *} mode=\${found##* } gid=\${found#* }; gid=\${gid% *}
+const CHECK_HOME = sh`if [ -n "$found" ]; then
+  found=\${found#*:}; mode=$((0x\${found%%:*})) found=\${found#*:}; owner=\${found%%:*} found=\${found#*:}; gid=\${found%%:*}
   [ "$owner" = 0 ] || [ "$owner" = "$uid" ] || echo ${FOREIGN_HOME}
-  case $mode in ????????w*) echo ${OPEN_HOME} ;; ?????w*)
+  case $((mode & 022)) in 2 | 18) echo ${OPEN_HOME} ;; 16)
     members=$({ getent passwd | grep "^[^:]*:[^:]*:[^:]*:$gid:" | cut -d: -f1; getent group "$gid" | cut -d: -f4; } | grep . | sort -u)
     [ -e /etc/debian_version ] && [ "$members" = "$user" ] || echo ${OPEN_HOME} ;;
   esac
@@ -83,8 +94,8 @@ home=\${home##*:}`,
         ? lines(
             sh`[ -n "$account" ] || { echo absent; echo absent; exit; }`,
             FUNCTIONS,
-            entryProbe(sh`"$home/.ssh"`),
-            textProbe(sh`"$home/.ssh/authorized_keys"`, READ),
+            ENTRIES,
+            printText(READ),
           )
         : lines(sh`echo absent`, textProbe(path)),
       sh`[ -z "\${SSH_CONNECTION-}\${SUDO_USER-}" ] || [ "\${SUDO_USER:-\${LOGNAME-}}" != "$user" ] || echo ${LOGIN}`,

@@ -16,12 +16,13 @@ export interface HostText {
   readonly text: string;
 }
 
-/** @param read prints the file `$p` in base64 */
-export function textProbe(path: string | Script, read = sh`base64 <"$p"`): Script {
-  return lines(
-    entryProbe(path),
-    sh`if [ -f "$p" ] && [ "\${s%%:*}" -le ${LIMITS.editedFile} ]; then ${read} || echo unreadable; fi`,
-  );
+export function textProbe(path: string | Script): Script {
+  return lines(entryProbe(path), printText(sh`base64 <"$p"`));
+}
+
+/** The part of {@link textProbe} after `entryProbe`. @param read prints the file `$p` in base64 */
+export function printText(read: Script): Script {
+  return sh`if [ -f "$p" ] && [ "\${s%%:*}" -le ${LIMITS.editedFile} ]; then ${read} || echo unreadable; fi`;
 }
 
 /** Parses the lines that {@link textProbe} has printed. */
