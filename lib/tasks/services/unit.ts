@@ -1,6 +1,6 @@
 import { pendingStates } from '../../model/resources/predicted.ts';
 import type { Pending } from '../../model/task.ts';
-import { type Script, sh } from '../../util/sh.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
 import { pathStates } from '../support/path-resource.ts';
 import { type ScopedUnit, scopeSuffix } from './user-manager.ts';
 
@@ -152,9 +152,9 @@ export function unitFunctions(
 ): Script {
   const reset = sh`# After too many failures systemd does not start a unit again until they are reset.
   if [ "$(state)" = ActiveState=failed ]; then systemctl --no-ask-password reset-failed -- "$unit" </dev/null || :; fi`;
+  const start = sh`systemctl --no-ask-password "$1" -- "$unit" </dev/null || { show_status; exit 1; }`;
   // A start resets the number of restarts.
-  const watch = sh`
-  sleep 0.3 2>/dev/null || sleep 1
+  const watch = sh`sleep 0.3 2>/dev/null || sleep 1
   case $(systemctl show -p ActiveState,NRestarts -- "$unit" </dev/null) in
     NRestarts=0?ActiveState=active | ActiveState=active?NRestarts=0) return 0 ;;
   esac`;
@@ -188,7 +188,7 @@ settle() {
 restarts() { systemctl show -p NRestarts -- "$unit" </dev/null; }
 launch() {
   ${known?.active === 'inactive' ? [] : reset}
-  systemctl --no-ask-password "$1" -- "$unit" </dev/null || { show_status; exit 1; }${/^(?:simple|exec|idle|forking)$/.test(known?.type ?? '') ? watch : []}
+  ${lines(start, /^(?:simple|exec|idle|forking)$/.test(known?.type ?? '') && watch)}
   kind=$(systemctl show -p Type,ConditionResult,ActiveState -- "$unit" </dev/null)
   case $kind in *ConditionResult=no*) case $kind in *=inactive*)
     printf 'systemd does not start %s: one of its conditions is false\n' "$unit" >&2

@@ -252,6 +252,23 @@ inEveryShell('service', (box) => {
     }
   });
 
+  it('fails for a simple service that exits or is restarted while it is watched', async () => {
+    fakeSystemd(box(), { Type: 'simple' });
+    const file = (name: string) => box().path('systemd', name);
+    for (const [meanwhile, error] of [
+      [':', /^$/],
+      [`printf failed >${file('ActiveState')}`, /is not active/],
+      [`printf 1 >>${file('NRestarts')}`, /restarted again and again/],
+    ] as const) {
+      writeFileSync(file('ActiveState'), 'inactive');
+      writeFileSync(file('NRestarts'), '0');
+      box().standIn('sleep', meanwhile);
+      const { reply } = await applyOnce(box(), service({ name: 'web', ...up }));
+      assert.match(reply?.stderr ?? '', error);
+      assert.equal(reply?.code, meanwhile === ':' ? 0 : 1);
+    }
+  });
+
   it('reads only the links of a template', async () => {
     for (const [printed, count] of Object.entries({
       enabled: 1,

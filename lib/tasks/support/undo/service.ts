@@ -4,17 +4,18 @@ import { lines, type Script, sh } from '../../../util/sh.ts';
 interface Question {
   readonly verb: 'is-enabled' | 'is-active';
   readonly unit: string;
-  /** Prints the value for the answer in a shell word. */
-  readonly print: (answer: Script) => Script;
+  /** Calls systemctl once, with the verb. */
+  readonly read: Script;
 }
 
 /**
- * One systemctl for each verb. An older one stops at a missing unit, and init scripts are answered out of order: then each value is
- * read alone.
+ * One systemctl for each verb, whose answers a function of that name passes to the reads. An older systemctl stops at a missing unit,
+ * and init scripts are answered out of order: then each value is read alone.
  */
 const askAll: JointRead['script'] = (items, record) => {
   const all = (items as readonly Question[]).map((each, index) => ({ ...each, index }));
   return lines(
+    sh`systemctl() { echo "$answer"; }`,
     ...[...Map.groupBy(all, ({ verb }) => verb)].flatMap(([verb, some]) => {
       const units = some.map(({ unit }) => unit);
       return [
@@ -23,22 +24,24 @@ const askAll: JointRead['script'] = (items, record) => {
   [ ! -e "/etc/init.d/\${unit%.service}" ] || [ -e "/lib/systemd/system/$unit" ] || exit 1
 done`,
         sh`# shellcheck disable=SC2046
-set -- $(systemctl ${verb} -- ${units}); [ $# = ${units.length} ] || exit 1`,
-        ...some.map(({ index, print }) => lines(record(index, print(sh`"$1"`)), sh`shift`)),
+set -- $(command systemctl ${verb} -- ${units}); [ $# = ${units.length} ] || exit 1`,
+        ...some.map(({ index, read }) => lines(sh`answer=$1; shift`, record(index, read))),
       ];
     }),
   );
 };
 
+function asking(item: Question): Pick<Restorable, 'read' | 'joint'> {
+  return { read: item.read, joint: { item, script: askAll } };
+}
+
 /** Whether a unit starts at boot. A unit that is missing or static counts as disabled. */
 export function enablement(unit: string): Restorable {
-  const print = sh`case $state in enabled | enabled-runtime | masked | masked-runtime) echo "$state" ;; *) echo disabled ;; esac`;
-  const item: Question = { verb: 'is-enabled', unit, print: (answer) => sh`state=${answer}; ${print}` };
+  const read = sh`state=$(systemctl is-enabled -- ${unit})
+case $state in enabled | enabled-runtime | masked | masked-runtime) echo "$state" ;; *) echo disabled ;; esac`;
   return {
     name: `start of ${unit} at boot`,
-    read: sh`state=$(systemctl is-enabled -- ${unit})
-${print}`,
-    joint: { item, script: askAll },
+    ...asking({ verb: 'is-enabled', unit, read }),
     restore: sh`read -r old
 unit=${unit}; now=$(systemctl is-enabled -- "$unit" || :)
 case $now in
@@ -57,12 +60,10 @@ esac`,
 
 /** Whether a unit runs. */
 export function activity(unit: string): Restorable {
-  const print = (answer: Script) =>
-    sh`case ${answer} in active | activating | reloading) echo running ;; *) echo stopped ;; esac`;
+  const read = sh`case $(systemctl is-active -- ${unit}) in active | activating | reloading) echo running ;; *) echo stopped ;; esac`;
   return {
     name: `state of ${unit}`,
-    read: print(sh`$(systemctl is-active -- ${unit})`),
-    joint: { item: { verb: 'is-active', unit, print } satisfies Question, script: askAll },
+    ...asking({ verb: 'is-active', unit, read }),
     restore: sh`read -r old
 if [ "$old" = stopped ]; then systemctl stop -- ${unit}
 else systemctl reset-failed -- ${unit} 2>/dev/null || :; systemctl start -- ${unit}; fi`,
