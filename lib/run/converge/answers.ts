@@ -120,7 +120,8 @@ export class Answers {
     const due = later
       .filter((each) => !next.includes(each))
       .slice(0, entry.kind.name === 'handler' ? 1 : undefined);
-    const asked = [...also, ...[...next, ...due].filter(({ task }) => task.options.on === on)];
+    const resumed = entry.kind.name === 'handler' ? this.#afterFlush(entry) : [];
+    const asked = [...also, ...[...next, ...due, ...resumed].filter(({ task }) => task.options.on === on)];
     // Each change is counted twice: at its beginning and at its end.
     const changes = this.#hosts.changes(on) + 2;
     const own = options.apply.probe && { script: options.apply.probe, as: entry.task.probe.as };
@@ -128,6 +129,16 @@ export class Answers {
     const applied = await this.#hosts.shell(on).apply(options, probes);
     this.#keep(asked, applied.answers, changes);
     return applied;
+  }
+
+  /** The tasks that follow, if this is the last handler before a wait or a flush. */
+  #afterFlush({ index }: Entry): readonly Entry[] {
+    const list = this.#list;
+    const waiting = list.entries.find((each) => !each.reported && list.willRun(each));
+    if (!waiting || waiting.index >= index || !(waiting.kind.name === 'wait' || waiting.task.flushesHandlers))
+      return [];
+    if (list.handlers.some((each) => each.isDue && each.index > index)) return [];
+    return this.#next(waiting.index).filter(({ kind }) => kind.name !== 'handler');
   }
 
   #keep(entries: readonly Entry[], answers: readonly Answer[], changes: number): void {
@@ -180,7 +191,9 @@ function withOwnScript<Each extends Probed>(all: readonly Each[]): readonly Each
 }
 
 /** Whether a task is a check, or a verifiable task whose first probe found no difference. */
-function isLikelyConverged({ task, firstAnswer }: Entry): boolean {
+function isLikelyConverged({ task, kind, firstAnswer }: Entry): boolean {
+  // Its first probe precedes the changes that notify it.
+  if (kind.name === 'handler') return false;
   if (!task.isVerifiable || firstAnswer === undefined) return hasTrait(task, 'isCheck');
   // The task reports an error in its turn.
   return orUndefined(() => task.assess(firstAnswer, []))?.changes.length === 0;

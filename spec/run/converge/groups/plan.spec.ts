@@ -219,6 +219,25 @@ describe('a change sequence of different types', () => {
       assert.equal(trips, 4);
     });
 
+    it('probes them with the last change, also across unchanged tasks', async () => {
+      await play([put('same')]);
+      const { trips, told } = await play([
+        ...notifying(1),
+        file({ path: at('none'), state: 'absent' }),
+        put('same'),
+      ]);
+      assert.equal(told, 'changed ok ok changed');
+      assert.equal(read('log'), '0\n');
+      assert.equal(trips, 4);
+    });
+
+    it('probes the task after a flush with the last of them', async () => {
+      const guarded = command({ run: log('again'), creates: at('log') });
+      const { trips } = await play([...notifying(2), flushHandlers(), guarded]);
+      assert.equal(read('log'), numbers(2));
+      assert.equal(trips, 5);
+    });
+
     it('keeps those after a failure pending', async () => {
       const tasks = notifying(4, (i) => sh`[ ${i} != 1 ] || [ -e ${at('mended')} ]; ${log(i)}`);
       assert.equal((await play(tasks)).exitCode, 2);
