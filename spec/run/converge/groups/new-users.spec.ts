@@ -50,8 +50,8 @@ describe('tasks as a user that an earlier task creates', () => {
       action({ title: as, run: sh`echo ran >>${at(`${as}/log`)}` }, { as }),
     ]);
     assert.equal(world().sh('cat */bin/tool */key */log | uniq -c | xargs'), '3 tool 3 key 3 ran');
-    // The last one tests the login.
-    assert.equal(roundTrips, 3);
+    // Only root has a record of its account to delete after the login test.
+    assert.equal(roundTrips, process.getuid?.() === 0 ? 3 : 2);
   });
 
   it('keep what the new account has, and lose a round trip only once', async () => {

@@ -24,6 +24,9 @@ import { orUndefined } from '../../../../lib/util/or-undefined.ts';
 import { packageRoot } from '../../../../lib/util/package.ts';
 import { until } from '../../../support/polling.ts';
 
+/** After a script, root deletes the record of its account, which the login test has needed. */
+const LOGIN_RECORD = process.getuid?.() === 0 ? 1 : 0;
+
 describe('a change sequence of different types', () => {
   let root: string;
   beforeEach(() => {
@@ -83,7 +86,7 @@ describe('a change sequence of different types', () => {
       output,
       times(20, (i) => `a${i} said ${i}`),
     );
-    assert.equal(trips, 3);
+    assert.equal(trips, 2 + LOGIN_RECORD);
   });
 
   it('runs no script after one that fails, or whose guard still fails', async () => {
@@ -127,7 +130,7 @@ describe('a change sequence of different types', () => {
     const { trips, told } = await play(tasks);
     assert.match(told, /^(?:changed ?){35}$/);
     assert.equal(readdirSync(root).length, 31);
-    assert.equal(trips, 4);
+    assert.equal(trips, 3 + LOGIN_RECORD);
   });
 
   it('plans a change of a custom type for the state that it assumes', async () => {
