@@ -222,9 +222,10 @@ describe('ts-play undo @full', () => {
   });
 
   it('needs no journal @ci', async () => {
-    await write('new', { journal: false });
+    assert.deepEqual((await write('new', { journal: false })).errors, []);
     const changes = { inventory: inventory(), journal: false, undo: world().store } as const;
     assert.equal((await undoRun('0123456789ab', changes)).exitCode, 2);
-    assert.deepEqual([(await undoRun(undefined, changes)).exitCode, world().sh('cat f')], [0, 'old']);
+    const { exitCode, errors } = await undoRun(undefined, changes);
+    assert.deepEqual([errors, exitCode, world().sh('cat f')], [[], 0, 'old']);
   });
 });
