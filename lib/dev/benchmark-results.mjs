@@ -14,7 +14,6 @@ const MAIN_ROWS = new Map([
   ["The README's first run, with packages on empty hosts", 'Build the cluster of `init` on empty hosts'],
   [RERUN, 'Rerun on that cluster, without changes'],
   ['Rerun on the cluster of `init` against Ansible', 'The same rerun'],
-  ['Converged rerun against Ansible', 'Rerun on a cluster with compiled proxies'],
   ['20 converged tasks on 10 hosts', '20 tasks without changes on 10 hosts'],
   ['20 converged tasks on 500 hosts', '20 tasks without changes on 500 hosts'],
   ['200 `file` tasks that all change, 0 ms latency', 'Change 200 files on one host'],
