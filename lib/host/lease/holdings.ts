@@ -17,15 +17,13 @@ export class Holdings {
   /** The hosts that the run itself is rebooting. */
   readonly #rebooting = new Set<string>();
   readonly #lost = new AbortController();
-  readonly #onTakeover: (() => void) | undefined;
   #takeover: { readonly host: string; readonly by: Underway | undefined } | undefined;
   /** The hosts that the run may have changed, with the titles of the tasks that have reported a change. */
   readonly #changed = new Map<string, Set<string>>();
   /** Whether other processes make changes of the run too. */
   readonly #isPart: boolean;
 
-  constructor(onTakeover?: () => void, isPart = false) {
-    this.#onTakeover = onTakeover;
+  constructor(isPart = false) {
     this.#isPart = isPart;
   }
 
@@ -76,7 +74,6 @@ export class Holdings {
     const other = typeof by === 'string' ? readUnderway(`0 0 0 ${by} `)[0] : by;
     this.#takeover = { host, by: by === REBOOTED ? undefined : other };
     this.#lost.abort();
-    this.#onTakeover?.();
   }
 
   /**

@@ -83,9 +83,10 @@ export class Admission {
 
   constructor(options: AdmissionOptions) {
     this.#signal = AbortSignal.any([this.#closed.signal, options.signal ?? this.#closed.signal]);
-    this.holdings = new Holdings(() => {
+    this.holdings = new Holdings(options.isPart);
+    this.holdings.signal.addEventListener('abort', () => {
       if (!this.#signal.aborted) this.#stopping = this.#stop();
-    }, options.isPart);
+    });
     this.#options = { ...options, signal: this.#signal, holdings: this.holdings };
     this.#claims = new Claims({ ...this.#options, dead: this.#dead });
   }
