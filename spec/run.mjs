@@ -9,7 +9,7 @@ import { root } from './runner/files.mjs';
 import { LOCAL, lastSeconds, writeLastRuns } from './runner/last-runs.mjs';
 import { NO_FILE } from './runner/mocha.mjs';
 import { phasesOf } from './runner/phases.mjs';
-import { isWholePass, Progress, SEED } from './runner/progress.mjs';
+import { isWholePass, PROGRESS, Progress, SEED } from './runner/progress.mjs';
 import { makeResult, mergeByName, minutes, recordSkip, summary, total } from './runner/results.mjs';
 import { select } from './runner/selection.mjs';
 
@@ -40,7 +40,7 @@ console.log(notes[0]);
 verifyPrerequisites();
 if (hasPassed()) await runPhases();
 await judgeAnswers();
-if (progress) recordPass(progress.commit);
+if (progress) recordPass(progress);
 finish();
 
 /** @template T @param {() => T} make */
@@ -107,13 +107,15 @@ function record(result) {
   if (result.name === NO_FILE) progress?.forget(selection.local);
 }
 
-/** Writes spec/last-runs.json if every test has run and passed. @param {string} commit */
-function recordPass(commit) {
+/** Writes spec/last-runs.json if every test has run and passed. @param {Progress} pass */
+function recordPass(pass) {
+  const { release, commit, passes } = pass;
   if (postponed.length > 0 || !results.every(isWholePass))
-    return void notes.push(`INCOMPLETE: run this again on ${commit} to continue with what has not passed`);
-  const local = results.filter(({ name }) => selection.local.includes(name));
-  const others = results.filter((result) => !local.includes(result));
-  writeLastRuns([...others, total(LOCAL, local)], { commit, seed: SEED });
+    return void notes.push(`INCOMPLETE: run this again to continue with what ${PROGRESS} does not list`);
+  const local = passes.filter(({ name }) => selection.local.includes(name));
+  const others = passes.filter((result) => !local.includes(result));
+  writeLastRuns([...others, total(LOCAL, local)], { release, commit, seed: SEED });
+  pass.end();
   notes.push(
     `COMPLETE on ${commit}: run \`npm run generate\`, and commit its files with spec/last-runs.json`,
   );

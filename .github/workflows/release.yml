@@ -22,10 +22,10 @@ jobs:
           node-version: 26
       - name: Check that the tag names the version in package.json
         run: test "$GITHUB_REF_NAME" = "v$(node lib/bin.mjs --version)"
-      - name: Check that `npm test -- full` has passed on this source
+      - name: Check that `npm test -- full` has ended on this source
         run: |
           tested=$(node -p 'require("./spec/last-runs.json").commit')
-          git diff --stat --exit-code "$tested" HEAD -- . ':!spec/last-runs.json' ':!docs/reference/support.md' ':!docs/measurements.md'
+          git diff --stat --exit-code "$tested" HEAD -- . ':!spec/last-runs.json' ':!spec/full-pass.ndjson' ':!docs/reference/support.md' ':!docs/measurements.md'
       - run: npm test -- package
       - name: Pack without the scripts, which only work in a clone
         run: npm pkg delete scripts && npm pack

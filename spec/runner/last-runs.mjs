@@ -8,7 +8,7 @@ import { root, specName, writeAtomically } from './files.mjs';
 export const LOCAL = 'specs without hosts';
 
 const FILE = join(root, 'spec/last-runs.json');
-const FORMAT = 2;
+const FORMAT = 3;
 
 /** How long a spec or check took in the last pass, or 0. @param {string} name the path of a spec, or the name of a check */
 export function lastSeconds(name) {
@@ -19,18 +19,17 @@ export function lastSeconds(name) {
 
 /**
  * @param {readonly import('./results.mjs').Result[]} results
- * @param {{ commit: string, seed: string }} origin
+ * @param {{ release: string, commit: string, seed: string }} origin the commit is that of the last part
  */
 export function writeLastRuns(results, origin) {
-  const { version: release } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   const date = new Date().toISOString().slice(0, 10);
   const runs = Object.fromEntries(
     results
       .toSorted((a, b) => (specName(a.name) < specName(b.name) ? -1 : 1))
-      .map(({ name, seconds, passed, figures }) => [
+      .map(({ name, commit, seconds, passed, figures }) => [
         specName(name),
-        { seconds: Math.round(seconds), passed, figures },
+        { commit, seconds: Math.round(seconds), passed, figures },
       ]),
   );
-  writeAtomically(FILE, `${JSON.stringify({ version: FORMAT, release, ...origin, date, runs }, null, 2)}\n`);
+  writeAtomically(FILE, `${JSON.stringify({ version: FORMAT, ...origin, date, runs }, null, 2)}\n`);
 }

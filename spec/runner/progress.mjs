@@ -1,14 +1,17 @@
 // @ts-check
-// What `npm test -- full` has passed on one commit with one seed, so that it can run in parts.
+// What `npm test -- full` has passed for one version with one seed, so that it can run in parts, and continue after a fix.
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { root, writeAtomically } from './files.mjs';
+import { makeResult } from './results.mjs';
 
 /** @import { Result } from './results.mjs' */
 
-const VERSION = 4;
-const FILE = join(root, '.ts-play/tests/full.json');
+const FORMAT = 5;
+/** A header, and one line for each spec or check that has passed. */
+export const PROGRESS = 'spec/full-pass.ndjson';
+const FILE = join(root, PROGRESS);
 export const SEED = process.env['SEED'] ?? '1';
 
 /** @param {Result} result */
@@ -17,6 +20,8 @@ export const isWholePass = ({ passed, skipped, failures }) =>
 
 export class Progress {
   commit = cleanCommit();
+  /** @type {string} */
+  release = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version;
   /** @type {readonly Result[]} */
   passes = [];
   /** The queries that brokers have answered with data. @type {readonly string[]} */
@@ -24,10 +29,11 @@ export class Progress {
 
   /** @param {boolean} isResumed @throws Error if the checkout differs from its commit */
   constructor(isResumed) {
-    const stored = isResumed && existsSync(FILE) ? JSON.parse(readFileSync(FILE, 'utf8')) : {};
-    if (stored.version === VERSION && stored.commit === this.commit && stored.seed === SEED) {
-      this.passes = stored.passes;
-      this.answered = stored.answered;
+    const lines = isResumed && existsSync(FILE) ? readFileSync(FILE, 'utf8').split('\n') : [];
+    const [header, ...passes] = lines.filter(Boolean).map((line) => JSON.parse(line));
+    if (header?.version === FORMAT && header.release === this.release && header.seed === SEED) {
+      this.passes = passes.map((pass) => makeResult(pass.name, pass));
+      this.answered = header.answered;
     }
     this.#save();
   }
@@ -35,7 +41,7 @@ export class Progress {
   /** Stores a result if all its tests have run and passed. @param {Result} result */
   add(result) {
     if (!isWholePass(result)) return;
-    this.passes = [...this.passes, result];
+    this.passes = [...this.passes, { ...result, commit: this.commit.slice(0, 9) }];
     this.#save();
   }
 
@@ -51,14 +57,27 @@ export class Progress {
     this.#save();
   }
 
+  /** The next run starts a new pass. */
+  end() {
+    rmSync(FILE);
+  }
+
   #save() {
-    writeAtomically(FILE, JSON.stringify({ version: VERSION, seed: SEED, ...this }));
+    const header = { version: FORMAT, release: this.release, seed: SEED, answered: this.answered };
+    const passes = this.passes.map(({ name, commit, passed, seconds, figures }) => ({
+      name,
+      commit,
+      passed,
+      seconds: Number(seconds.toFixed(1)),
+      figures,
+    }));
+    writeAtomically(FILE, [header, ...passes].map((line) => `${JSON.stringify(line)}\n`).join(''));
   }
 }
 
 /** A new file at the top, such as the log of this run, is no change. */
 function cleanCommit() {
-  const changes = git('status', '--porcelain', '--', '.', ':!spec/last-runs.json')
+  const changes = git('status', '--porcelain', '--', '.', ':!spec/last-runs.json', `:!${PROGRESS}`)
     .split('\n')
     .filter((line) => !/^(\?\? [^/]+)?$/.test(line));
   if (changes.length > 0)

@@ -10,6 +10,7 @@
  * @property {number} seconds including the set-up
  * @property {number} setupSeconds the time in hooks, such as `before` and `after`
  * @property {string[]} [figures] what a spec on real hosts has measured
+ * @property {string} [commit] on which it has passed in `full`
  * @property {string} [note] shown in the last column of the table
  */
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { version } from '../../lib/util/package.ts';
 import { SmallClone } from './small-clone.ts';
 
+const PROGRESS = 'spec/full-pass.ndjson';
 const ROWS = { 'spec/hosts/one.spec.ts': {}, 'spec/hosts/two.spec.ts': { isLong: true } };
 
 describe('npm test -- full @full', () => {
@@ -34,13 +35,28 @@ describe('npm test -- full @full', () => {
     for (const word of ['all', 'hosts', 'rare']) assert.deepEqual(clone.run([word]).ran, ['one']);
   });
 
-  it('resumes on its commit, and starts again on another one @ci', () => {
+  it('continues after a fix with what has not passed or is no longer listed, and starts again for another version @ci', () => {
     clone.writeSpec('local', "it('works', () => ran('local'));");
     writeSpec('two', "throw new Error('planted')");
     full();
-    assert.deepEqual(full().ran, ['two']);
     clone.write('lib/fix.ts', '');
+    assert.deepEqual(full().ran, ['two']);
+    clone.write(PROGRESS, clone.read(PROGRESS).replace(/.*one\.spec.*\n/, ''));
+    assert.deepEqual(full().ran, ['one', 'two']);
+    clone.write('package.json', clone.read('package.json').replace(version(), '99.0.0'));
     assert.deepEqual(full().ran, ['local', 'one', 'two']);
+  });
+
+  it('records the commit on which each spec has passed, and then starts a new pass', () => {
+    writeSpec('two', "throw new Error('planted')");
+    full();
+    const before = clone.commit();
+    writeSpec('two');
+    clone.write('lib/fix.ts', '');
+    full();
+    const { one, two } = lastRuns().runs;
+    assert.deepEqual([one.commit, two.commit], [before.slice(0, 9), clone.commit().slice(0, 9)]);
+    assert.deepEqual(full().ran, ['one', 'two']);
   });
 
   it('rejects a checkout that differs from its commit, except for a log and its own output @ci', () => {

@@ -55,7 +55,7 @@ export class SmallClone {
   /** Commits any changes of the source, and returns the current commit. */
   commit(): string {
     this.write('.gitignore', '.ts-play\ncoverage\ndist\nnode_modules\n');
-    const script = `git init -q; git add -A -- . ':!spec/last-runs.json'
+    const script = `git init -q; git add -A -- . ':!spec/last-runs.json' ':!spec/full-pass.ndjson'
 git diff --cached --quiet || git -c user.name=x -c user.email=x@example.org commit -qm change
 git rev-parse HEAD`;
     const env = { PATH: process.env['PATH'] };
