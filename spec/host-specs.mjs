@@ -98,7 +98,6 @@ export const HOST_SPECS = {
   'spec/hosts/compose/compose-proxies.spec.ts': { isLong: true },
   'spec/hosts/compose/compose-proxies-newest.spec.ts': { isLong: true },
   'spec/hosts/compose/compose-containerd.spec.ts': { isLong: true },
-  'spec/hosts/compose/compose-newest-containerd.spec.ts': { isLong: true },
   'spec/hosts/vm/vm.spec.ts': { isLong: true },
   'spec/hosts/migration/blue-green-large.spec.ts': { isLong: true },
   'spec/hosts/migration/in-place-large.spec.ts': { isLong: true },

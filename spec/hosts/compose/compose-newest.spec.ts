@@ -1,3 +1,3 @@
-// Runs compose.spec.ts with the newest Compose.
-process.env.TS_PLAY_COMPOSE_VARIANT = 'newest';
+// Runs compose.spec.ts with the newest Compose and the containerd image store.
+process.env.TS_PLAY_COMPOSE_VARIANT = 'newest-containerd';
 await import('./compose.spec.ts');

@@ -146,7 +146,7 @@ describe('Docker Compose on a new host @full', function () {
     badReleaseTests(tag);
     fileTests();
     shapeTests();
-    if (STORE !== 'classic') return;
+    if (VARIANT === 'containerd') return;
     remarkTests();
     it(`fails no request in a crashing rolling release, and in a good one${tag}`, async () => {
       await on(HOST, readFileSync(join(HERE, 'nginx-image.sh'), 'utf8'));
