@@ -5,22 +5,26 @@ import { table } from './task-reference.mjs';
 
 const FILE = new URL('../../spec/bench/results.json', import.meta.url);
 const FORMAT = 1;
-/** How the rows of a benchmark with `--baseline` or `--commit` name the other version or commit. */
-const BASELINE = /(^|, (compared )?with )([0-9a-f]{8,}|\d+\.\d+\.\d+[\w.-]*)(:|$)/;
-const RERUN = 'Rerun on the cluster of `init`, 0 ms latency';
-const WEBAPP_RERUN = '`webapp` template: rerun without changes';
+/** How the rows of a benchmark with `--baseline` name the other version. */
+const BASELINE = /(^|, (compared )?with )\d+\.\d+\.\d+[\w.-]*(:|$)/;
+const FIRST_RUN = "The README's first run, with packages on empty hosts";
+const RERUN = 'Rerun on the cluster of `init` against Ansible';
 /** The published rows, by `what`, with their titles. */
 const MAIN_ROWS = new Map([
-  ["The README's first run, with packages on empty hosts", 'Build the cluster of `init` on empty hosts'],
+  [FIRST_RUN, 'Build the cluster of `init` on empty hosts'],
   [RERUN, 'Rerun on that cluster, without changes'],
-  ['Rerun on the cluster of `init` against Ansible', 'The same rerun'],
+  ['Rerun on the cluster of `init`, 0 ms latency', 'The same rerun'],
   ['20 converged tasks on 10 hosts', '20 tasks without changes on 10 hosts'],
   ['20 converged tasks on 500 hosts', '20 tasks without changes on 500 hosts'],
   ['200 `file` tasks that all change, 0 ms latency', 'Change 200 files on one host'],
   ['`webapp` template: new release, excluding the build', 'Deploy a release of the `webapp` template'],
-  [WEBAPP_RERUN, 'Rerun the `webapp` template, without changes'],
+  ['`webapp` template: rerun without changes', 'Rerun the `webapp` template, without changes'],
   ['Converged Ansible playbook through `ts-play site.yml`, 0 ms latency', 'Rerun an Ansible playbook'],
   ['Rerun with 100 PostgreSQL roles and 20 databases', 'Rerun with 100 PostgreSQL roles and 20 databases'],
+  [
+    'Changes with `once`, `on` and `withResult` on 10,000 simulated hosts, four Temporal workers with 50 forks each',
+    'Deploy on 10,000 simulated hosts with four Temporal workers',
+  ],
 ]);
 /** A time, a size or a count, at the start of a cell or after the name of a comparison. */
 const QUANTITY = /(?:^|: )(\d+(?:\.\d+)?)(?: (ms|s|MB)\b|$)/;
@@ -100,11 +104,11 @@ function quantityOf(cell) {
 
 /** The README's sentence about speed. @param {Part[]} parts */
 export function speedSentence(parts) {
-  const [cluster, webapp] = [RERUN, WEBAPP_RERUN].map((what) => rowsNamed(parts, what)[0]);
-  if (!cluster || !webapp) throw new Error(`spec/bench/results.json lacks "${RERUN}" or "${WEBAPP_RERUN}"`);
-  const [ansible, time] = withoutDetails(webapp.against).split(': ');
-  const versions = [...new Set([cluster.version, webapp.version])].join(' and ');
-  return `A rerun without changes takes ${withoutDetails(cluster.measured)} on the cluster of \`init\`, and ${withoutDetails(webapp.measured)} for the \`webapp\` template, where ${ansible} takes ${time} ([measured](docs/measurements.md#speed) with ${versions}, all hosts on one machine).`;
+  const [first, rerun] = [FIRST_RUN, RERUN].map((what) => rowsNamed(parts, what)[0]);
+  if (!first || !rerun) throw new Error(`spec/bench/results.json lacks "${FIRST_RUN}" or "${RERUN}"`);
+  const peers = withoutDetails(rerun.against).replaceAll(': ', ' takes ').replace('<br>', ' and ');
+  const versions = [...new Set([first.version, rerun.version])].join(' and ');
+  return `From empty hosts, that takes ${withoutDetails(first.measured)}. A rerun without changes takes ${withoutDetails(rerun.measured)}, where ${peers} ([measured](docs/measurements.md#speed) with ${versions}, all hosts on one machine).`;
 }
 
 /** Removes the ranges of times, and the phases of a run. @param {string} cell */

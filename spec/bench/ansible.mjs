@@ -38,11 +38,11 @@ export class Ansible {
   }
 
   /** Runs a playbook. @returns wall-clock milliseconds and the number of changes that it reports */
-  async play({ playbook = 'site.yml', vars = {}, env: more = {} } = {}) {
+  async play({ playbook = 'site.yml', env: more = {} } = {}) {
     await mkdir(this.#home, { recursive: true });
     const inventory = join(this.#home, 'hosts.yml');
     await writeFile(inventory, hosts(this.#lab.sshConfig));
-    return this.run(['-i', inventory, '-e', JSON.stringify(vars), join(folder, playbook)], more);
+    return this.run(['-i', inventory, join(folder, playbook)], more);
   }
 
   /** Runs ansible-playbook with these arguments. @param {string[]} args @param {Record<string, string>} more its environment */

@@ -3,9 +3,8 @@
 import { existsSync } from 'node:fs';
 import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { PHASES, rerunOf } from './clusters.mjs';
+import { PHASES, parsePlayed, rerunOf } from './clusters.mjs';
 import { names, root, tsPlay } from './lab.mjs';
-import { parsePlayed } from './site.mjs';
 
 /**
  * @typedef {import('./lab.mjs').Lab} Lab

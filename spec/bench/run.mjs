@@ -1,10 +1,9 @@
 // `npm run bench`: compares ts-play with Ansible, with the floor and with its own targets, in one run.
 //   --only NAME   one of the parts below (repeatable); TS_PLAY_BENCH_TYPES=user,cron selects cases of task-types
 //   --pairs N     rounds of each comparison; each part has its own default
-//   --baseline DIRECTORY   a built checkout of another version, which runs in the same rounds; not for fleet-*, growth, size and install
-//   --commit COMMIT   a commit of this repository, which install measures too
-//   --prepare     only installs the peers and builds the clusters for queues, floor, floor-far, rolling-restart and converged, and keeps them; the machine need not be idle
-//   --keep        leaves the labs running, so that the next benchmark reuses these clusters; queues always removes its lab
+//   --baseline DIRECTORY   a built checkout of another version, which runs in the same rounds; not for fleet-simulated
+//   --prepare     only installs the peers and builds the clusters for floor and converged, and keeps them; the machine need not be idle
+//   --keep        leaves the labs running, so that the next benchmark reuses these clusters
 //   --save        stores each part's rows in results.json, from which `npm run generate` writes the tables
 
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -15,79 +14,44 @@ import { benchmarkTable, saveResult } from '../../lib/dev/benchmark-results.mjs'
 import { prepareClone } from '../../lib/launch/setup.mjs';
 import { Ansible } from './ansible.mjs';
 import { setBaseline, takeBaselineRows } from './baseline.mjs';
-import { ansibleModules } from './changes/ansible-modules.mjs';
-import { edits } from './changes/edits.mjs';
 import { fileTasks } from './changes/file-tasks.mjs';
-import { largeFile } from './changes/large-file.mjs';
-import { removals } from './changes/removals.mjs';
-import { smallFiles } from './changes/tree.mjs';
-import { ansibleCluster, baselineCluster, tsPlayCluster } from './clusters.mjs';
+import { ansibleCluster } from './clusters.mjs';
 import { interrupt } from './execute.mjs';
-import { fleetOverSsh } from './fleet/parts.mjs';
-import { largeFleet, simulatedFleet } from './fleet/simulated.mjs';
+import { simulatedFleet } from './fleet/simulated.mjs';
 import { initClusters } from './init-cluster.mjs';
 import { Lab } from './lab.mjs';
 import { lock, unlock } from './lock.mjs';
 import { describeMachine } from './machine.mjs';
-import { adHoc, rounds as adHocRounds } from './parts/ad-hoc.mjs';
-import { ansiblePlaybook, ansibleRole, ansibleSsh } from './parts/ansible-role.mjs';
+import { ansiblePlaybook } from './parts/ansible-playbook.mjs';
 import { againstFloor, converged, rounds as convergedRounds } from './parts/converged.mjs';
-import { firstRun, rounds as firstRunRounds } from './parts/first-run.mjs';
 import { firstRunPackages } from './parts/first-run-packages.mjs';
-import { growth, rounds as growthRounds } from './parts/growth.mjs';
-import { install } from './parts/install.mjs';
-import { latency, rounds as latencyRounds } from './parts/latency.mjs';
 import { manyHosts, rounds as manyHostsRounds, someHosts } from './parts/many-hosts.mjs';
 import { postgres } from './parts/postgres.mjs';
-import { queueCluster, queues } from './parts/queues.mjs';
-import { rollingRestart } from './parts/rolling-restart.mjs';
 import { server } from './parts/server.mjs';
-import { size } from './parts/size.mjs';
-import { loading, loadingRounds, startUp, versionRounds } from './parts/start-up.mjs';
 import { webapp } from './parts/webapp.mjs';
 import { usePeers } from './peers.mjs';
 import { taskTypes } from './task-types/part.mjs';
 
 const parts = {
-  tree: { measure: smallFiles, rounds: 5, lab: true },
-  'large-file': { measure: largeFile, rounds: 3, lab: true },
   'task-types': { measure: taskTypes, rounds: 1, lab: true, hasOwnBaseline: true },
   server: { measure: server, rounds: 2, lab: true },
   'file-tasks': { measure: fileTasks, rounds: 1, peer: true, lab: true },
-  edits: { measure: edits, rounds: 3 },
-  removals: { measure: removals, rounds: 1 },
-  'ansible-modules': { measure: ansibleModules, rounds: 5, peer: true, lab: true },
-  'ansible-role': { measure: ansibleRole, rounds: 5, peer: true, lab: true },
   'ansible-playbook': { measure: ansiblePlaybook, rounds: 3, peer: true, lab: true },
-  'ansible-ssh': { measure: ansibleSsh, rounds: 3, peer: true, lab: true },
-  'first-run': { measure: firstRun, rounds: firstRunRounds, peer: true, lab: true },
   'first-run-packages': { measure: firstRunPackages, rounds: 3, lab: true },
-  queues: { measure: queues, rounds: 5, lab: true, clusters: true },
   floor: { measure: againstFloor, rounds: 9, lab: true, init: true },
-  'floor-far': { measure: (bench) => againstFloor(bench, 50), rounds: 3, lab: true, init: true },
   converged: { measure: converged, rounds: convergedRounds, peer: true, lab: true, init: true },
-  'rolling-restart': { measure: rollingRestart, rounds: 3, lab: true, init: true },
   webapp: { measure: webapp, rounds: 3, peer: true, lab: true },
   postgres: { measure: postgres, rounds: 1 },
-  latency: { measure: latency, rounds: latencyRounds, lab: true },
-  'ad-hoc': { measure: adHoc, rounds: adHocRounds, lab: true },
   'many-hosts': { measure: manyHosts, rounds: manyHostsRounds, lab: true },
   'some-hosts': { measure: someHosts, rounds: 3, peer: true, lab: true },
-  'fleet-ssh': { measure: fleetOverSsh, rounds: 3, lab: true },
   'fleet-simulated': { measure: simulatedFleet, rounds: 1 },
-  'fleet-large': { measure: largeFleet, rounds: 1 },
-  growth: { measure: growth, rounds: growthRounds },
-  size: { measure: size, rounds: 1, lab: true },
-  install: { measure: install, rounds: 1 },
-  version: { measure: startUp, rounds: versionRounds },
-  loading: { measure: loading, rounds: loadingRounds },
 };
 
 const say = (text) => process.stderr.write(`bench: ${text}\n`);
 
 function usage(text) {
   process.stderr.write(
-    `${text}\nusage: npm run bench -- [--only ${Object.keys(parts).join('|')}]… [--pairs N] [--baseline DIRECTORY] [--commit COMMIT] [--prepare] [--keep] [--save]\n`,
+    `${text}\nusage: npm run bench -- [--only ${Object.keys(parts).join('|')}]… [--pairs N] [--baseline DIRECTORY] [--prepare] [--keep] [--save]\n`,
   );
   process.exit(1);
 }
@@ -99,7 +63,6 @@ function options() {
         only: { type: 'string', multiple: true, default: [] },
         pairs: { type: 'string' },
         baseline: { type: 'string' },
-        commit: { type: 'string' },
         prepare: { type: 'boolean' },
         keep: { type: 'boolean' },
         save: { type: 'boolean' },
@@ -115,7 +78,7 @@ function options() {
   }
 }
 
-const { only, pairs, baseline, commit, prepare, keep = prepare, save } = options();
+const { only, pairs, baseline, prepare, keep = prepare, save } = options();
 try {
   lock();
 } catch (error) {
@@ -127,10 +90,6 @@ const temp = await mkdtemp(join(os.tmpdir(), 'ts-play-bench-'));
 const prefix = process.env.TS_PLAY_TEST_LAB ?? 'bench';
 const EMPTY = ['--profile', 'spec/bench/empty.profile.yml'];
 const labs = {
-  lab: new Lab(prefix, temp),
-  peerLab: new Lab(`${prefix}-ansible`, temp),
-  baselineLab: new Lab(`${prefix}-baseline`, temp),
-  queueLab: new Lab(`${prefix}-size`, temp),
   bareLab: new Lab(`${prefix}-bare`, temp, ['--hosts', '1', '--packages', 'python3,rsync']),
   emptyLab: new Lab(`${prefix}-empty`, temp, EMPTY),
   initLab: new Lab(`${prefix}-init`, temp, EMPTY),
@@ -158,12 +117,7 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
 
 async function prepareClusters(bench) {
   if (chosen.some(([, { init }]) => init)) await initClusters(bench);
-  if (chosen.some(([, { clusters }]) => clusters)) {
-    await tsPlayCluster(bench);
-    await baselineCluster(bench);
-  }
   if (chosen.some(([name]) => name === 'converged')) await ansibleCluster(bench);
-  if (chosen.some(([name]) => name === 'queues')) await queueCluster(bench);
   return [];
 }
 
@@ -171,15 +125,14 @@ async function prepareClusters(bench) {
 async function measureParts(bench) {
   const about = await describeMachine();
   const all = [];
-  for (const [name, { measure, rounds, lab, clusters, init, hasOwnBaseline }] of chosen) {
+  for (const [name, { measure, rounds, lab, init, hasOwnBaseline }] of chosen) {
     say(`${name} …`);
     // Idle brokers take CPU time from other parts.
-    if (lab && !clusters && !keep) for (const idle of [labs.peerLab, labs.baselineLab]) await idle.down();
     if (lab && !init && !keep) for (const idle of [labs.initLab, labs.initBaselineLab]) await idle.down();
     if (lab && name !== 'converged' && !keep) await labs.initPeerLab.down();
     const own = await measure({ ...bench, rounds: pairs ?? rounds });
     const compared = takeBaselineRows();
-    if (baseline && !clusters && !init && !hasOwnBaseline && compared.length === 0)
+    if (baseline && !init && !hasOwnBaseline && compared.length === 0)
       say(`${name} does not measure --baseline`);
     const rows = [...own, ...compared].map((each) => ({ ...each, rounds: each.rounds ?? pairs ?? rounds }));
     for (const { what, figure, measured, against } of rows)
@@ -201,7 +154,7 @@ try {
   const peers = chosen.some(([, { peer }]) => peer) ? await usePeers({ temp, say }) : undefined;
   // Node.js would parse these certificates at each start, which is no cost of ts-play.
   delete process.env.NODE_EXTRA_CA_CERTS;
-  const bench = { ...labs, baseline: baseline && resolve(baseline), commit, peers, temp, say };
+  const bench = { ...labs, baseline: baseline && resolve(baseline), peers, temp, say };
   const rows = prepare ? await prepareClusters(bench) : await measureParts(bench);
   for (const { what, figure, target } of rows.filter(({ met }) => !met)) {
     say(`${what}: ${figure}, but it must be ${target}`);

@@ -1,9 +1,9 @@
 import { names } from './lab.mjs';
 
 /**
- * Checks on the hosts that the job is complete, after either tool. A fast run that skipped a part would prove nothing.
+ * Checks on the hosts that the job is complete, after Ansible. A fast run that skipped a part would prove nothing.
  */
-export async function assertComplete(lab, ramNodes = 'rabbit@hadoop002') {
+export async function assertComplete(lab) {
   const query = async (command) =>
     JSON.parse((await lab.exec('hadoop001', `rabbitmqctl -q ${command} --formatter json`)).stdout);
   const cluster = await query('cluster_status');
@@ -12,7 +12,6 @@ export async function assertComplete(lab, ramNodes = 'rabbit@hadoop002') {
   const answers = proxies.map(({ stdout: text }) => text.trim().split(' '));
   const faults = [
     cluster.running_nodes.length === names.length || 'not all three brokers run in one cluster',
-    cluster.ram_nodes.join() === ramNodes || `the ram nodes are not "${ramNodes}"`,
     policies.some(({ name }) => name === 'ha-all') || 'there is no policy ha-all',
     answers.every(([haproxy, keepalived]) => haproxy === 'active' && keepalived === 'active') ||
       'a proxy does not run',

@@ -9,7 +9,6 @@
       ansible.builtin.apt:
         name: rabbitmq-server
         install_recommends: false
-      when: from_packages
   roles:
     - erlang_cookie
     - rabbitmq_cluster

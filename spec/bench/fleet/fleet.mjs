@@ -33,14 +33,3 @@ export async function withFleet(work, { start, settings = [] } = {}) {
     await fleet.end();
   }
 }
-
-/**
- * The milliseconds of a run that must succeed without a change.
- * @param {() => import('../../extras/temporal/support/fleet.ts').Program} start
- */
-export async function timed(start) {
-  const began = performance.now();
-  const { code, output } = await start().ended;
-  if (code !== 0 || !/nothing changed/.test(output)) throw new Error(output.slice(-2000));
-  return performance.now() - began;
-}

@@ -1,18 +1,16 @@
 // @ts-check
 // Each host is an object in a worker that answers after a pause. The engine, the workers, the server and the client are real.
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
-import { cpus } from 'node:os';
 import { join } from 'node:path';
 import { root } from '../lab.mjs';
 import { median, ratio } from '../measure.mjs';
 import { row, times } from '../table.mjs';
 import { withFleet } from './fleet.mjs';
 
-/** `TS_PLAY_BENCH_HOSTS` scales both benchmarks down for a trial. */
+/** `TS_PLAY_BENCH_HOSTS` scales the benchmark down for a trial. */
 const HOSTS = Number(process.env['TS_PLAY_BENCH_HOSTS'] ?? 10_000);
 const FORKS = 50;
 const SLOW = { connectMs: 1500, answerMs: 200 };
-const INSTANT = { connectMs: 0, answerMs: 0 };
 const TICKS_PER_SECOND = 100;
 
 /** The balancer answers immediately, because the tasks that are delegated to it run one at a time. @param {typeof SLOW} delays */
@@ -62,19 +60,17 @@ function usageOf(pid) {
 
 /** @param {number[]} numbers */
 const sum = (numbers) => numbers.reduce((total, each) => total + each, 0);
-/** The CPU time that all programs of the machine have used. */
-const machineSeconds = () => sum(cpus().map(({ times: { user, nice, sys } }) => user + nice + sys)) / 1000;
 /** @param {number} count */
 const hostCount = (count) => `${count.toLocaleString('en')} simulated hosts`;
 
 /**
  * Runs the playbook with a new server and new workers.
- * @param {{ hosts: number, workers: number, delays: typeof SLOW, say: (text: string) => void }} given
+ * @param {{ hosts: number, workers: number, say: (text: string) => void }} given
  */
-export function simulate({ hosts, workers: count, delays, say }) {
+function simulate({ hosts, workers: count, say }) {
   return withFleet(async (fleet) => {
     fleet.write({
-      'deploy.ts': playbookOf(delays),
+      'deploy.ts': playbookOf(SLOW),
       hosts: `balancer ansible_connection=instant\n[web]\nhost[000001:${String(hosts).padStart(6, '0')}].eu.example.org\n[web:vars]\nansible_connection=simulated\n`,
     });
     mkdirSync(join(fleet.project, 'node_modules'));
@@ -92,11 +88,10 @@ export function simulate({ hosts, workers: count, delays, say }) {
       megabytes = Math.max(megabytes, ...ofWorkers.map((own) => sum(own.map((each) => each.megabytes))));
       return sum([...cpu.values()]);
     };
-    const [startUp, machineAtStart] = [sample(), machineSeconds()];
+    const startUp = sample();
     const timer = setInterval(sample, 500);
     const { code, stdout, stderr } = await client.ended.finally(() => clearInterval(timer));
     const [ms, seconds] = [performance.now() - began, sample() - startUp];
-    const otherLoad = (machineSeconds() - machineAtStart - seconds) / ((ms / 1000) * cpus().length);
     const changes = stdout.match(/"status":"changed"/g)?.length;
     const warnings =
       stdout
@@ -112,7 +107,7 @@ export function simulate({ hosts, workers: count, delays, say }) {
     if (warnings) say(warnings);
     if (code !== 0 || changes !== 2 * hosts + 1)
       throw new Error(`exit code ${code}, ${changes} changes: ${stderr}`);
-    return { ms, seconds, megabytes, history, otherLoad };
+    return { ms, megabytes };
   });
 }
 
@@ -122,18 +117,11 @@ function megabytesRow(what, figure, target) {
   return row({ what, measured, against, figure, bound: 'most', target, unit: ' MB' });
 }
 
-/** The CPU time of a run. It says so if the machine was not idle. @param {{ seconds: number, otherLoad: number }} run */
-function cpuTime({ seconds, otherLoad }) {
-  const note =
-    otherLoad < 0.05 ? '' : `, while other programs used ${Math.round(100 * otherLoad)}% of the machine`;
-  return `${Math.round(seconds)} s${note}`;
-}
-
 /** Compares one worker with four workers. @param {{ rounds: number, say: (text: string) => void }} given */
 export async function simulatedFleet({ rounds, say }) {
   const all = [];
   for (let round = 0; round < rounds; round += 1) {
-    const run = (/** @type {number} */ workers) => simulate({ hosts: HOSTS, workers, delays: SLOW, say });
+    const run = (/** @type {number} */ workers) => simulate({ hosts: HOSTS, workers, say });
     // The runs mostly wait. Side by side, other load on the machine affects both.
     const [one, four] = await Promise.all([run(1), run(4)]);
     all.push({ one, four });
@@ -151,25 +139,5 @@ export async function simulatedFleet({ rounds, say }) {
       unit: '× faster',
     }),
     megabytesRow(`${hostCount(HOSTS)}: peak memory of a worker`, median(peaks), 500),
-  ];
-}
-
-/** Compares two sizes of a fleet whose hosts answer immediately. @param {{ say: (text: string) => void }} given */
-export async function largeFleet({ say }) {
-  const run = (/** @type {number} */ hosts) => simulate({ hosts, workers: 4, delays: INSTANT, say });
-  const [small, large] = [await run(HOSTS), await run(10 * HOSTS)];
-  const subject = hostCount(10 * HOSTS);
-  return [
-    row({
-      what: `${subject}: CPU time of the client, four workers and the Temporal server`,
-      measured: cpuTime(large),
-      against: `${hostCount(HOSTS)}: ${cpuTime(small)}`,
-      figure: large.seconds / small.seconds,
-      bound: 'most',
-      target: 12,
-      unit: '×',
-    }),
-    megabytesRow(`${subject}: peak memory of a worker`, large.megabytes, 1000),
-    megabytesRow(`${subject}: largest workflow history`, large.history, 50),
   ];
 }

@@ -18,10 +18,9 @@ export const rounds = 3;
 const valuesOf = (runs, key) => runs.map((run) => run[key]);
 
 /** The job on the cluster of `init`, against its probes in one script and against the baseline. @param {Bench} bench */
-export async function againstFloor(bench, delay = 0) {
+export async function againstFloor(bench) {
   const { current, baseline } = await initClusters(bench);
-  const labs = baseline ? [current.lab, baseline.lab] : [current.lab];
-  const floor = await prepareFloor(current.lab, bench.temp, delay > 0);
+  const floor = await prepareFloor(current.lab, bench.temp);
   await floor();
   /** @type {{ own: Rerun[], earlier: Rerun[] }} */
   const { own, earlier } = { own: [], earlier: [] };
@@ -31,18 +30,16 @@ export async function againstFloor(bench, delay = 0) {
     runs.push(run);
     return run.ms;
   };
-  for (const lab of labs) await lab.delay(delay);
   const { floor: floorMs = [] } = await alternate(
     { floor, own: logged(current.rerun, own), ...(baseline && { earlier: logged(baseline.rerun, earlier) }) },
     bench.rounds,
   );
-  for (const lab of labs) await lab.delay(0);
-  const what = `Rerun on the cluster of \`init\`, ${delay} ms latency`;
+  const what = 'Rerun on the cluster of `init`, 0 ms latency';
   const first = floorRow(what, own, floorMs, 1.8);
   if (baseline === undefined) return [first];
   const name = baselineName();
   const rows = [first, floorRow(`${what}, with ${name}`, earlier, floorMs, Number.POSITIVE_INFINITY)];
-  return delay > 0 ? rows : [...rows, cpuRow(own, earlier, name), tripsRow(own, earlier, name)];
+  return [...rows, cpuRow(own, earlier, name), tripsRow(own, earlier, name)];
 }
 
 /** @param {string} what @param {Rerun[]} runs @param {number[]} floorMs @param {number} target */

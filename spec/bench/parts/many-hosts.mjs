@@ -8,11 +8,11 @@ import { row, times } from '../table.mjs';
 
 export const rounds = 3;
 
-export const HOSTS = 500;
+const HOSTS = 500;
 /** A network that is reserved for benchmarks (RFC 2544). */
 const NETWORK = '198.18.0.0/22';
 const addresses = Array.from({ length: HOSTS }, (_, i) => `198.18.${Math.floor(i / 250)}.${(i % 250) + 1}`);
-export const FORKS = 24;
+const FORKS = 24;
 const TASKS = 20;
 const half = Array.from({ length: TASKS / 2 }, (_, index) => index);
 
@@ -54,7 +54,7 @@ echo 'MaxStartups 100' >/etc/ssh/sshd_config.d/bench.conf && systemctl reload ss
 }
 
 /** Boots the lab, and writes the playbook and the inventories of one and of all hosts. @returns their paths */
-export async function manyHostsProject(lab, temp, count = HOSTS) {
+async function manyHostsProject(lab, temp, count = HOSTS) {
   await lab.up();
   const path = (name) => join(temp, name);
   const sshConfig = path('ssh_config');
@@ -78,7 +78,7 @@ export async function manyHostsProject(lab, temp, count = HOSTS) {
 }
 
 /** Twenty converged tasks on many hosts, which are addresses of one sshd. */
-export async function manyHosts({ lab, temp, rounds: count, say }) {
+export async function manyHosts({ bareLab: lab, temp, rounds: count, say }) {
   const { one, many, sshConfig } = await manyHostsProject(lab, temp);
   const path = (name) => join(temp, name);
   await writeFile(path('many.sh'), SCRIPT);

@@ -3,7 +3,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execute } from '../../bench/execute.mjs';
-import { root, tsPlay } from '../../bench/lab.mjs';
+import { tsPlay } from '../../bench/lab.mjs';
 
 /**
  * @typedef {object} Trial
@@ -16,7 +16,6 @@ import { root, tsPlay } from '../../bench/lab.mjs';
  * @property {string} user who logs in, and then becomes root
  * @property {Record<string, string>} [env] additional settings of Ansible
  * @property {string} [relayConfig] an ssh_config for `Lab.relay`; without a relay, Ansible bypasses the lab's delay
- * @property {Record<string, unknown>} [sshVars] makes ts-play use `ansible_connection: ssh`, with these variables
  * @property {boolean} [check]
  * @property {boolean} [isYaml] whether ts-play runs Ansible's playbook instead of `ansibleRole`
  */
@@ -50,22 +49,18 @@ function yamlPlaybook({ name, vars }) {
 
 /** @param {Trial} trial @returns {Promise<Side>} */
 export async function throughTsPlay(trial) {
-  const { lab, name, vars, host, sshVars } = trial;
+  const { lab, name, vars, host } = trial;
   const playbook = `import { definePlaybook } from 'ts-play';
 import { ansibleRole } from 'ts-play/ansible';
 const roles = [ansibleRole('${name}', { vars: ${JSON.stringify(vars)} })];
 export default definePlaybook({ plays: [{ name: 'role', hosts: 'all', become: true, roles }] });
 `;
-  const connection = sshVars
-    ? { ...sshConnection(trial), ...sshVars }
-    : { ansible_connection: 'lab', lab_name: lab.name };
-  const { own, args, options } = trial.isYaml
+  const connection = { ansible_connection: 'lab', lab_name: lab.name };
+  const { args, options } = trial.isYaml
     ? await prepare(trial, 'ours', connection, 'site.yml', yamlPlaybook(trial))
     : await prepare(trial, 'ours', connection, 'site.ts', playbook);
   const argv = [...args, '--output', 'json'];
-  const { ms, code, stdout, stderr } = sshVars
-    ? await withSsh(trial, own, [process.execPath, join(root, 'lib/bin.mjs'), ...argv], options)
-    : await tsPlay(argv, options);
+  const { ms, code, stdout, stderr } = await tsPlay(argv, options);
   const events = stdout.split('\n').flatMap((line) => (line ? [JSON.parse(line)] : []));
   const { ok, changed, ignored, unreachable, failed, skipped, unknown, rescued } =
     events.at(-1)?.hosts[host] ?? {};

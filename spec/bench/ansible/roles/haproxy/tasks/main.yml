@@ -2,29 +2,6 @@
   ansible.builtin.apt:
     name: haproxy
     install_recommends: false
-  when: from_packages
-
-- name: Source
-  when: not from_packages
-  block:
-    - name: Look for the build
-      ansible.builtin.stat:
-        path: "{{ haproxy_built }}"
-        get_checksum: false
-        get_mime: false
-        get_attributes: false
-      register: haproxy_marker
-
-    - name: Build
-      ansible.builtin.include_tasks: build.yml
-      when: not haproxy_marker.stat.exists
-
-    - name: Current version
-      ansible.builtin.file:
-        path: "{{ haproxy_current }}"
-        src: "{{ haproxy_prefix }}"
-        state: link
-      notify: Restart haproxy
 
 - name: System user
   ansible.builtin.user:
@@ -53,20 +30,9 @@
     owner: root
     group: haproxy
     mode: '0640'
-    validate: "{{ haproxy_current }}/sbin/haproxy -c -f %s"
+    validate: "/usr/sbin/haproxy -c -f %s"
   no_log: true
   notify: Reload haproxy
-
-- name: Search path of login shells
-  ansible.builtin.copy:
-    content: |
-      export HAPROXY_HOME={{ haproxy_current }}
-      export PATH="$PATH:$HAPROXY_HOME/sbin"
-    dest: /etc/profile.d/haproxy.sh
-    owner: root
-    group: root
-    mode: '0644'
-  when: not from_packages
 
 - name: Unit
   ansible.builtin.template:

@@ -2,29 +2,6 @@
   ansible.builtin.apt:
     name: keepalived
     install_recommends: false
-  when: from_packages
-
-- name: Source
-  when: not from_packages
-  block:
-    - name: Look for the build
-      ansible.builtin.stat:
-        path: "{{ keepalived_built }}"
-        get_checksum: false
-        get_mime: false
-        get_attributes: false
-      register: keepalived_marker
-
-    - name: Build
-      ansible.builtin.include_tasks: build.yml
-      when: not keepalived_marker.stat.exists
-
-    - name: Current version
-      ansible.builtin.file:
-        path: "{{ keepalived_current }}"
-        src: "{{ keepalived_prefix }}"
-        state: link
-      notify: Restart keepalived
 
 - name: User of the check script
   ansible.builtin.user:
@@ -58,7 +35,7 @@
     group: root
     mode: '0640'
     # Keepalived 2.2.7 sends itself SIGTERM when it tests a configuration whose scripts don't run as root.
-    validate: sh -c "trap '' TERM; exec {{ keepalived_current }}/sbin/keepalived -t -f %s"
+    validate: sh -c "trap '' TERM; exec /usr/sbin/keepalived -t -f %s"
   no_log: true
   notify: Reload keepalived
 

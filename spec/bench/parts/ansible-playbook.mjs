@@ -11,18 +11,7 @@ import { row, times } from '../table.mjs';
 /** @import { Trial } from '../../hosts/ansible-roles/sides.mjs' */
 /** @import { Bench } from '../changes/route.mjs' */
 
-/** A role of Ansible on a converged host, through `ansibleRole`. @param {Bench} bench */
-export async function ansibleRole(bench) {
-  const trial = await converge(bench, { vars: {} });
-  return compare(
-    trial,
-    'Converged Ansible role through `ansibleRole`',
-    [{ name: bench.peers.Ansible, target: 1 }],
-    bench.rounds,
-  );
-}
-
-/** A playbook with that role and shorter loops, through `ts-play site.yml`. @param {Bench} bench */
+/** A playbook with one role on a converged host, through `ts-play site.yml`. @param {Bench} bench */
 export function ansiblePlaybook(bench) {
   return atEachLatency(bench, (trial, latency) =>
     compare(
@@ -37,28 +26,9 @@ export function ansiblePlaybook(bench) {
   );
 }
 
-/** That playbook with sudo, over ts-play's connection and over Ansible's `ssh` plugin. @param {Bench} bench */
-export function ansibleSsh(bench) {
-  const sshVars = { ts_play_ansible_ssh: true };
-  return atEachLatency(bench, (trial, latency) =>
-    compare(
-      { ...trial, user: 'ops', sshVars: {} },
-      `Converged Ansible playbook with sudo, ${latency} ms latency`,
-      [
-        {
-          name: `\`ts_play_ansible_ssh\` with ${bench.peers.Ansible}`,
-          target: 0,
-          side: (each) => throughTsPlay({ ...each, sshVars }),
-        },
-      ],
-      bench.rounds,
-    ),
-  );
-}
-
 /** @param {Bench} bench @param {(trial: Trial, latency: number) => ReturnType<typeof compare>} measure */
 async function atEachLatency(bench, measure) {
-  const trial = await converge(bench, { vars: { converged_sites: ['shop'] }, isYaml: true });
+  const trial = await converge(bench);
   const relayConfig = join(bench.temp, 'ansible_relay_config');
   await writeFile(relayConfig, `${await trial.lab.relay(trial.host)}Include ${trial.lab.sshConfig}\n`);
   const rows = [];
@@ -73,11 +43,20 @@ async function atEachLatency(bench, measure) {
   return rows;
 }
 
-/** Converges the host, and fills the caches. @param {Bench} bench @param {Pick<Trial, 'vars' | 'isYaml'>} variant */
-async function converge({ bareLab: lab, temp: folder }, variant) {
+/** Converges the host, and fills the caches. @param {Bench} bench */
+async function converge({ bareLab: lab, temp: folder }) {
   await lab.up();
   const roles = join(root, 'spec', 'bench', 'ansible', 'roles');
-  const trial = { lab, folder, roles, name: 'converged', host: 'hadoop001', user: 'root', ...variant };
+  const trial = {
+    lab,
+    folder,
+    roles,
+    name: 'converged',
+    host: 'hadoop001',
+    user: 'root',
+    vars: { converged_sites: ['shop'] },
+    isYaml: true,
+  };
   await throughTsPlay(trial);
   return trial;
 }
@@ -85,7 +64,7 @@ async function converge({ bareLab: lab, temp: folder }, variant) {
 /**
  * @param {Trial} trial
  * @param {string} what
- * @param {{ name: string, target: number, env?: Record<string, string>, side?: typeof throughTsPlay }[]} peers
+ * @param {{ name: string, target: number, env?: Record<string, string> }[]} peers
  * @param {number} rounds
  */
 async function compare(trial, what, peers, rounds) {
@@ -98,9 +77,7 @@ async function compare(trial, what, peers, rounds) {
         throw new Error(`the role has failed, or changed ${changed}:\n${output}`);
       return ms;
     };
-  const sides = Object.fromEntries(
-    peers.map(({ name, env, side = throughAnsible }) => [name, timed(side, env)]),
-  );
+  const sides = Object.fromEntries(peers.map(({ name, env }) => [name, timed(throughAnsible, env)]));
   /** @type {Record<string, number[]>} */
   const { tsPlay = [], ...others } = await alternate(
     { tsPlay: paired(what, timed(throughTsPlay)), ...sides },
