@@ -23,7 +23,7 @@ import {
 } from '../../lib/index.ts';
 import { Workplace } from '../cli/command.ts';
 
-describe('runs in one process', () => {
+describe('runs in one process @ci', () => {
   let place: Workplace;
   beforeEach(() => {
     place = new Workplace();

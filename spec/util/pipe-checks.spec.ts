@@ -149,7 +149,7 @@ sh -c 'zsh -c "a | b"' || true`
   .split('\n')
   .concat('bash <<END\necho $x | cat\nEND');
 
-inEveryShell('the checks of pipelines', (box) => {
+inEveryShell('the checks of pipelines @ci', (box) => {
   beforeEach(() => {
     for (const name of ['timeout', 'flock', 'bash'])
       symlinkSync(`/usr/bin/${name}`, box().path(`.sandbox/tools/${name}`));
@@ -246,7 +246,7 @@ echo a | { f >/dev/null 2>&1 & }; [ ! -e late ]; : >stop`;
   });
 });
 
-describe('the checks of pipelines', () => {
+describe('the checks of pipelines @ci', () => {
   it('leave a script without a pipeline as it is', () => {
     for (const code of ["grep -E 'a|b' x || :", 'case $x in a|b) ;; esac', "x=('a|b')", 'a >|b'])
       assert.equal(withPipeChecks(code), code);

@@ -176,7 +176,7 @@ function shortest(cases: readonly { readonly code: string }[]): string {
   return [`${cases.length} cases, such as:`, ...some.map((each) => JSON.stringify(each))].join('\n');
 }
 
-describe('random scripts of sh', function () {
+describe('random scripts of sh @ci', function () {
   this.timeout(60_000 + 100 * CASES);
   const cases = Array.from({ length: CASES }, (_, index) => {
     const maker = new Maker(Math.imul(Number(process.env['SEED'] ?? 1) * 100_003 + index, 2654435761));

@@ -15,7 +15,7 @@ import {
 import { SimulatedStep, writing } from './simulated-step.ts';
 import { eachWorld, rewriting } from './world.ts';
 
-describe('the records of a change sequence with several segments', () => {
+describe('the records of a change sequence with several segments @ci', () => {
   const world = eachWorld();
   beforeEach(() => void world().sh('mkdir .ssh; printf old | tee .ssh/door .ssh/a .ssh/c a c'));
   const connect: RunOptions['connect'] & object = async () => {

@@ -22,7 +22,7 @@ function row(server: string, status: string, check: string): string {
   return Array.from<string>(cells).join(',');
 }
 
-describe("the script for HAProxy's old worker", function () {
+describe("the script for HAProxy's old worker @ci", function () {
   this.timeout(20_000);
   let box: Sandbox;
   let socket: Server;

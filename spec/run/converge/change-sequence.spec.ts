@@ -33,7 +33,7 @@ import {
   touch,
 } from '../../../lib/index.ts';
 
-describe('a series of changes', () => {
+describe('a series of changes @ci', () => {
   let root: string;
   beforeEach(() => {
     root = mkdtempSync(join(tmpdir(), 'ts-play-series-'));

@@ -12,7 +12,7 @@ import {
 } from '../../../lib/index.ts';
 import { eachWorld, rewriting } from '../../features/undo/world.ts';
 
-describe('handlers on several hosts', () => {
+describe('handlers on several hosts @ci', () => {
   const world = eachWorld();
   const inventory = parseInventory(
     'all: { vars: { ansible_connection: local }, hosts: { a: , b: , c: , lb: } }',

@@ -20,7 +20,7 @@ const inventory = parseInventory(
   'hosts.yml',
 );
 
-describe('a check before a pending handler', () => {
+describe('a check before a pending handler @ci', () => {
   const root = emptyFolder();
   let count = 0;
   /** A service that loads `conf` into `live` at its restart, and is healthy if that is good. */

@@ -23,7 +23,7 @@ import { rewriting, World } from '../../features/undo/world.ts';
 
 const UNITS = '/etc/systemd/system';
 
-describe('a task that changes a unit file', () => {
+describe('a task that changes a unit file @ci', () => {
   let world: World;
   beforeEach(() => {
     world = new World();

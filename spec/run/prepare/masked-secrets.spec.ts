@@ -12,7 +12,7 @@ const HOSTS =
   "all: { hosts: { here: { ansible_connection: local, motd: '*** Hi ***', pin: !secret 'a***b' } } }";
 const write = (content: string) => `file({ path, content: ${content} })`;
 
-describe('a secret that is converted to a string', () => {
+describe('a secret that is converted to a string @ci', () => {
   let place: Workplace;
   beforeEach(() => {
     place = new Workplace();

@@ -10,7 +10,7 @@ case $1 in
 esac`;
 const id = 'case $* in -un) echo me ;; -u) echo 0 ;; *gone) exit 1 ;; esac';
 
-describe('adjacent jobs of crontabs', () => {
+describe('adjacent jobs of crontabs @ci', () => {
   const world = eachStandInHost({ crontab, id });
   const job = (name: string | number, user?: string) => ({
     name: `j${name}`,

@@ -5,7 +5,7 @@ import { type GitWant, git } from '../../../lib/index.ts';
 import { FIRST_COMMIT, makeRemote } from '../../support/git-remote.ts';
 import { emptyFolder, runHere } from '../../support/local-contract.ts';
 
-describe('adjacent git tasks', () => {
+describe('adjacent git tasks @ci', () => {
   const root = emptyFolder();
   const repo = `${root}/remote`;
   beforeEach(() => execFileSync('sh', ['-ec', makeRemote(repo).reveal()]));

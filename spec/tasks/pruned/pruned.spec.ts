@@ -23,7 +23,7 @@ import {
 } from '../../../lib/index.ts';
 import { eachWorld } from '../../features/undo/world.ts';
 
-describe('pruned', () => {
+describe('pruned @ci', () => {
   const world = eachWorld();
   const at = (name: string) => world().at(name);
   const ls = () => world().sh('echo $(find . -mindepth 1 | cut -c3- | sort)');

@@ -36,7 +36,7 @@ for unit in $units; do
   esac
 done`;
 
-describe('adjacent services', () => {
+describe('adjacent services @ci', () => {
   const world = eachStandInHost({ systemctl }, [UNITS, '/etc/systemd/system']);
   const content = '[Install]\nWantedBy=multi-user.target\n';
   const up = (i: number) => service({ name: `u${i}`, state: 'started', enabled: true });

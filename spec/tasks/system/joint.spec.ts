@@ -4,7 +4,7 @@ import { eachStandInHost, statusesOf, times } from '../stand-in-host.ts';
 
 const mv = 'echo write >>log; exec /bin/mv "$@"';
 
-describe('adjacent kernel settings', () => {
+describe('adjacent kernel settings @ci', () => {
   const world = eachStandInHost({ mv }, ['/proc/sys/vm', '/etc/sysctl.d']);
   const settings = (file?: string) => times(5, (i) => sysctl({ name: `vm.k${i}`, value: '1 2', file }));
   const FILE = '/etc/sysctl.d/70-all.conf';
@@ -30,7 +30,7 @@ describe('adjacent kernel settings', () => {
   });
 });
 
-describe('adjacent mounts', () => {
+describe('adjacent mounts @ci', () => {
   const last = `for path; do :; done; name=\${path##*/}`;
   const world = eachStandInHost({
     mv,
@@ -62,7 +62,7 @@ describe('adjacent mounts', () => {
   });
 });
 
-describe('adjacent rules of ufw', () => {
+describe('adjacent rules of ufw @ci', () => {
   const ufw = `for port; do :; done; [ $port != 666 ] || exit 1
 [ $port = 667 ] || echo "### tuple ### allow tcp $port 0.0.0.0/0 any 0.0.0.0/0 in" >>etc/ufw/user.rules`;
   const id = 'case $* in -u) echo 0 ;; *) exec /usr/bin/id "$@" ;; esac';

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { iniSetting, line, replace, type Script, sh, textBlock } from '../../../../lib/index.ts';
 import { type Played, World } from '../../../features/undo/world.ts';
 
-describe('consecutive edits of one file', () => {
+describe('consecutive edits of one file @ci', () => {
   let world: World;
   let path: string;
   beforeEach(() => {

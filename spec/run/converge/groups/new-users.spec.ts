@@ -12,7 +12,7 @@ import {
 } from '../../../../lib/index.ts';
 import { eachWorld, rewriting } from '../../../features/undo/world.ts';
 
-describe('tasks as a user that an earlier task creates', () => {
+describe('tasks as a user that an earlier task creates @ci', () => {
   const world = eachWorld();
   const at = (name: string) => world().at(name);
 

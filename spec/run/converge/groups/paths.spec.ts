@@ -18,7 +18,7 @@ import {
   withBusyBox,
 } from '../../../features/undo/world.ts';
 
-describe('adjacent tasks for paths @quick', () => {
+describe('adjacent tasks for paths @ci', () => {
   const world = eachWorld();
   const at = (name: string) => world().at(name);
   const times = (count: number, make: (i: number) => Task | readonly Task[]) =>
@@ -54,7 +54,7 @@ describe('adjacent tasks for paths @quick', () => {
     assert.equal(world().state(), state);
   });
 
-  itWithBusyBox('fill new directories with BusyBox @ci', async () => {
+  itWithBusyBox('fill new directories with BusyBox', async () => {
     const played = await world().change(times(3, site), { connect: async () => withBusyBox(world()) });
     assert.equal(played.roundTrips, 2);
   });

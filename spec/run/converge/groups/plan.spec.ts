@@ -27,7 +27,7 @@ import { until } from '../../../support/polling.ts';
 /** After a script, root deletes the record of its account, which the login test has needed. */
 const LOGIN_RECORD = process.getuid?.() === 0 ? 1 : 0;
 
-describe('a change sequence of different types', () => {
+describe('a change sequence of different types @quick', () => {
   let root: string;
   beforeEach(() => {
     root = mkdtempSync(join(tmpdir(), 'ts-play-sequence-'));
@@ -151,7 +151,7 @@ describe('a change sequence of different types', () => {
     assert.equal(read('count'), '3\n');
   });
 
-  it('probes in linear time if each change ends its sequence', async () => {
+  it('probes in linear time if each change ends its sequence @ci', async () => {
     const probes = async (count: number) => {
       rmSync(at('log'), { force: true });
       const spoiler = (i: number) =>

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { archive, directory, download, file, type Task, tree } from '../../../../lib/index.ts';
 import { eachWorld, rewriting } from '../../../features/undo/world.ts';
 
-describe('adjacent small transfers', () => {
+describe('adjacent small transfers @ci', () => {
   const world = eachWorld();
   const local = (name: string) => `${world().top}/${name}`;
   beforeEach(() => {

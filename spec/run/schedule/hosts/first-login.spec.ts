@@ -18,7 +18,7 @@ function starting(site: Site, isDown: (attempt: number) => boolean, code: ErrorC
   return { seen, connect };
 }
 
-describe('the first login', () => {
+describe('the first login @ci', () => {
   const play = { hosts: 'h1', tasks: [own] };
 
   it('is retried with waitForLogin, and reports its progress', async () => {
@@ -83,7 +83,7 @@ describe('the first login', () => {
   });
 });
 
-describe('a play that begins with a delegated task', () => {
+describe('a play that begins with a delegated task @ci', () => {
   const create = action({ name: 'create' }, { on: 'h9' });
 
   for (const [title, play] of [

@@ -6,7 +6,7 @@ import { isMode } from '../../../../lib/util/shapes/scalars.ts';
 import { pick, seeded } from '../../../oracle/random.ts';
 import { Sandbox } from '../../../support/sandbox.ts';
 
-describe('symbolic modes', () => {
+describe('symbolic modes @ci', () => {
   it('give the same bits as chmod', () => {
     const box = new Sandbox();
     const random = seeded(1);

@@ -147,7 +147,7 @@ const REPAIRS: Readonly<Partial<Record<Playbook, (task: Task, cluster: Cluster) 
     (title.endsWith('if it has an alarm') && !!nodes.e?.live?.alarms?.length),
 };
 
-describe('the reaction of each playbook to each state of a broker', () => {
+describe('the reaction of each playbook to each state of a broker @ci', () => {
   useSimulatedClock();
   beforeEach(() => void mock.method(Date, 'now', () => 20 * performance.now()));
   before(() => {
