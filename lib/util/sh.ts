@@ -10,7 +10,7 @@ import { withoutWaiting } from './secrets/slow-secrets.ts';
 import { collectingUnsetReads } from './secrets/unset-reads.ts';
 import { Holes, outlineOfWord } from './shell/holes.ts';
 import { asWord, isPlain, type Quoting } from './shell/quoting.ts';
-import { checkSecretArgument, checkTemplate } from './shell/warnings.ts';
+import { checkSecretArgument, checkTemplate, noteTemplate } from './shell/warnings.ts';
 import { escapeQuotes } from './text/escape-quotes.ts';
 import { UnsetValue } from './unset-value.ts';
 import { isBundled, isCalledByUser } from './user-caller.ts';
@@ -262,11 +262,12 @@ const unescaped = new WeakMap<
  */
 export function sh(literals: TemplateStringsArray, ...values: Interpolated[]): Script {
   if (!Array.isArray(literals?.raw)) throw new Error('sh takes no parentheses: write sh`…`');
-  const known = unescaped.get(literals) ?? {
-    code: literals.raw.map(unescapeTemplate),
-    place: traceCaller(sh),
-  };
-  unescaped.set(literals, known);
+  let known = unescaped.get(literals);
+  if (known === undefined) {
+    known = { code: literals.raw.map(unescapeTemplate), place: traceCaller(sh) };
+    unescaped.set(literals, known);
+    noteTemplate(known.code, known.place);
+  }
   // The scripts of task types also have paths and keywords as values, which must stay strings.
   const hasSecrets = values.length > 0 && hasUntypedValue(values) && !isBundled && isCalledByUser(sh);
   const source = {

@@ -3,6 +3,7 @@ import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import {
   action,
+  command,
   defineFact,
   defineTask,
   directory,
@@ -45,6 +46,36 @@ describe('a run that would succeed with a wrong result', () => {
     assert.equal((await play({ tasks: edit('sevrer'), allow: ['unmatched-bounds'] })).exitCode, 0);
     assert.equal((await play({ tasks: edit('server') })).exitCode, 0);
     assert.equal(readFileSync(path('conf'), 'utf8'), '[server]\nssl=on\n');
+  });
+
+  const first = () => log(sh`first`);
+
+  it('stops before any change at &>, which would hide an exit code', async () => {
+    const script = sh`ls ${path('missing')} &>/dev/null`;
+    for (const task of [
+      command({ run: append(sh`second`), unless: script }),
+      action({ title: 'list', run: sh`echo "$(${script})"` }),
+      log(sh`second`, { notify: { name: 'list', script } }),
+    ])
+      await assert.rejects(
+        play({ tasks: [first(), task] }),
+        /doubtful-results\.spec\.ts:\d+: a script has &>/,
+      );
+    const inBash = action({ title: 'list', run: sh`bash -c 'echo a &>>${path('log')}'` });
+    assert.deepEqual((await play({ tasks: [inBash, log(sh`'&>'`)] })).logged, ['a', '&>']);
+  });
+
+  it('stops before any change at a pipeline that a second shell would not check', async () => {
+    const script = sh`x=a; sh -c "echo $x | grep b"`;
+    const tasks = [first(), action({ title: 'nested', run: script })];
+    await assert.rejects(play({ tasks }), /a failure in a pipeline for a second shell/);
+    const guarded = command({
+      run: append(sh`guarded`),
+      unless: sh`sh -c "cat $LOG | grep -q ."`,
+      env: { LOG: path('log') },
+    });
+    writeFileSync(path('log'), '', { flag: 'wx' });
+    assert.deepEqual((await play({ tasks: [guarded] })).logged, ['guarded']);
   });
 
   const evaluate = (text: string) =>

@@ -21,6 +21,7 @@ import { type OnUnset, watchContext, watchHost } from '../../variables/watch.ts'
 import { comparedSecrets } from './compared-secrets.ts';
 import { findMaskedSecret, sentValues } from './masked-secrets.ts';
 import { copiedTemplates, evaluateTexts, undefinedTexts } from './odd-texts.ts';
+import { refusedScripts } from './refused-scripts.ts';
 import { findOddVar, findUnsetVars } from './unset-vars.ts';
 
 /** By host: how the tasks of another program have changed its login, which typed tasks do not follow. */
@@ -72,6 +73,7 @@ export async function taskMistakes(
         evaluateTexts(odd, host, vars, (text) => raise('jinja-in-text', [text]));
     }
     if (error) mistakes.add(error);
+    for (const refusal of refusedScripts(own)) mistakes.add(refusal);
     raise(
       'unknown-key',
       own.flatMap(({ warnings = [] }) => warnings).filter((text) => argumentCode(text) === 'unknown-key'),

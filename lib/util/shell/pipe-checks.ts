@@ -75,7 +75,11 @@ const NEEDS_PLAIN_PIPES = /PIPESTATUS|\b(?:declare|typeset|export) -f/;
 const READS_CODES = /\$\?|\bset \+(?:\w*e|o errexit)/;
 
 /** For a script that passes a pipeline to a shell in which it can't be checked. */
-const REFUSAL = `echo "ts-play: the script was not run, because a failure in a pipeline for a second shell would go unnoticed: pass the pipeline to bash -o pipefail -c, or run it directly, with the option as for another user" >&2; exit 2`;
+export const UNCHECKABLE_PIPE = {
+  what: 'a failure in a pipeline for a second shell would go unnoticed',
+  next: 'pass the pipeline to bash -o pipefail -c, or run it directly, with the option as for another user',
+};
+const REFUSAL = `echo "ts-play: the script was not run, because ${UNCHECKABLE_PIPE.what}: ${UNCHECKABLE_PIPE.next}" >&2; exit 2`;
 const REFUSED: readonly Insertion[] = [[0, `${REFUSAL}\n`]];
 
 /** For a script that can't be rewritten. */
@@ -212,6 +216,11 @@ function launchedChecks(
     const near = letters[index] ?? letters.at(-1);
     return near ? [[index < letters.length ? near.at : near.end, near.escape(added)]] : [];
   });
+}
+
+/** Whether a host would refuse the script, whichever shells it has. */
+export function hasUncheckablePipe(code: string): boolean {
+  return pipeChecks(code) === REFUSED;
 }
 
 /** A script with checks for all its pipelines. */

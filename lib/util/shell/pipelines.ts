@@ -58,6 +58,14 @@ export function hasPipe(code: string): boolean {
   );
 }
 
+/** Whether a script has `&>` outside of quotes, which only some shells read as a redirection. */
+export function hasBashRedirection(code: string): boolean {
+  return (
+    masked(code).includes('&>') ||
+    substitutionsOf(code).some((range) => hasBashRedirection(code.slice(...range)))
+  );
+}
+
 /** Whether the exit code of a script is that of its only command. */
 export function isSingleCommand(code: string): boolean {
   const [only, ...others] = commandsOf(code);

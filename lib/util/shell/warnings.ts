@@ -6,10 +6,13 @@ import type { Secret } from '../secrets/secret.ts';
 import { sharedValue } from '../shared.ts';
 import { isEngineError, ownLine } from '../stack.ts';
 import { isBundled } from '../user-caller.ts';
+import { PIPE } from './pipe-checks.ts';
 import { secretArguments } from './secret-arguments.ts';
 
 const VISIBLE_SECRET =
   'a secret is an argument of a program, so every user on the host can see it with ps: pass it through stdin or env, if the program can read it from there';
+
+const LAUNCHER = /\b(?:[a-z]{0,2}sh|su|sudo|runuser|sg|flock)\s/;
 
 const lines = new WeakMap<Traced, string | undefined>();
 
@@ -18,6 +21,22 @@ export const misquotedScripts = sharedValue('misquoted-scripts.1', () => ({
   hasAny: false,
   found: new WeakMap<object, string>(),
 }));
+
+/** By its literals, the line of each template of the user that may have `&>`, or a pipeline for a second shell. */
+export const suspectTemplates = sharedValue('suspect-templates.1', () => ({
+  hasAny: false,
+  found: new WeakMap<object, string>(),
+}));
+
+/** Records a new template in {@link suspectTemplates}. Parsing it is left to a run that uses it. */
+export function noteTemplate(literals: readonly string[], place: Traced): void {
+  const code = literals.join('_');
+  const isSuspect = code.includes('&>') || (PIPE.test(code) && LAUNCHER.test(code));
+  const line = isSuspect ? userLine(place) : undefined;
+  if (line === undefined) return;
+  suspectTemplates.hasAny = true;
+  suspectTemplates.found.set(literals, line);
+}
 
 /** Records wrong quoting in a template of the user. `find` is not called for the templates of ts-play. */
 export function checkTemplate(source: { readonly place?: Traced }, find: () => string | undefined): void {
