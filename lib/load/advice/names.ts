@@ -3,10 +3,11 @@
 import * as library from '../../index.ts';
 import { OPTIONS } from '../../model/task-arguments.ts';
 import { SHAPES } from '../../tasks/support/argument-shapes.ts';
-import { adviceFor } from '../../util/shapes/check-options.ts';
+import { AFTER_UPGRADE, adviceFor } from '../../util/shapes/check-options.ts';
 import { OPTION_SHAPES } from '../../util/shapes/option-shapes.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import { forKey, forModule } from '../../validation/mistakes/ansible-names.ts';
+import { allowAdvice } from '../../validation/rules/strict.ts';
 import { settingNames } from '../settings.ts';
 import type { Complaint, Rule } from './advice.ts';
 
@@ -28,12 +29,27 @@ const propertiesIn = (type: string) =>
 const unknownExport: Rule = ({ said }) => {
   const name = /'"ts-play"' has no exported member (?:named )?'(\w+)'/.exec(said)?.[1];
   if (name === undefined) return undefined;
+  if (/^[A-Z]/.test(name))
+    return {
+      what: `ts-play has no "${name}"`,
+      next: `${suggestion(said) ?? 'see docs/reference/api.md;'} ${AFTER_UPGRADE}`,
+    };
   const next =
     forModule(name) ??
     suggestion(said) ??
     `see the tasks in docs/reference/tasks.md; to run an Ansible module, write ansibleModule('${name}', { … }) from 'ts-play/ansible'; or write command({ run: sh\`…\`, creates })`;
   return { what: `ts-play has no "${name}"`, next };
 };
+
+const unknownModule: Rule = ({ said }) => {
+  const name = /^Cannot find module '(ts-play\/[^']+)'/.exec(said)?.[1];
+  const next = `see the entry points in docs/reference/api.md; ${AFTER_UPGRADE}`;
+  return name !== undefined && { what: `there is no module "${name}"`, next };
+};
+
+const unknownRuleCode: Rule = ({ given, wanted }) =>
+  wanted === 'AllowedCode' &&
+  given.startsWith('"') && { what: `allow cannot have ${given}`, next: allowAdvice(given.slice(1, -1)) };
 
 const unknownName: Rule = ({ said }) => {
   const name = /^Cannot find name '(\w+)'/.exec(said)?.[1];
@@ -81,7 +97,7 @@ const unknownKey: Rule = (complaint) => {
         (subject.startsWith('task ')
           ? forKey(key, [...OPTIONS.keys()])?.replace('in its place', 'in the second argument')
           : undefined) ??
-        `remove it; the keys are: ${known.join(', ')}`)
+        `correct or remove it; the keys are: ${known.join(', ')}; ${AFTER_UPGRADE}`)
       : (suggestion(said) ??
         (type.startsWith('RoleInput') ? forKey(key, []) : didYouMean(key, propertiesIn(type))) ??
         'remove it, or correct its name');
@@ -162,6 +178,8 @@ const missingKey: Rule = ({ said, call, code }) => {
 
 export const NAME_RULES: readonly Rule[] = [
   unknownExport,
+  unknownModule,
+  unknownRuleCode,
   unknownName,
   unknownKey,
   unknownProperty,

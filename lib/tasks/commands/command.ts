@@ -8,6 +8,7 @@ import { checkTaskArguments } from '../../model/task-arguments.ts';
 import { fromUser, withPlainPipes } from '../../model/user-pipes.ts';
 import { shortenedTitle } from '../../util/secrets/plain-values.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import { AFTER_UPGRADE } from '../../util/shapes/check-options.ts';
 import type { Reply } from '../../util/shell/reply.ts';
 import type { WithUndefined } from '../../util/with-undefined.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
@@ -151,7 +152,7 @@ export function command<IsSecret extends boolean = false>(
   options?: GivenTaskOptions,
 ): ScriptTask<IsSecret> {
   if (Object(want).unlessAnswers !== undefined)
-    throw new Error('command has no argument unlessAnswers: rename it to unlessExitCodes');
+    throw new Error(`command has no argument unlessAnswers: rename it to unlessExitCodes; ${AFTER_UPGRADE}`);
   const { value } = checkTaskArguments(want as CommandWant, commandType);
   return (hasGuard(value) ? guarded : unguarded)(want as CommandWant, options) as ScriptTask<IsSecret>;
 }

@@ -34,10 +34,12 @@ export function misfitsOf(
   });
 }
 
+/** The advice for a name that an earlier release may have had. */
+export const AFTER_UPGRADE = 'after an upgrade, follow the upgrade steps in CHANGELOG.md of ts-play';
+
 /** What to do about an unknown option or setting, which an earlier release may have had. @param kind such as `options` */
 export function adviceFor(name: string, names: readonly string[], kind: string): string {
-  const upgrade = 'remove it; after an upgrade, follow the upgrade steps in CHANGELOG.md of ts-play';
-  return didYouMean(name, names) ?? `${upgrade}\nthe ${kind} are: ${names.join(', ')}`;
+  return didYouMean(name, names) ?? `remove it; ${AFTER_UPGRADE}\nthe ${kind} are: ${names.join(', ')}`;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { Cause } from '../../util/cause.ts';
 import { inputError, PlayError } from '../../util/errors.ts';
+import { AFTER_UPGRADE } from '../../util/shapes/check-options.ts';
 import { MISTAKE } from '../mistakes/unknown-keys.ts';
 import type { CodedWarn } from './warning.ts';
 import {
@@ -52,12 +53,19 @@ export function checkAllow({ allow = [] }: AllowOption, subject: string): readon
   const fixed = [allow].flat().find((code: unknown) => isStrictCode(code) && !isAllowedCode(code));
   if (isStrictCode(fixed))
     throw inputError(`allow of ${subject} cannot have the rule ${fixed}`, {
-      next: `remove it from allow; ${WARNING_CODES[fixed].declaration}`,
+      next: allowAdvice(fixed),
     });
   throw inputError(`allow of ${subject} must be a list of rule codes`, {
     why: `it is ${JSON.stringify(allow)}`,
-    next: `the codes are: ${Object.keys(WARNING_CODES).filter(isAllowedCode).join(', ')}`,
+    next: allowAdvice(String([allow].flat().find((code) => !isAllowedCode(code)))),
   });
+}
+
+/** What to do about a word that `allow` cannot have. */
+export function allowAdvice(word: string): string {
+  if (isStrictCode(word) && !isAllowedCode(word))
+    return `remove it from allow; ${WARNING_CODES[word].declaration}`;
+  return `the codes are: ${Object.keys(WARNING_CODES).filter(isAllowedCode).join(', ')}; ${AFTER_UPGRADE}`;
 }
 
 /** Whether the options of a query allow `incomplete-query`. @throws PlayError `input` for invalid options */
