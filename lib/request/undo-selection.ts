@@ -5,14 +5,14 @@ import type { HostRun } from '../features/undo/restore/read.ts';
 import type { IsCandidate } from '../features/undo/restore/recorded-runs.ts';
 import { describeRun, newestFirst } from '../features/undo/restore/run-order.ts';
 import type { Access, Survey } from '../features/undo/restore/survey.ts';
+import type { StoredRun } from '../features/undo/store/format.ts';
 import { warnOnce } from '../load/loader.ts';
 import type { RunStart } from '../model/results/recorded-run.ts';
 import { inputError } from '../util/errors.ts';
 import { inventoryOption } from '../util/inventory-option.ts';
-import { packageAt } from '../util/package-at.ts';
+import { projectName } from '../util/package-at.ts';
 import { quote } from '../util/sh.ts';
 import { someOf } from '../util/text/some-of.ts';
-import { workingDirectory } from '../util/working-directory.ts';
 import { runsIn } from './last-run.ts';
 
 /** Runs that the journal does not lead to. */
@@ -22,16 +22,26 @@ export interface Selection {
   readonly access: readonly Access[];
 }
 
-/**
- * Omits the runs of this controller with another inventory, and other projects on `localhost`.
- * @param journals their directory, if there is one
- */
+/** The name of the package that has started a run, if that is not the current one. Checkouts of one project have the same name. */
+export type OtherProject = (run: StoredRun) => string | undefined;
+
+/** @param journals their directory, if there is one; they identify the runs whose records name no project */
+export async function otherProjects(journals: string | false): Promise<OtherProject> {
+  const own = projectName();
+  if (!own) return () => undefined;
+  const names = new Map<string, string | undefined>();
+  const isOther = ({ folder }: RunStart) => (projectName(folder) ?? own) !== own;
+  for await (const run of journals === false ? [] : runsIn(journals, isOther))
+    for (const { id } of placesOf(run)) names.set(id, projectName(run.start.folder));
+  return ({ id, project = names.get(id) }) => (project === own ? undefined : project);
+}
+
+/** Omits the runs of this controller with another inventory, and other projects on `localhost`. */
 export async function candidatesBeside(
   journal: Journal | undefined,
-  journals: string | false,
+  otherProject: OtherProject,
 ): Promise<IsCandidate> {
-  const foreign = await recordsOfOtherPackages(journals);
-  if (!journal) return (host, { id }) => host !== 'localhost' || !foreign.has(id);
+  if (!journal) return (host, run) => host !== 'localhost' || !otherProject(run);
   const inventoryOf = ({ folder, inventory }: RunStart) =>
     String(inventory.map((path) => resolve(folder, path)));
   const others = new Set<string>();
@@ -42,20 +52,10 @@ export async function candidatesBeside(
   for await (const run of runsIn(dirname(journal.file), isOther))
     for (const { id } of placesOf(run)) others.add(id);
   const isLocal = placesOf(journal).every(({ host }) => host === 'localhost');
-  return (host, { id, playbook }) =>
-    !others.has(id) &&
+  return (host, run) =>
+    !others.has(run.id) &&
     (host !== 'localhost' ||
-      (isLocal && !foreign.has(id) && basename(playbook) === basename(journal.start.playbook)));
-}
-
-/** The records of the runs from a package with another name. Checkouts of one project have the same name. */
-async function recordsOfOtherPackages(journals: string | false): Promise<ReadonlySet<string>> {
-  const ids = new Set<string>();
-  const own = packageAt(workingDirectory())?.name;
-  if (journals === false || !own) return ids;
-  const isOther = ({ folder }: RunStart) => (packageAt(folder)?.name || own) !== own;
-  for await (const run of runsIn(journals, isOther)) for (const { id } of placesOf(run)) ids.add(id);
-  return ids;
+      (isLocal && !otherProject(run) && basename(run.playbook) === basename(journal.start.playbook)));
 }
 
 /** The records with this name, if a host has them. */
@@ -72,6 +72,7 @@ export function selectLast(
   survey: Survey,
   journal: Journal | undefined,
   attempts: readonly Attempt[],
+  otherProject: OtherProject,
 ): Selection | undefined {
   const runs = survey.lastRuns();
   const last = runs.at(-1);
@@ -104,12 +105,23 @@ export function selectLast(
     if (unread.length > 0) warnOnce(`undo can't tell whether a newer run has changed ${someOf(unread, 5)}`);
     return undefined;
   }
+  const project = otherProject(last);
+  if (project)
+    throw inputError(`the last run on the hosts belongs to the project "${project}"`, {
+      why: describeRun(last),
+      next: `to roll it back: ts-play undo ${last.id}${inventoryOption()}${orOwn || orEarlier(survey, otherProject)}`,
+    });
   if (journal && survey.accessTo([last.id]).every(({ host }) => host === 'localhost'))
     throw inputError('a newer run has changed localhost, and may belong to another project', {
       why: describeRun(last),
       next: `to roll it back: ts-play undo ${last.id}${orOwn}`,
     });
   return selectionOf(survey, runs);
+}
+
+function orEarlier({ stores }: Survey, otherProject: OtherProject): string {
+  const run = newestFirst(stores).find((each) => !otherProject(each));
+  return run ? `; to roll back ${describeRun(run)}: ts-play undo ${run.id}${inventoryOption()}` : '';
 }
 
 /** Whether a run of another controller has changed the hosts after one of the attempts. */

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { orUndefined } from './or-undefined.ts';
+import { workingDirectory } from './working-directory.ts';
 
 /** The npm package that contains a directory. Its name may be empty. */
 export function packageAt(directory: string): { readonly root: string; readonly name: string } | undefined {
@@ -9,4 +10,9 @@ export function packageAt(directory: string): { readonly root: string; readonly 
     if (manifest) return { root, name: String(manifest.name ?? '') };
   }
   return undefined;
+}
+
+/** The name of the package that contains a directory, if it has one. */
+export function projectName(directory = workingDirectory()): string | undefined {
+  return packageAt(directory)?.name || undefined;
 }

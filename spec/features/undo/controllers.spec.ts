@@ -186,6 +186,33 @@ describe('undo with several controllers @full', () => {
     assert.equal(await undoIn('a'), '0 b.good');
   });
 
+  for (const [how, journal, edit] of [
+    ['another controller', 'ci', ':'],
+    [
+      'this controller, in format 3',
+      'laptop',
+      `sed -i 's/"version":4/"version":3/; s/"project":"team",//' $(grep -l team ../store-a/*/run)`,
+    ],
+  ] as const)
+    it(`asks which run is meant after a run of another project from ${how} @ci`, async () => {
+      world().sh(`cd ..; for p in shop team; do mkdir $p; echo '{"name":"'$p'"}' >$p/package.json; done`);
+      const inPackage = (name: string) => ({ connect, cwd: `${world().top}/${name}` });
+      const requestOf = (controller: string) => ({ inventory: '../hosts.yml', ...on(controller) });
+      for (const [name, controller] of [
+        ['shop', 'laptop'],
+        ['team', journal],
+      ] as const) {
+        const tasks = [file({ path: world().at(name), content: 'new\n' })];
+        const playbook = { plays: [{ name: 'p', hosts: 'a', tasks }] };
+        await runRequest({ playbook: 'site.ts', ...requestOf(controller) }, { ...inPackage(name), playbook });
+      }
+      world().sh(edit);
+      const undoInShop = (run?: number) => undoRun(run, requestOf('laptop'), inPackage('shop'));
+      await assert.rejects(undoInShop(), { what: /belongs to the project "team"/, next: /ts-play undo 1$/ });
+      assert.equal((await undoInShop(1)).exitCode, 0);
+      assert.equal(world().sh('grep -l new *').trim(), 'team');
+    });
+
   it('changes nothing if the newest records have a later format', async () => {
     await deploy('laptop', 'a');
     await deploy('ci', 'b');

@@ -93,7 +93,7 @@ describe('undo without the copy of a file @full', () => {
 
   it('counts a link that format 2 did not record as remaining, and keeps its target', async () => {
     await world().change([file({ path: at('new'), content: '' })]);
-    world().sh(String.raw`cd ../store/*/; sed -i 's/"version":3/"version":2/' run
+    world().sh(String.raw`cd ../store/*/; sed -i 's/"version":4/"version":2/' run
 sed -i 's|"lost":.*|"lost":["\\"link /srv/***/current\\""]}|' *.about`);
     const { exitCode, said } = await world().undo();
     assert.deepEqual([exitCode, world().sh('ls')], [2, 'new']);

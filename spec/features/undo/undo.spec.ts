@@ -98,8 +98,8 @@ describe('undo @full', () => {
     assert.match((await world().undo()).said, /its copy is damaged/);
     world().sh('rm ../store/*/*.after');
     assert.match((await world().undo()).said, /its task was interrupted/);
-    world().sh(`sed -i 's/"version":3/"version":4/' ../store/*/run`);
-    assert.match((await world().undo()).said, /have format 4/);
+    world().sh(`sed -i 's/"version":4/"version":5/' ../store/*/run`);
+    assert.match((await world().undo()).said, /have format 5/);
     assert.equal(world().sh('cat f'), 'new');
   });
 

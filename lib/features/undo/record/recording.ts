@@ -2,6 +2,7 @@ import type { Recording } from '../../../host/session-options.ts';
 import { notified } from '../../../model/handler.ts';
 import { isReversible, isUnreported } from '../../../model/resources/reversible.ts';
 import { checkingPipes } from '../../../model/user-pipes.ts';
+import { projectName } from '../../../util/package-at.ts';
 import { runRedactor, withoutSecrets } from '../../../util/secrets/redact.ts';
 import type { RecordedStep } from '../recorded-step.ts';
 import { type About, FORMAT, type StoredHandler, type StoredRun } from '../store/format.ts';
@@ -59,6 +60,7 @@ function runOf(step: RecordedStep): StoredRun {
     version: FORMAT,
     id,
     playbook: withoutSecrets(playbook),
+    project: projectName(),
     who,
     since,
     guard,

@@ -94,7 +94,7 @@ date '+time now %s 0.%N'`,
 /** @throws Error for records of a later format */
 export function recordsFact(store: string, run: StoredRun): Fact<Records> {
   const { id, version } = run;
-  if (![1, 2, FORMAT].includes(version))
+  if (![1, 2, 3, FORMAT].includes(version))
     throw new Error(
       `the records of ${id} have format ${version}, but this ts-play reads up to ${FORMAT}: upgrade it`,
     );

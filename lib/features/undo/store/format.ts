@@ -15,8 +15,8 @@ import type { StoredOptions } from '../../../model/stored-handler.ts';
 //   login-RUN-ID/         the same without a timer, for a running step that may affect logins
 //   trash-ID/NAME/PATH    the files that a rollback removed or overwrote, and NAME.KEY the values
 
-/** Format 1 has neither `#` lines nor `tasks`; see restore/format-1.ts. Formats 1 and 2 omit all copies and scripts with a secret. */
-export const FORMAT = 3;
+/** Format 1 has neither `#` lines nor `tasks`; see restore/format-1.ts. Formats 1 and 2 omit all copies and scripts with a secret. Format 4 adds `project`. */
+export const FORMAT = 4;
 
 /**
  * How much of a path is recorded. `a`: type, owner and mode. `c`: also a checksum and a copy. `s`: neither, for `secret: true`.
@@ -29,6 +29,8 @@ export interface StoredRun {
   readonly version: number;
   readonly id: string;
   readonly playbook: string;
+  /** The name of the package in which the run was started. */
+  readonly project?: string | undefined;
   readonly who: string;
   /** An ISO time. */
   readonly since: string;
