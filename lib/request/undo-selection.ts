@@ -5,15 +5,14 @@ import type { HostRun } from '../features/undo/restore/read.ts';
 import type { IsCandidate } from '../features/undo/restore/recorded-runs.ts';
 import { describeRun, newestFirst } from '../features/undo/restore/run-order.ts';
 import type { Access, Survey } from '../features/undo/restore/survey.ts';
-import type { StoredRun } from '../features/undo/store/format.ts';
 import { warnOnce } from '../load/loader.ts';
 import type { RunStart } from '../model/results/recorded-run.ts';
 import { inputError } from '../util/errors.ts';
 import { inventoryOption } from '../util/inventory-option.ts';
-import { projectName } from '../util/package-at.ts';
 import { quote } from '../util/sh.ts';
 import { someOf } from '../util/text/some-of.ts';
 import { runsIn } from './last-run.ts';
+import type { Projects } from './undo-projects.ts';
 
 /** Runs that the journal does not lead to. */
 export interface Selection {
@@ -22,26 +21,12 @@ export interface Selection {
   readonly access: readonly Access[];
 }
 
-/** The name of the package that has started a run, if that is not the current one. Checkouts of one project have the same name. */
-export type OtherProject = (run: StoredRun) => string | undefined;
-
-/** @param journals their directory, if there is one; they identify the runs whose records name no project */
-export async function otherProjects(journals: string | false): Promise<OtherProject> {
-  const own = projectName();
-  if (!own) return () => undefined;
-  const names = new Map<string, string | undefined>();
-  const isOther = ({ folder }: RunStart) => (projectName(folder) ?? own) !== own;
-  for await (const run of journals === false ? [] : runsIn(journals, isOther))
-    for (const { id } of placesOf(run)) names.set(id, projectName(run.start.folder));
-  return ({ id, project = names.get(id) }) => (project === own ? undefined : project);
-}
-
 /** Omits the runs of this controller with another inventory, and other projects on `localhost`. */
 export async function candidatesBeside(
   journal: Journal | undefined,
-  otherProject: OtherProject,
+  projects: Projects,
 ): Promise<IsCandidate> {
-  if (!journal) return (host, run) => host !== 'localhost' || !otherProject(run);
+  if (!journal) return (host, run) => host !== 'localhost' || !projects.isOther(run);
   const inventoryOf = ({ folder, inventory }: RunStart) =>
     String(inventory.map((path) => resolve(folder, path)));
   const others = new Set<string>();
@@ -55,7 +40,7 @@ export async function candidatesBeside(
   return (host, run) =>
     !others.has(run.id) &&
     (host !== 'localhost' ||
-      (isLocal && !otherProject(run) && basename(run.playbook) === basename(journal.start.playbook)));
+      (isLocal && !projects.isOther(run) && basename(run.playbook) === basename(journal.start.playbook)));
 }
 
 /** The records with this name, if a host has them. */
@@ -72,7 +57,7 @@ export function selectLast(
   survey: Survey,
   journal: Journal | undefined,
   attempts: readonly Attempt[],
-  otherProject: OtherProject,
+  projects: Projects,
 ): Selection | undefined {
   const runs = survey.lastRuns();
   const last = runs.at(-1);
@@ -105,22 +90,24 @@ export function selectLast(
     if (unread.length > 0) warnOnce(`undo can't tell whether a newer run has changed ${someOf(unread, 5)}`);
     return undefined;
   }
-  const project = otherProject(last);
-  if (project)
-    throw inputError(`the last run on the hosts belongs to the project "${project}"`, {
-      why: describeRun(last),
-      next: `to roll it back: ts-play undo ${last.id}${inventoryOption()}${orOwn || orEarlier(survey, otherProject)}`,
-    });
   if (journal && survey.accessTo([last.id]).every(({ host }) => host === 'localhost'))
     throw inputError('a newer run has changed localhost, and may belong to another project', {
       why: describeRun(last),
       next: `to roll it back: ts-play undo ${last.id}${orOwn}`,
     });
+  if (journal ? !projects.isSame(last) : projects.isOther(last)) {
+    const name = projects.nameOf(last);
+    const owner = name ? `belongs to the project "${name}"` : 'may belong to another project';
+    throw inputError(`the last run on the hosts ${owner}`, {
+      why: describeRun(last),
+      next: `to roll it back: ts-play undo ${last.id}${inventoryOption()}${orOwn || orEarlier(survey, projects)}`,
+    });
+  }
   return selectionOf(survey, runs);
 }
 
-function orEarlier({ stores }: Survey, otherProject: OtherProject): string {
-  const run = newestFirst(stores).find((each) => !otherProject(each));
+function orEarlier({ stores }: Survey, projects: Projects): string {
+  const run = newestFirst(stores).find((each) => !projects.isOther(each));
   return run ? `; to roll back ${describeRun(run)}: ts-play undo ${run.id}${inventoryOption()}` : '';
 }
 

@@ -28,7 +28,8 @@ import { hasUnknownConnection, playbookConnections } from './own-connections.ts'
 import { runsFolder } from './runs-folder.ts';
 import { requestOf, temporalOf } from './stored.ts';
 import { findTaskHandlers } from './task-handlers.ts';
-import { candidatesBeside, otherProjects, selectLast, selectNamed } from './undo-selection.ts';
+import { knownProjects } from './undo-projects.ts';
+import { candidatesBeside, selectLast, selectNamed } from './undo-selection.ts';
 
 interface Undoing extends Opening, Omit<UndoOptions, 'id' | 'store'>, Pick<RequestContext, 'executor'> {
   /** Overrides the run's settings. With `false`, this machine connects to the hosts. */
@@ -82,8 +83,8 @@ export async function openUndoing(
   if (name !== undefined && (journal ? !mayGrow : !logins)) return own;
 
   const select: Job['select'] = async (read) => {
-    const otherProject = await otherProjects(await journalsOf(changes));
-    const survey = new Survey(await candidatesBeside(journal, otherProject));
+    const projects = await knownProjects(await journalsOf(changes));
+    const survey = new Survey(await candidatesBeside(journal, projects));
     const known = accessTo(journal ? places : logins ? placesOf(logins) : []);
     const surveyOf = async (hosts: readonly Access[], targets: readonly Target[]) => {
       const { request, ...rest } = await jobOf(survey.playbook(targets, store), hosts);
@@ -118,7 +119,7 @@ export async function openUndoing(
     if (name !== undefined && journal) return own;
     survey.hosts = Object.keys(result.hosts);
     const { runs, access } =
-      (id ? selectNamed(survey, id) : selectLast(survey, journal, attempts, otherProject)) ?? {};
+      (id ? selectNamed(survey, id) : selectLast(survey, journal, attempts, projects)) ?? {};
     if (!runs || !access) return ownJob(survey.seen);
     const selected = { ...options, id, ids: runs.map((each) => each.id), store, seen: survey.seen };
     return jobOf(

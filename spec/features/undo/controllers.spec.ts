@@ -186,16 +186,20 @@ describe('undo with several controllers @full', () => {
     assert.equal(await undoIn('a'), '0 b.good');
   });
 
-  for (const [how, journal, edit] of [
-    ['another controller', 'ci', ':'],
-    [
-      'this controller, in format 3',
-      'laptop',
-      `sed -i 's/"version":4/"version":3/; s/"project":"team",//' $(grep -l team ../store-a/*/run)`,
-    ],
+  const FORMAT_3 = `sed -i 's/"version":4/"version":3/; s/"project":"team",//' $(grep -l team ../store-a/*/run)`;
+  const [NAMED, UNNAMED] = [/belongs to the project "team"/, /may belong to another project/];
+  for (const [how, journal, named, edit, what] of [
+    ['another controller', 'ci', 'shop team', ':', NAMED],
+    ['this controller, in format 3', 'laptop', 'shop team', FORMAT_3, NAMED],
+    ['another controller, in format 3', 'ci', 'shop team', FORMAT_3, UNNAMED],
+    ['another controller, if only it has a name', 'ci', 'team', ':', NAMED],
+    ['another controller, if only it has no name', 'ci', 'shop', ':', UNNAMED],
+    ['this controller, if neither has a name', 'laptop', '', ':', UNNAMED],
   ] as const)
     it(`asks which run is meant after a run of another project from ${how} @ci`, async () => {
-      world().sh(`cd ..; for p in shop team; do mkdir $p; echo '{"name":"'$p'"}' >$p/package.json; done`);
+      world().sh(
+        `cd ..; mkdir shop team; for p in ${named}; do echo '{"name":"'$p'"}' >$p/package.json; done`,
+      );
       const inPackage = (name: string) => ({ connect, cwd: `${world().top}/${name}` });
       const requestOf = (controller: string) => ({ inventory: '../hosts.yml', ...on(controller) });
       for (const [name, controller] of [
@@ -208,7 +212,7 @@ describe('undo with several controllers @full', () => {
       }
       world().sh(edit);
       const undoInShop = (run?: number) => undoRun(run, requestOf('laptop'), inPackage('shop'));
-      await assert.rejects(undoInShop(), { what: /belongs to the project "team"/, next: /ts-play undo 1$/ });
+      await assert.rejects(undoInShop(), { what, next: /ts-play undo 1$/ });
       assert.equal((await undoInShop(1)).exitCode, 0);
       assert.equal(world().sh('grep -l new *').trim(), 'team');
     });
