@@ -184,13 +184,32 @@ hostnossl all +staff .example.org reject`;
 
       it('shows no secret of an option, and makes the file private', async () => {
         chmodSync(path(), 0o644);
+        // The build of PostgreSQL 13 lacks LDAP.
+        const hasLdap = Number(cluster().sql('SHOW server_version_num')) >= 140_000;
         const rule = (password: string) =>
-          remote({
-            method: 'ldap',
-            options: { ldapserver: 'localhost', ldapbasedn: 'dc=example', ldapbindpasswd: secret(password) },
-          });
+          remote(
+            hasLdap
+              ? {
+                  method: 'ldap',
+                  options: {
+                    ldapserver: 'localhost',
+                    ldapbasedn: 'dc=example',
+                    ldapbindpasswd: secret(password),
+                  },
+                }
+              : {
+                  method: 'radius',
+                  options: {
+                    radiusservers: '127.0.0.1',
+                    radiussecrets: secret(password.replaceAll(/[ "]/g, '')),
+                  },
+                },
+          );
         await world().change([hba([rule('first "Zq7 #')])]);
-        assert.match(cluster().sql('SELECT unnest(options) FROM pg_hba_file_rules'), /passwd=first "Zq7 #$/m);
+        assert.match(
+          cluster().sql('SELECT unnest(options) FROM pg_hba_file_rules'),
+          hasLdap ? /passwd=first "Zq7 #$/m : /secrets=firstZq7#$/m,
+        );
         const { events } = await world().change([hba([rule('second Zq7')])], { diff: true });
         assert.doesNotMatch(JSON.stringify(events) + cluster().log, /Zq7/);
         assert.equal(statSync(path()).mode & 0o777, 0o640);

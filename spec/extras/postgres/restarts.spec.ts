@@ -149,9 +149,10 @@ function tests(cluster: () => Cluster): void {
     for (const [name, [, shown]] of Object.entries(lists)) assert.equal(cluster().sql(`SHOW ${name}`), shown);
     const directories = [cluster().directory, cluster().data];
     await converge(world(), [setting('unix_socket_directories', directories, restart())]);
+    const quote = Number(cluster().sql('SHOW server_version_num')) >= 140_000 ? '"' : '';
     assert.equal(
       cluster().sql('SHOW unix_socket_directories'),
-      directories.map((each) => `"${each}"`).join(', '),
+      directories.map((each) => quote + each + quote).join(', '),
     );
     await converge(world(), [
       setting('unix_socket_directories', undefined, restart()),
