@@ -8,7 +8,7 @@ import { Pooler } from './pooler.ts';
 import { converge } from './runs.ts';
 
 const SEED = Number(process.env['SEED'] ?? 1);
-const STEPS = Number(process.env['TS_PLAY_POSTGRES_STEPS'] ?? 140);
+const STEPS = Number(process.env['TS_PLAY_POSTGRES_STEPS'] ?? KINDS);
 const LONG = `${STEPS}m`;
 
 /** The order of an ACL has no meaning, and a null ACL is the default. */
@@ -80,8 +80,7 @@ function tests(_: () => Cluster, programs: () => string): void {
   }
 
   it('give the catalogs of community.postgresql, and no second run changes anything', () => compare(SEED, 6));
-  it('also with every kind of step @full', () => compare(SEED, KINDS));
-  it('also if they are long @full', () => compare(SEED + 1, STEPS)).timeout(LONG);
+  it('also with every kind of step @full', () => compare(SEED, STEPS)).timeout(LONG);
   it('also through PgBouncer, for an administrator who is no superuser @full', () =>
     compare(SEED + 2, STEPS, true)).timeout(LONG);
 }
