@@ -111,10 +111,15 @@ export function badReleaseTests(tag: string): void {
       (await play(project(other, { build: 'missing' }), true)).said,
       /app was built with other build settings/,
     );
-    assert.equal((await play(project(other), true)).exitCode, 2);
     assert.deepEqual(await changesOf(project(other, { build: 'always' }), true), [
       'service proxy removed: the files do not define it',
     ]);
+    const running = await ids();
+    for (const check of [false, true]) {
+      const { exitCode, said } = await play(project(other), check);
+      assert.match(said, /service app has a build context/);
+      assert.deepEqual([exitCode, await ids()], [2, running]);
+    }
   });
 
   it('fails for a slow crash loop, also in a rerun', async () => {

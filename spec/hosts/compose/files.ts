@@ -123,13 +123,21 @@ export function fileTests(): void {
     await assertArrived();
   });
 
-  it('warns about unset variables without showing a part of a secret', async () => {
-    const content = secretEnv({ PASSWORD: secret('Xk3$Tr0ub4dor9z') }, { format: 'docker' });
+  it('fails for unset variables without showing a part of a secret', async () => {
     const app = { image, env_file: 'a.env', environment: ['A=$DB_PASSWORD'] };
-    const { said, events, exitCode } = await play(
-      project({ app }).toSpliced(1, 0, file({ path: `${path}/a.env`, content })),
-    );
-    assert.match(said, /format: 'compose'.*the variable DB_PASSWORD /s);
-    assert.deepEqual([exitCode, JSON.stringify(events).includes('Tr0ub4dor9z')], [0, false]);
+    for (const [format, error] of [
+      ['docker', /format: 'compose'/],
+      ['compose', /the variable DB_PASSWORD /],
+    ] as const) {
+      const content = secretEnv({ PASSWORD: secret('Xk3$Tr0ub4dor9z') }, { format });
+      const { said, events, exitCode } = await play(
+        project({ app }).toSpliced(1, 0, file({ path: `${path}/a.env`, content })),
+      );
+      assert.match(said, error);
+      assert.deepEqual(
+        [exitCode, await names(), JSON.stringify(events).includes('Tr0ub4dor9z')],
+        [2, '', false],
+      );
+    }
   });
 }

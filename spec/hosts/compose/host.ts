@@ -1,4 +1,5 @@
 // A lab host with Docker, a registry, and a project in a directory whose name has a space.
+
 import assert from 'node:assert/strict';
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { readFileSync } from 'node:fs';
@@ -17,6 +18,7 @@ import {
   secret,
   type Task,
 } from '../../../lib/index.ts';
+import { MARKERS } from '../../../lib/model/host-state.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { quote } from '../../../lib/util/sh.ts';
 import { saidIn } from '../../features/undo/world.ts';
@@ -92,7 +94,7 @@ export const inProject = (code: string) => on(host(), `set -e; cd ${quote(path)}
 export const removeProject = () =>
   on(
     host(),
-    `cd /; docker compose -p myapp down --volumes --timeout 1; docker rmi myapp-app localhost:5000/own; rm -rf ${quote(path)}`,
+    `cd /; docker compose -p myapp down --volumes --timeout 1; docker rmi myapp-app localhost:5000/own; rm -rf ${quote(path)} ${MARKERS}`,
   );
 export const put = (name: string, content: string | object) =>
   file({ path: `${path}/${name}`, content: typeof content === 'string' ? content : JSON.stringify(content) });
