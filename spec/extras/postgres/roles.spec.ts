@@ -117,6 +117,8 @@ function tests(cluster: () => Cluster, programs: () => string): void {
       'CREATE TABLE notes AS SELECT 7; ALTER TABLE notes OWNER TO owner; GRANT SELECT ON notes TO guest',
       database,
     );
+    // Before PostgreSQL 15, every role has this privilege.
+    cluster().sql('REVOKE CREATE ON SCHEMA public FROM PUBLIC', database);
     await refuses(world(), role({ name: 'owner', state: 'absent' }), /owns objects/);
     assert.match((await world().play(list([], 1))).said, /more than maxRemoved/);
     const removed = await world().change(list([], 2), { undo: false });
