@@ -54,7 +54,7 @@ describe('undo of a run on Temporal @full', function () {
   it("uses the run's zones and connections, and asks first", async () => {
     await fleet().submit(['site.mjs', '-i', 'hosts.yml', '--queue', 'core']).ended;
     const unasked = await undo([]);
-    assert.match(unasked.stderr, /restore .*outer.*add --yes/s);
+    assert.match(unasked.stderr, /restore: .*outer.*add --yes/s);
     assert.equal(contents(), 'new,new');
     // Earlier releases stored only the command line.
     await editJournal({ temporal: undefined });
