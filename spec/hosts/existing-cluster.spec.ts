@@ -46,11 +46,13 @@ async function backendsToBe(): Promise<readonly string[]> {
 }
 /** No policy replicates the queues of this cluster. */
 const UNREPLICATED = ['-e', '{"rabbit_status_accept": ["queues"]}'];
-/** This lab has no virtual address. */
+/** This lab has no virtual address, and no watchdog without the role rabbit-config. */
 const status = (...more: readonly string[]) =>
   play(join(packageRoot, 'playbooks', 'status.ts'), [
     '-e',
     'rabbit_status_proxies=nobody',
+    '-e',
+    '{"rabbit_watchdog": false}',
     ...UNREPLICATED,
     ...more,
   ]);

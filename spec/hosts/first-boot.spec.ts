@@ -86,7 +86,7 @@ systemctl start --no-block rabbitmq-server`,
         said,
       ) ?? [];
     assert.ok(aside, JSON.stringify(warnings(played)));
-    assert.ok(tasksWith('changed', played).includes(`${CUT_OFF} | erlang-cookie | broker boots`));
+    assert.ok(tasksWith('changed', played).includes(`${CUT_OFF} | rabbit-join | broker boots`));
     assert.match(await asides(CUT_OFF), new RegExp(`^${aside}/rabbit@hadoop002$`, 'm'));
     assert.match(await running(CUT_OFF), /runs/);
 

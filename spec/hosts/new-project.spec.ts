@@ -63,15 +63,14 @@ printf '127.0.0.1 localhost\\n127.0.1.1 ${HOST}\\n' >/etc/hosts`,
       on(HOST, `${ADMIN_CURL} -sSf -X PUT -d '${JSON.stringify(body)}' http://192.0.2.11:15672/api/${path}`);
     await put('policies/%2F/own', { pattern: '^own', priority: 9, definition: { 'max-length': 9 } });
     const limit = { 'x-delivery-limit': 3 };
-    const queues = { plain: {}, own: {}, limited: limit, routed: { ...limit, 'x-dead-letter-exchange': '' } };
+    const routed = { ...limit, 'x-dead-letter-exchange': '' };
+    // The replication policy parks dead letters, and an operator policy lifts the default limit of `own`.
+    const queues = { plain: {}, limited: limit, own: {}, 'own-limited': limit, 'own-routed': routed };
     for (const [name, given] of Object.entries(queues))
       await put(`queues/%2F/${name}`, { durable: true, arguments: given });
     const [, names = ''] = /no dead-letter exchange: (.*?);/.exec((await run('status.ts')).stdout) ?? [];
-    assert.deepEqual(
-      Object.keys(queues).filter((name) => names.includes(name)),
-      ['own', 'limited'],
-    );
-    await on(HOST, 'rabbitmqctl -q delete_queue routed');
+    assert.equal(names, 'own-limited');
+    await on(HOST, 'rabbitmqctl -q delete_queue own-routed');
   });
 
   it('moves the private ports of a running broker, also after its old address is gone', async () => {

@@ -46,9 +46,13 @@ describe('the health of proxies and their brokers on real hosts @full', function
     await on(BROKER, `ip addr add ${ADDRESS}/24 dev eth0`);
     for (const proxy of PROXIES) await on(proxy, 'ip rule add pref 2 lookup local; ip rule del pref 0');
     const hosts = readFileSync(INVENTORY, 'utf8');
+    const own = [
+      `haproxy_backend_address: ${ADDRESS}`,
+      `rabbit_config_settings: { management.tcp.ip: ${ADDRESS} }`,
+    ];
     writeFileSync(
       inventory,
-      hosts.replace(/( +)ansible_host: 192.0.2.13\n/, `$&$1haproxy_backend_address: ${ADDRESS}\n`),
+      hosts.replace(/( +)ansible_host: 192.0.2.13\n/, `$&${own.map((line) => `$1${line}\n`).join('')}`),
     );
     await converge({});
   });

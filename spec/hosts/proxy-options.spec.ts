@@ -277,8 +277,8 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
       assert.match(tasksWith('changed', failed).join(), /take out hadoop003 behind the HAProxy/);
       for (const proxy of PROXIES) {
         assert.equal(await on(proxy, 'ls /var/lib/ts-play/rabbitmq/out'), 'server-hadoop001');
-        // The restored check sees the restarted broker as down, until it passes a login to the management API.
-        assert.match(Object.values(await backends(proxy)).join(), /^(DOWN|DRAIN)[^,]*,UP,UP$/);
+        // The restarted broker closes each handshake of the restored check. It gets no clients in any of these states.
+        assert.match(Object.values(await backends(proxy)).join(), /^(DOWN|DRAIN|NOLB)[^,]*,UP,UP$/);
       }
       const done = await site(args);
       assert.equal(done.code, 0, troubles(done));

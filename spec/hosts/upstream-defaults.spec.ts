@@ -63,7 +63,7 @@ proxies:
   it('rejects transient queues', async () => {
     const declare = `${ADMIN_CURL} -sS -X PUT -H content-type:application/json -d '{"durable":false}'`;
     assert.match(
-      await on('hadoop001', `${declare} http://127.0.0.1:15672/api/queues/%2F/transient`),
+      await on('hadoop001', `${declare} http://192.0.2.11:15672/api/queues/%2F/transient`),
       /transient_nonexcl_queues/,
     );
   });
