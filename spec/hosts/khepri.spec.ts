@@ -16,7 +16,7 @@ const { run } = playbooksOn(INVENTORY);
 const joined = (...args: readonly string[]) =>
   site(['--role', 'erlang-cookie', '--role', 'rabbit-join', ...args]);
 const api = (args: string) =>
-  on('hadoop001', `${ADMIN_CURL} -fsS -H content-type:application/json http://127.0.0.1:15672/api/${args}`);
+  on('hadoop001', `${ADMIN_CURL} -fsS -H content-type:application/json http://192.0.2.11:15672/api/${args}`);
 
 /** By default the first release whose RabbitMQ has no other store. In trixie, RabbitMQ 4.0 has Khepri as an option. */
 const IMAGE = process.env.TS_PLAY_KHEPRI_IMAGE ?? 'forky';

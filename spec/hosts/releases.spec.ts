@@ -67,6 +67,8 @@ describe('one inventory through four release series of RabbitMQ @full', function
 
   it('upgrades to 3.13, and loses no message of a mirrored queue', async () => {
     await upgrade('3.13.7');
+    // 3.13 has the key target-group-size.
+    assert.deepEqual(await succeeds('site', '3.13.7'), [`${FIRST} | ha-policy | parking queue on /`]);
     assert.deepEqual(await succeeds('site', '3.13.7'), []);
   });
 

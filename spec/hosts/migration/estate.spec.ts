@@ -36,6 +36,7 @@ function described(): string {
   return stringify({ all: { ...all, hosts, children } });
 }
 
+/** The watchdog leaves the virtual hosts of this user alone, so that a twin has only its own policies and classic queues. */
 async function createVhosts(
   host: string,
   { vhosts, version }: Pick<Job, 'vhosts' | 'version'>,
@@ -44,7 +45,7 @@ async function createVhosts(
   await inBroker(
     host,
     `[begin
-  rabbit_vhost:add(V, <<"spec">>),
+  rabbit_vhost:add(V, <<"rmq-internal">>),
   ok = rabbit_auth_backend_internal:set_permissions(<<"admin">>, V, <<".*">>, <<".*">>, <<".*">>, <<"spec">>),
   [ok = apply(rabbit_policy, case IsOperator of true -> set_op; false -> set end,
       [V, Name, Pattern, maps:to_list(Keys), Priority, To, <<"spec">>])

@@ -9,8 +9,11 @@ import { assertRejected, assertUnchanged } from '../support/outcomes.ts';
 import { packagedProject } from './project.ts';
 
 const [OLD, NEW] = ['hadoop001', 'hadoop002'];
-/** status.ts would otherwise report that this small cluster has no redundancy. */
-const SINGLE_HOST = ['-e', JSON.stringify({ rabbit_status_accept: ['cluster', 'queues', 'address'] })];
+/** status.ts would otherwise report that this small cluster has no redundancy, and that the workload's policy confirms no dead letters. */
+const ACCEPTED = [
+  '-e',
+  JSON.stringify({ rabbit_status_accept: ['cluster', 'queues', 'address', 'messages'] }),
+];
 
 describe('from Debian 12 to 13 on new hosts @full', function () {
   this.timeout('20m');
@@ -37,7 +40,7 @@ describe('from Debian 12 to 13 on new hosts @full', function () {
 
   async function followManual(heading: string): Promise<void> {
     for (const [playbook, ...args] of commandsOf(heading))
-      await succeeds(playbook, ...args.map((arg) => arg.replace('mq1', OLD)), ...SINGLE_HOST);
+      await succeeds(playbook, ...args.map((arg) => arg.replace('mq1', OLD)), ...ACCEPTED);
   }
 
   it('does not join a broker of Debian 13 to the old cluster', async () => {

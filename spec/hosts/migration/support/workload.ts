@@ -31,7 +31,7 @@ export function queuesOfType(host: string, type: 'classic' | 'quorum'): Promise<
 
 /**
  * Creates the virtual hosts, for the user admin. Before 4.0 all their queues have mirrors, and one policy also has a dead-letter
- * exchange and a limit. `/` keeps the policy of site.ts.
+ * exchange and a limit. `/` keeps the policy of site.ts. A new one has classic queues, even where the watchdog has chosen quorum queues.
  * @param anew deletes them first
  */
 export async function createVhosts(host: string, { vhosts }: Scale, anew = false): Promise<void> {
@@ -40,7 +40,11 @@ export async function createVhosts(host: string, { vhosts }: Scale, anew = false
     `Mirrors = [Key || rabbit_misc:version() < "4", Key <- [{<<"ha-mode">>, <<"all">>}, {<<"ha-sync-mode">>, <<"automatic">>}]],
 [begin
   ${anew} andalso rabbit_vhost:exists(V) andalso rabbit_vhost:delete(V, <<"spec">>),
-  rabbit_vhost:exists(V) orelse rabbit_vhost:add(V, <<"spec">>),
+  rabbit_vhost:exists(V) orelse begin
+    rabbit_vhost:add(V, <<"spec">>),
+    (catch vhost:get_default_queue_type(rabbit_vhost:lookup(V))) =:= <<"quorum">>
+      andalso rabbit_vhost:update_metadata(V, #{default_queue_type => <<"classic">>}, <<"spec">>)
+  end,
   ok = rabbit_auth_backend_internal:set_permissions(<<"admin">>, V, <<".*">>, <<".*">>, <<".*">>, <<"spec">>),
   Mirrors =/= [] andalso rabbit_policy:list(V) =:= [] andalso rabbit_policy:set(V, <<"mirrors">>, <<".*">>, Mirrors, -1, <<"queues">>, <<"spec">>),
   ok = rabbit_policy:set(V, <<"work">>, <<"^work[.]">>, [{<<"dead-letter-exchange">>, <<"dead">>}, {<<"max-length">>, 1000000} | Mirrors], 5, <<"queues">>, <<"spec">>)
