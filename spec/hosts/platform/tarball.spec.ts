@@ -49,7 +49,12 @@ describe('brokers from a tarball, started by hand, behind firewalls @full', func
     play(`${packageRoot}/playbooks/${name}.ts`, ['-e', JSON.stringify(vars)], {
       inventory: inventoryWithout('345'),
     });
-  const managed = { rabbit_firewall: 'manage', rabbit_service: 'keep' };
+  const managed = {
+    rabbit_firewall: 'manage',
+    rabbit_service: 'keep',
+    // These brokers read the rabbitmq.conf of their tarball.
+    rabbit_config_keep: ['/etc/rabbitmq/rabbitmq.conf'],
+  };
   const pids = () => Promise.all(PROXIES.map((host) => on(host, 'pgrep -x beam.smp')));
 
   before(async () => {

@@ -22,7 +22,9 @@ import {
 } from './situations.ts';
 
 const ALARM = erlang('rabbit_disk_monitor:set_disk_free_limit(1 bsl 60)');
-const HIGH_LIMIT = '/etc/rabbitmq/conf.d/99-high-limit.conf';
+/** In a file of its own, status.ts would report this setting as a second cause. */
+const HIGH_LIMIT = 'disk_free_limit.absolute = 900000GB';
+const CONF = '/etc/rabbitmq/rabbitmq.conf';
 const UNDRAIN = `ts-play undrain.ts --node ${TARGET}`;
 /** Clients wait for as long as a broker has an alarm, or the cluster has no majority. */
 const OUTAGE = 600;
@@ -68,9 +70,9 @@ const COMMON: Readonly<Record<string, Situation>> = {
   },
   'a stop with a full disk': {
     state: 'full',
-    enter: () => on(TARGET, `${STOP}; echo 'disk_free_limit.absolute = 900000GB' >${HIGH_LIMIT}`),
+    enter: () => on(TARGET, `${STOP}; echo '${HIGH_LIMIT}' >>${CONF}`),
     advice: 'then run ts-play start-cluster.ts',
-    follow: () => on(TARGET, `rm ${HIGH_LIMIT}`).then(() => succeeds('start-cluster.ts')),
+    follow: () => on(TARGET, `sed -i '/${HIGH_LIMIT}/d' ${CONF}`).then(() => succeeds('start-cluster.ts')),
   },
   'rabbitmqctl reset': {
     state: 'standalone',

@@ -9,6 +9,9 @@ type Topics = Readonly<Record<string, readonly Variables[]>>;
 const each = (name: string, ...values: readonly unknown[]): readonly Variables[] =>
   values.map((value) => ({ [name]: value }));
 
+/** Each certificate of a walk is its own root. */
+const NEW_ROOT = { rabbit_tls_new_root: 'allow' };
+
 /** @param files the folder with certificates: `one.crt`, `one.key`, `one.pem`, and the same for `two` */
 const restarting = (files: string): Topics => ({
   settings: each('rabbit_config_settings', { heartbeat: '30' }, { channel_max: '500', frame_max: '65536' }),
@@ -23,6 +26,7 @@ const restarting = (files: string): Topics => ({
   'TLS of brokers': ['one', 'two'].map((name) => ({
     rabbit_config_tls_certificate: `${files}/${name}.crt`,
     rabbit_config_tls_key: `${files}/${name}.key`,
+    ...NEW_ROOT,
   })),
 });
 
@@ -83,7 +87,7 @@ const haproxy = (files: string): Topics => ({
       haproxy_stream_tls_port: 5554,
       haproxy_management_tls_port: 15676,
     },
-  ],
+  ].map((choice) => ({ ...choice, ...NEW_ROOT })),
   'more protocols': [
     { haproxy_mqtt_port: 1884, haproxy_service_maxconn: 500 },
     { haproxy_stomp_port: 61615, haproxy_stream_port: 5553, haproxy_management_port: 15673 },
