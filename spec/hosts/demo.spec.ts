@@ -67,8 +67,10 @@ describe('npm run demo @full', function () {
   it("returns to the specs' inventory", async () => {
     const exclusions = 'ls /etc/needrestart/conf.d | wc -l';
     assert.equal(await on('hadoop001', exclusions), '3');
-    succeeded(await site());
+    succeeded(await site(['-e', 'rabbit_automatic_updates=keep']));
     assert.equal(await on('hadoop001', exclusions), '0');
+    succeeded(await site());
+    assert.equal(await on('hadoop001', exclusions), '3');
   });
 
   it('leaves a cluster whose inventory from adopt.ts would change nothing', async () => {

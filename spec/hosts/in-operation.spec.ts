@@ -61,7 +61,7 @@ describe('site.ts on a cluster in operation @full', function () {
     assert.deepEqual(changedTasks(repair), drifted);
     assert.deepEqual(await mainPids('haproxy', PROXIES), haproxy, 'reloaded, not restarted');
     assert.equal(await on('hadoop003', 'stat -c %a /var/lib/rabbitmq/.erlang.cookie'), '400');
-    assert.match(await on('hadoop001', 'rabbitmqctl -q list_policies'), /ha-all/);
+    assert.match(await on('hadoop001', 'rabbitmqctl -q list_policies'), /\sha-all\s/);
     assert.equal(await on('hadoop002', 'systemctl is-active keepalived'), 'active');
     assert.equal((await on('hadoop001', 'cat /etc/haproxy/haproxy.cfg')).includes('by hand'), false);
   });

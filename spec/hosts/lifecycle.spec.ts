@@ -46,7 +46,7 @@ describe("a cluster's life cycle on real hosts @full", function () {
     const restored = await run('restore');
     assert.equal(restored.code, 0, troubles(restored));
     const found = 'rabbitmqctl -q list_policies; rabbitmqctl -q list_vhosts';
-    assert.match(await on('hadoop003', found), /ha-all[\s\S]*^lost$/m);
+    assert.match(await on('hadoop003', found), /^\/\sha-all\s[\s\S]*^lost$/m);
     // site.ts would give the administrator permissions on it, and a later test expects no change.
     await on('hadoop001', 'rabbitmqctl -q delete_vhost lost');
   });

@@ -44,6 +44,9 @@ describe('a project of ts-play init on awkward hosts: site.ts, scale-out.ts and 
       'hadoop001',
       'rabbitmqctl -q add_vhost plain && rabbitmqctl -q set_permissions -p plain admin ".*" ".*" ".*" && echo app-password | rabbitmqctl -q add_user app',
     );
+    // Every virtual host gets the replication policy. This one replaces it, so that these queues have one copy.
+    const own = `-p plain --priority 5 --apply-to queues own '^(alone|late)$' '{"message-ttl":3600000}'`;
+    await on('hadoop001', `rabbitmqctl -q set_policy ${own}`);
     // One queue of each replicated type, in addition to the client's mirrored queue.
     await declare('hadoop001', '%2F/orders', { 'x-queue-type': 'quorum' });
     await declare('hadoop001', '%2F/bills', { 'x-queue-type': 'quorum' });

@@ -215,7 +215,7 @@ function queues(): Promise<readonly QueueInfo[]> {
 
 /** Declares a queue through the HTTP API of the broker. */
 async function declare(name: string, queue: object): Promise<void> {
-  const url = `http://127.0.0.1:15672/api/queues/%2f/${name}`;
+  const url = `http://192.0.2.11:15672/api/queues/%2f/${name}`;
   await on(
     'hadoop001',
     `${ADMIN_CURL} -fsS -H 'content-type: application/json' -X PUT '${url}' -d '${JSON.stringify(queue)}'`,

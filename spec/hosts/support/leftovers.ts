@@ -107,6 +107,9 @@ export function describeLeftovers(): void {
           'exchanges',
           'exchanges',
           ...BROKERS,
+          // The virtual host that stays gets the replication policy and the one for dead letters.
+          'policies',
+          'policies',
           'policies',
           'queues',
           'users',
@@ -118,7 +121,14 @@ export function describeLeftovers(): void {
       assert.match(played.stdout, /rabbitmq_consistent_hash_exchange stays enabled.* the exchange shared/);
       assert.match(added.join('\n'), /^bindings .*"source":"left"/m);
       assert.doesNotMatch(added.join('\n'), /shovel|random|"gone"/);
-      assert.match(added.join('\n'), /^policies .*"theirs"/m);
+      const policies = added.flatMap((row) =>
+        row.startsWith('policies ') ? [JSON.parse(row.slice(9))] : [],
+      );
+      assert.deepEqual(policies.map(({ vhost, name }) => `${vhost} ${name}`).sort(), [
+        '/ theirs',
+        'left ha-all-dead-letters',
+        'left ha-all-fallback',
+      ]);
       assert.doesNotMatch(added.join('\n'), /monitoring|max-channels|max-queues|"user":"left"/);
     });
 

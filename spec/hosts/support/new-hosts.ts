@@ -83,7 +83,9 @@ export function describeNewHosts(): void {
       await boot(SPARE, 4);
       await ends(0, 'scale-out.ts', '--node', SPARE);
       const alike: Configuration = JSON.parse(
-        JSON.stringify(await configurationOf(LAST)).replaceAll(LAST, SPARE),
+        JSON.stringify(await configurationOf(LAST))
+          .replaceAll(LAST, SPARE)
+          .replaceAll('192.0.2.13', '192.0.2.14'),
       );
       await assertBecomes(() => configurationOf(SPARE), alike);
       assertUnchanged(await ends(0, 'site.ts'));
