@@ -1,5 +1,8 @@
 // jiti leaves JavaScript files to Node.js, which would load a second copy of the library beside the command line's.
 import { type ModuleHooks, registerHooks } from 'node:module';
+import { pathToFileURL } from 'node:url';
+import { orUndefined } from '../util/or-undefined.ts';
+import { packageRoot } from '../util/package.ts';
 import { loader } from './loader.ts';
 
 const SCHEME = 'ts-play:';
@@ -17,8 +20,16 @@ export function beforeImport(file: string): void {
   if (hooks || !loader().isOneShot || !/\.[cm]?js$/.test(file)) return;
   Reflect.set(process, Symbol.for(KEY), offered);
   hooks = registerHooks({
-    resolve: (name, context, next) =>
-      Object.hasOwn(offered, name) ? { url: SCHEME + name, shortCircuit: true } : next(name, context),
+    resolve(name, context, next) {
+      if (!Object.hasOwn(offered, name)) return next(name, context);
+      // A package may depend on another version.
+      const own = context.parentURL?.includes('/node_modules/')
+        ? orUndefined(() => next(name, context))
+        : undefined;
+      return own && !own.url.startsWith(pathToFileURL(`${packageRoot}/`).href)
+        ? own
+        : { url: SCHEME + name, shortCircuit: true };
+    },
     load: (url, context, next) =>
       url.startsWith(SCHEME)
         ? { format: 'module', source: sourceOf(url.slice(SCHEME.length)), shortCircuit: true }
