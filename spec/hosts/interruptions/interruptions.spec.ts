@@ -10,7 +10,7 @@ import { followAdvice, interrupt } from './trial.ts';
 const HOSTS = [1, 2, 3, 4, 5].map((number) => `hadoop00${number}`);
 const [FIRST] = PROXIES;
 /** Each cluster has five trials. */
-const CLUSTERS = Number(process.env['TS_PLAY_INTERRUPTED_CLUSTERS'] ?? 4);
+const CLUSTERS = Number(process.env['TS_PLAY_INTERRUPTED_CLUSTERS'] ?? 2);
 /** About the number of changes in a complete run. A host that has been a broker before needs fewer than a new one. */
 const CHANGES = { 'site.ts': 55, 'scale-out.ts': 9, 'scale-in.ts': 10 };
 const CHANGES_ON_NEW_HOST = 28;

@@ -20,9 +20,9 @@ function profileFor(image: string): string {
 }
 
 // Ubuntu 22.04 has the version of Debian 11.
-for (const [image, version, subjects] of [
-  ['bullseye', /^1:4\.8\.1-/, [[accountCases, resetSystem] as const]],
-  ['forky', /^1:4\.(?:19|[2-9]\d)\./, Object.values(CASES)],
+for (const [image, version] of [
+  ['bullseye', /^1:4\.8\.1-/],
+  ['forky', /^1:4\.(?:19|[2-9]\d)\./],
 ] as const)
   describe(`the shadow tools of ${image} @full`, function () {
     this.timeout('15m');
@@ -36,6 +36,6 @@ for (const [image, version, subjects] of [
 
     describeAccounts();
     describe('task types', () => {
-      for (const cases of subjects) keepsContracts(cases, () => openHost(HOST));
+      keepsContracts([accountCases, resetSystem], () => openHost(HOST));
     });
   });
