@@ -12,6 +12,7 @@ const DEFAULTS = [
   'rabbitmq watchdog: false',
   'rabbitmq partition handling: ignore',
   'rabbitmq tick time: 60',
+  'rabbitmq initial members: 3',
 ];
 
 /** Each part of the configuration, and its value. A folder, and a file without settings, count as missing. */

@@ -84,6 +84,7 @@ export class Machine {
         [CONF, ADVANCED].includes(path) && firstLine(path)?.includes(WRITTEN) && `written=${path}`,
         path === ADVANCED && `detector=${firstLine(path) === DETECTOR_HEADER ? 'ours' : 'unset'}`,
         path === CONF && /^default_queue_type/m.test(text) && 'queue-type',
+        path === ENV && /quorum_cluster_size \d+/.exec(text)?.[0].replace(/\D+/, 'members='),
         path === WATCHDOG && `watchdog=yes ${firstLine(path)}`,
       ];
     });
