@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeBundleCoverage } from './coverage.mjs';
+import { removeBuildCoverage } from './coverage.mjs';
 import { root } from './files.mjs';
 import { nodeLine } from './node-line.mjs';
 import { makeResult } from './results.mjs';
@@ -85,7 +85,7 @@ const PACK = {
 };
 
 export const COVERAGE = check('coverage', () => {
-  removeBundleCoverage(join(root, 'coverage/raw'));
+  removeBuildCoverage(join(root, 'coverage/raw'));
   return [process.execPath, 'node_modules/c8/bin/c8.js', 'report', '--check-coverage'];
 });
 

@@ -3,16 +3,16 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
- * Removes the bundle from V8's coverage files. A playbook that a spec loads may import it. c8 excludes files only after it has
- * applied their source maps, and the bundle's coarse map would add covered lines and uncovered branches to the sources.
+ * Removes the build from V8's coverage files, because a program that a spec starts may import it. c8 excludes files only after it
+ * has applied their source maps, and would count each function of the sources a second time.
  * @param {string} directory
  */
-export function removeBundleCoverage(directory) {
+export function removeBuildCoverage(directory) {
   for (const name of readdirSync(directory)) {
     const file = join(directory, name);
     /** @type {{ result: { url: string }[] }} */
     const coverage = JSON.parse(readFileSync(file, 'utf8'));
-    const result = coverage.result.filter(({ url }) => !url.includes('/dist/bundle/'));
+    const result = coverage.result.filter(({ url }) => !url.includes('/dist/'));
     writeFileSync(file, JSON.stringify({ ...coverage, result }));
   }
 }
