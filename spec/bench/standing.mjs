@@ -12,6 +12,7 @@ export async function assertComplete(lab) {
   const answers = proxies.map(({ stdout: text }) => text.trim().split(' '));
   const faults = [
     cluster.running_nodes.length === names.length || 'not all three brokers run in one cluster',
+    cluster.ram_nodes.length === 0 || 'the cluster has a ram node',
     policies.some(({ name }) => name === 'ha-all') || 'there is no policy ha-all',
     answers.every(([haproxy, keepalived]) => haproxy === 'active' && keepalived === 'active') ||
       'a proxy does not run',

@@ -118,7 +118,7 @@ describe('from Debian 12 to 13 on the same hosts @full', function () {
     assert.match(await on(FIRST, 'cat /etc/apt/preferences.d/ts-play-rabbitmq'), / 4\.0\.x.* 27\.x/s);
     // The restored virtual host lacks the policies of RabbitMQ 4.
     assert.deepEqual(
-      changedTasks(await run('site')).filter((task) => !task.includes('| ha-policy |')),
+      changedTasks(await succeeds('site')).filter((task) => !task.includes('| ha-policy |')),
       [],
     );
     assertUnchanged(await succeeds('site'));
